@@ -30,7 +30,8 @@ internal static class CloseReasons
 
 /// <param name="reason">One of <see cref="CloseReasons"/>; null: it is not counted.</param>
 /// <param name="error">The last packet for the client.</param>
-internal sealed class SessionClosedException(string? reason, SqlError? error = null) : Exception("the proxy closes the session")
+internal sealed class SessionClosedException(string? reason, SqlError? error = null)
+    : Exception("the proxy closes the session")
 {
     public string? Reason => reason;
 

@@ -24,8 +24,12 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     /// <summary>Null: the client has not given its password yet.</summary>
     public Attachment? Attachment => _attachment;
 
-    public override string ToString() =>
-        $"session {_attachment?.Link?.Greeting.Connection ?? id} of {Quoted.Of($"{_attachment?.Login.Request.UserName}@{Address}")}";
+    public override string ToString()
+    {
+        var connection = _attachment?.Link?.Greeting.Connection ?? id;
+        var user = Quoted.Of($"{_attachment?.Login.Request.UserName}@{Address}");
+        return $"session {connection} of {user}";
+    }
 
     private string Address => client.Remote?.ToString() ?? "localhost";
 
@@ -36,10 +40,12 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         {
             var greeting = await proxy.GreetingAsync() with { Connection = id };
             greeted = true;
-            var request = await InTimeAsync(_login.GreetAsync(greeting)) ?? await StartTlsAsync();
+            var request = await InTimeAsync(_login.GreetAsync(greeting));
+            request ??= await StartTlsAsync();
             while (request is not null)
             {
-                request = await ServeAsync(await LoginAsync(request));
+                var attachment = await LoginAsync(request);
+                request = await ServeAsync(attachment);
             }
         }
         catch (SessionClosedException e)
@@ -48,15 +54,22 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         }
         catch (RefusedException e)
         {
-            // An error of the proxy's own command must not be taken for the answer to the client's.
-            await (_attachment?.Login.Account is null ? CloseAsync(null, greeted ? e.Error.WithState() : e.Error)
-                : CloseAsync(CloseReasons.Refused, null, $" (error {e.Error.Number})"));
+            if (_attachment?.Login.Account is null)
+            {
+                await CloseAsync(reason: null, greeted ? e.Error.WithState() : e.Error);
+            }
+            else
+            {
+                // An error of the proxy's own command must not be taken for the answer to the client's.
+                await CloseAsync(CloseReasons.Refused, error: null, $" (error {e.Error.Number})");
+            }
         }
         catch (InvalidDataException e)
         {
             if (_attachment is null)
             {
-                await CloseAsync(null, SqlError.Of(1043, "08S01", $"Bad handshake: {e.Message}; try the read-write port (6446)"));
+                var text = $"Bad handshake: {e.Message}; try the read-write port (6446)";
+                await CloseAsync(reason: null, SqlError.Of(1043, "08S01", text));
             }
         }
         catch (Exception e) when (e is IOException or AuthenticationException)
@@ -83,7 +96,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         await proxy.Handshakes.WaitAsync();
         var handshake = InTimeAsync(_login.StartTlsAsync(certificate));
         Task turn = handshake.WaitAsync(LongestTurn);
-        await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await turn.WithoutThrowing();
         _ = proxy.Handshakes.Release();
         return await handshake;
     }
@@ -93,9 +106,11 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         var changesUser = _attachment is not null;
         Interlocked.Exchange(ref _attachment, null)?.Dispose();
         var password = await InTimeAsync(_login.ReadCredentialAsync(request, changesUser));
-        var login = new SessionLogin(proxy, client, request.With("mysqlha_client", Address).With(IdAttribute, $"{id}"), password);
+        var withAttributes = request.With("mysqlha_client", Address).With(IdAttribute, $"{id}");
+        var login = new SessionLogin(proxy, client, withAttributes, password);
         var attachment = new Attachment(proxy, client, login);
-        _ = Interlocked.Exchange(ref _attachment, attachment); // a drain sees this session, or the session sees the drain
+        // A drain sees this session, or the session sees the drain.
+        _ = Interlocked.Exchange(ref _attachment, attachment);
         _ = await attachment.ReadyAsync(null, Clock.Now + proxy.Options.Wait);
         _login.Accepted(request, password);
         return attachment;
@@ -105,7 +120,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     private async Task<LoginRequest?> ServeAsync(Attachment attachment)
     {
         var runner = new CommandRunner(proxy, client, attachment);
-        runner.WriteOk();
+        attachment.WriteOk();
         while (true)
         {
             await client.FlushAsync();
@@ -113,7 +128,8 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
             await attachment.ConfirmAsync();
             while (!client.Has(1) && !client.HasEnded && !MustLeave(attachment))
             {
-                if (!await attachment.TendAsync(commandWaits: false))
+                var hasActed = await attachment.TendAsync(commandWaits: false);
+                if (!hasActed)
                 {
                     await client.Wakeup.WaitAsync();
                     await attachment.ConfirmAsync();
@@ -125,7 +141,8 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
                 throw new SessionClosedException(CloseReasons.ProxyStops);
             }
 
-            if (!await client.ReadAsync(_message, attachment.Login.LongestCommand))
+            var fits = await client.ReadAsync(_message, attachment.Login.LongestCommand);
+            if (!fits)
             {
                 throw new SessionClosedException(null, SqlError.TooLarge);
             }
@@ -140,32 +157,44 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
             if (code is CommandCode.Quit or CommandCode.ChangeUser)
             {
                 await attachment.LogOutAsync();
-                return code == CommandCode.Quit ? null : attachment.Login.Request.ChangeUser(_message.Written.Span);
+                return code == CommandCode.Quit
+                    ? null
+                    : attachment.Login.Request.ChangeUser(_message.Written.Span);
             }
 
-            if (Parse(code, _message.Written, attachment.State) is { } command)
+            var command = Parse(code, _message.Written, attachment.State);
+            if (command is not null)
             {
-                await (command.Facts.Kill is { Id: >= FirstId } ? KillAsync(command, attachment, runner)
-                    : code == CommandCode.CloseStatement ? CloseStatementAsync(command.Statement!, attachment)
-                    : runner.RunAsync(command));
+                await DispatchAsync(command, attachment, runner);
             }
         }
     }
 
+    private ValueTask DispatchAsync(
+        ClientCommand command, Attachment attachment, CommandRunner runner)
+    {
+        if (command.Facts.Kill is { Id: >= FirstId })
+        {
+            return KillAsync(command, attachment, runner);
+        }
+
+        if (command.Code == CommandCode.CloseStatement)
+        {
+            return CloseStatementAsync(command.Statement!, attachment);
+        }
+
+        return runner.RunAsync(command);
+    }
+
     /// <summary>The holder of a lock stays to the end, so that its job's other sessions do not outlast it.</summary>
-    private static bool CanLeave(SessionState state) => !state.InTransaction && !state.Hidden.MayHoldLock;
+    private static bool CanLeave(SessionState state) =>
+        !state.InTransaction && !state.Hidden.MayHoldLock;
 
     private bool MustLeave(Attachment attachment) => proxy.IsStopping && CanLeave(attachment.State);
 
     /// <summary>Null: the command is answered already.</summary>
     private ClientCommand? Parse(CommandCode code, Memory<byte> payload, SessionState state)
     {
-        var chains = state.Context.Settings.Chains;
-        ClientCommand Of(SqlFacts facts, PreparedStatement? statement = null) => new(code, payload, facts, statement)
-        {
-            Kind = chains && facts.Kind is CommandKind.Commit or CommandKind.Rollback ? CommandKind.Compound : facts.Kind,
-        };
-
         var argument = new PacketReader(payload.Span[1..]);
         switch (code)
         {
@@ -173,29 +202,59 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
                 return Of(SqlFacts.Of(argument.Rest, state.Dialect, state.Context.Schema));
             case CommandCode.ProcessKill:
                 return Query($"KILL {argument.Fixed(4)}");
-            case CommandCode.Execute or CommandCode.LongData or CommandCode.CloseStatement or CommandCode.ResetStatement
-                or CommandCode.Fetch:
-                var number = (uint)argument.Fixed(4);
-                if (code == CommandCode.CloseStatement ? state.Statements.Remove(number, out var known)
-                    : state.Statements.TryGetValue(number, out known))
+            case CommandCode.Execute or CommandCode.LongData or CommandCode.Fetch:
+            case CommandCode.CloseStatement or CommandCode.ResetStatement:
+                var known = UseStatement(code, (uint)argument.Fixed(4), state);
+                if (known is null)
                 {
-                    known!.NoteTypes(code == CommandCode.Execute ? payload.Span : []);
-                    return Of(code == CommandCode.Execute ? known.Facts : SqlFacts.None, known);
+                    return null;
                 }
 
-                if (code is not (CommandCode.LongData or CommandCode.CloseStatement))
+                if (code != CommandCode.Execute)
                 {
-                    client.Output.Whole(
-                        SqlError.Of(1243, "HY000", $"Unknown prepared statement handler ({number}); prepare it again").Payload);
+                    return Of(SqlFacts.None, known);
                 }
 
-                return null;
+                known.NoteTypes(payload.Span);
+                return Of(known.Facts, known);
             case var _ when Enum.IsDefined(code):
                 return Of(SqlFacts.None);
             default:
                 client.Output.Whole(SqlError.UnknownCommand.Payload);
                 return null;
         }
+
+        ClientCommand Of(SqlFacts facts, PreparedStatement? statement = null)
+        {
+            var endsTransaction = facts.Kind is CommandKind.Commit or CommandKind.Rollback;
+            var chains = endsTransaction && state.Context.Settings.Chains;
+            var kind = chains ? CommandKind.Compound : facts.Kind;
+            return new ClientCommand(code, payload, facts, statement) { Kind = kind };
+        }
+    }
+
+    /// <summary>Null: the statement is unknown, and the command is answered already.</summary>
+    private PreparedStatement? UseStatement(CommandCode code, uint number, SessionState state)
+    {
+        if (code == CommandCode.CloseStatement)
+        {
+            _ = state.Statements.Remove(number, out var closed);
+            return closed;
+        }
+
+        if (state.Statements.TryGetValue(number, out var known))
+        {
+            return known;
+        }
+
+        var expectsAnswer = code != CommandCode.LongData;
+        if (expectsAnswer)
+        {
+            var text = $"Unknown prepared statement handler ({number}); prepare it again";
+            client.Output.Whole(SqlError.Of(1243, "HY000", text).Payload);
+        }
+
+        return null;
     }
 
     private static ClientCommand Query(string sql)
@@ -204,19 +263,22 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         return new ClientCommand(CommandCode.Query, payload, SqlFacts.Of(payload.AsSpan(1)));
     }
 
-    private static async ValueTask CloseStatementAsync(PreparedStatement statement, Attachment attachment)
+    private static async ValueTask CloseStatementAsync(
+        PreparedStatement statement, Attachment attachment)
     {
         statement.IsClosed = true;
         attachment.State.SetMidway(statement, false);
         if (attachment.Link is { } link && statement.IsOn(link))
         {
             statement.CloseOn(link);
-            await link.Wire.FlushAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the next command notices a loss
+            // The next command notices a loss.
+            await link.Wire.FlushAsync().AsTask().WithoutThrowing();
         }
     }
 
     /// <summary>Translates the id. Behind a load balancer the target may be another proxy's session, which the server can find.</summary>
-    private async ValueTask KillAsync(ClientCommand command, Attachment attachment, CommandRunner runner)
+    private async ValueTask KillAsync(
+        ClientCommand command, Attachment attachment, CommandRunner runner)
     {
         var (target, onlyQuery) = command.Facts.Kill!.Value;
         var link = await attachment.ReadyAsync(command, Clock.Now + proxy.Options.Wait);
@@ -226,17 +288,28 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
             await local.AttachSoonAsync();
         }
 
-        var onServer = local?.Link is { } other && other.Server == link.Server && other.Term == link.Term
-            ? $"{other.Greeting.Connection}"
-            : await FindOnServerAsync(link, attachment.State, target);
-        await runner.RunAsync(Query($"KILL {(onlyQuery ? "QUERY " : "")}{onServer}") with { OnlyOn = link });
+        string onServer;
+        if (local?.Link is { } other && other.Server == link.Server && other.Term == link.Term)
+        {
+            onServer = $"{other.Greeting.Connection}";
+        }
+        else
+        {
+            onServer = await FindOnServerAsync(link, attachment.State, target);
+        }
+
+        var kill = Query(onlyQuery ? $"KILL QUERY {onServer}" : $"KILL {onServer}");
+        await runner.RunAsync(kill with { OnlyOn = link });
     }
 
-    private static async Task<string> FindOnServerAsync(ServerLink link, SessionState state, uint target)
+    private static async Task<string> FindOnServerAsync(
+        ServerLink link, SessionState state, uint target)
     {
         _ = await StateReader.ConfirmAsync(link, state); // saves FOUND_ROWS()
-        var found = await link.Add("SELECT CAST(PROCESSLIST_ID AS BINARY) FROM performance_schema.session_account_connect_attrs"
-            + $" WHERE ATTR_NAME = '{IdAttribute}' AND ATTR_VALUE = '{target}' LIMIT 2").RunAsync();
+        var query = "SELECT CAST(PROCESSLIST_ID AS BINARY)"
+            + " FROM performance_schema.session_account_connect_attrs"
+            + $" WHERE ATTR_NAME = '{IdAttribute}' AND ATTR_VALUE = '{target}' LIMIT 2";
+        var found = await link.Add(query).RunAsync();
         return found.Rows.Count == 1 ? found.Text(0) : $"{target}";
     }
 
@@ -247,12 +320,13 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
             proxy.Counters.Closed(reason);
         }
 
-        if (reason is not (null or CloseReasons.EndedByServer))
+        var isClosedByProxy = reason is not (null or CloseReasons.EndedByServer);
+        if (isClosedByProxy)
         {
             _attachment?.LoseLocks();
         }
 
-        if (reason is not (null or CloseReasons.EndedByServer or CloseReasons.ProxyStops or CloseReasons.NoLeader))
+        if (isClosedByProxy && reason is not (CloseReasons.ProxyStops or CloseReasons.NoLeader))
         {
             proxy.Options.Log($"closed {this}: {reason}{detail}");
         }
@@ -260,7 +334,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         if (error is not null)
         {
             client.Output.Whole(error.Payload);
-            await client.FlushAsync().AsTask().WaitAsync(LoginTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await client.FlushAsync().AsTask().WaitAsync(LoginTimeout).WithoutThrowing();
         }
     }
 }

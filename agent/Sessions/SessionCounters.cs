@@ -15,9 +15,15 @@ internal sealed class SessionCounters
 
     public void Closed(string reason) => _closed.AddOrUpdate(reason, 1, (_, known) => known + 1);
 
-    public void Interrupted(string outcome, int count = 1) => _interrupted.AddOrUpdate(outcome, count, (_, known) => known + count);
+    public void Interrupted(string outcome, int count = 1) =>
+        _interrupted.AddOrUpdate(outcome, count, (_, known) => known + count);
 
     public SessionProxyView View(string name, int port, long clients, long pinned) => new(
-        name, port, clients, pinned, Interlocked.Read(ref _moved), _closed.ToArray().ToImmutableSortedDictionary(),
+        name,
+        port,
+        clients,
+        pinned,
+        Interlocked.Read(ref _moved),
+        _closed.ToArray().ToImmutableSortedDictionary(),
         _interrupted.ToArray().ToImmutableSortedDictionary());
 }

@@ -28,12 +28,13 @@ internal sealed class SessionProxy : IDisposable
     private int _clients;
     private Instant _followersDue = Instant.Zero;
     private Instant _stopAt = Instant.Never;
-    private (Instant NextLook, string? Names) _replaced = (Instant.Zero, null);
+    private Instant _librariesDue = Instant.Zero;
+    private string? _replacedLibraries;
 
     public SessionProxy(SessionProxyOptions options)
     {
         Options = options;
-        Jobs = new JobLocks(_run, SendReports, lost => Attachments.ToList().ForEach(attachment => attachment.LockLost(lost)));
+        Jobs = new JobLocks(_run, SendReports, LockLost);
         Cluster = new ClusterWatch(options, Jobs, GateChanged, _ends.Token);
         Agents = new AgentQuestions(Cluster);
         _report = Report();
@@ -49,7 +50,8 @@ internal sealed class SessionProxy : IDisposable
     public JobLocks Jobs { get; }
 
     /// <summary>See <see cref="ClientLogin.Accepted"/>.</summary>
-    public Recent<(string User, IPAddress? From), byte[]> Passwords { get; } = new(TimeSpan.FromSeconds(10));
+    public Recent<(string User, IPAddress? From), byte[]> Passwords { get; } =
+        new(TimeSpan.FromSeconds(10));
 
     public FreeLinks FreeLinks { get; } = new();
 
@@ -82,7 +84,8 @@ internal sealed class SessionProxy : IDisposable
 
     public int Clients => Volatile.Read(ref _clients);
 
-    private IEnumerable<Attachment> Attachments => _sessions.Select(s => s.Value.Attachment).OfType<Attachment>();
+    private IEnumerable<Attachment> Attachments =>
+        _sessions.Select(s => s.Value.Attachment).OfType<Attachment>();
 
     public ProxySession? Find(uint id) => _sessions.GetValueOrDefault(id);
 
@@ -94,29 +97,44 @@ internal sealed class SessionProxy : IDisposable
         }
     }
 
-    public SessionClosedException NoLeader(string problem) => new(CloseReasons.NoLeader, SqlError.Of(
-        SqlError.Shutdown, null,
-        $"No leader has served for {Options.Wait.TotalSeconds:0.#} s{(problem.Length > 0 ? $" ({problem})" : "")}; see 'mysqlha status'"));
+    public SessionClosedException NoLeader(string problem)
+    {
+        var seconds = Options.Wait.TotalSeconds;
+        var cause = problem.Length > 0 ? $" ({problem})" : "";
+        var text = $"No leader has served for {seconds:0.#} s{cause}; see 'mysqlha status'";
+        return new(CloseReasons.NoLeader, SqlError.Of(SqlError.Shutdown, state: null, text));
+    }
 
     public async ValueTask<Greeting> GreetingAsync()
     {
-        var (deadline, problem) = (Clock.Now + Options.Wait, "");
+        var deadline = Clock.Now + Options.Wait;
+        var problem = "";
         while (Greeting is null)
         {
-            var news = Clock.Now < deadline ? Cluster.News : throw NoLeader(problem);
+            if (Clock.Now >= deadline)
+            {
+                throw NoLeader(problem);
+            }
+
+            var news = Cluster.News;
             try
             {
                 using var timeout = new CancellationTokenSource(3 * Heartbeat);
-                using var link = Cluster.Gate.Leader is { } leader ? await ServerLink.ConnectAsync(leader, timeout.Token) : null;
-                Greeting ??= link?.Greeting;
+                if (Cluster.Gate.Leader is { } leader)
+                {
+                    using var link = await ServerLink.ConnectAsync(leader, timeout.Token);
+                    Greeting ??= link.Greeting;
+                }
             }
             catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
             {
                 problem = e.Message;
             }
 
-            await (Greeting is null ? news.WaitAsync(Heartbeat) : Task.CompletedTask)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (Greeting is null)
+            {
+                await news.WaitAsync(Heartbeat).WithoutThrowing();
+            }
         }
 
         return Greeting;
@@ -134,7 +152,8 @@ internal sealed class SessionProxy : IDisposable
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
-                await Task.Delay(DrainCheck, CancellationToken.None); // the process may be out of files
+                // The process may be out of files.
+                await Task.Delay(DrainCheck, CancellationToken.None);
             }
         }
     }
@@ -143,7 +162,7 @@ internal sealed class SessionProxy : IDisposable
     public void Beat()
     {
         WatchMachine();
-        _report = Report() with { Replaced = _replaced.Names };
+        _report = Report() with { Replaced = _replacedLibraries };
         SendReports();
         Wake(Attachments.Where(a => a.NeedsTending || !Cluster.Gate.IsOpen));
         Passwords.RemoveExpired();
@@ -184,18 +203,37 @@ internal sealed class SessionProxy : IDisposable
         }
     }
 
+    private static bool HasLongTransaction(ProxySession session) =>
+        session.Attachment is { Obstacle: null, State: { RisksTransaction: true } state }
+        && Clock.Now - state.TransactionSince >= SessionRoute.ShortHold;
+
+    private bool AnnouncesOwnReboot(AgentLink link) =>
+        link.Notice is { Route.Reboots: true } notice && notice.Node.Hex == Options.Node;
+
+    private void LockLost(LockClaim lost)
+    {
+        foreach (var attachment in Attachments.ToList())
+        {
+            attachment.LockLost(lost);
+        }
+    }
+
     private void SendReports()
     {
         // With the lock, no agent gets an older round or older claims after newer ones.
         lock (_reporting)
         {
-            Cluster.Links.ToList().ForEach(link => link.Report(_report with { Locks = Jobs.Own }));
+            foreach (var link in Cluster.Links)
+            {
+                link.Report(_report with { Locks = Jobs.Own });
+            }
         }
     }
 
     private async Task UpdateAsync()
     {
-        if (!await Agents.UpdateAsync())
+        var hasAnswered = await Agents.UpdateAsync();
+        if (!hasAnswered)
         {
             _wasActive = true;
         }
@@ -208,7 +246,7 @@ internal sealed class SessionProxy : IDisposable
 
     private void WatchMachine()
     {
-        if (!IsLeaving && Cluster.Links.Any(link => link.Notice is { Route.Reboots: true } notice && notice.Node.Hex == Options.Node))
+        if (!IsLeaving && Cluster.Links.Any(AnnouncesOwnReboot))
         {
             Options.Log("the machine is about to reboot, so each session is closed between two transactions");
             _stopAt = Clock.Now + PoolTime;
@@ -219,19 +257,23 @@ internal sealed class SessionProxy : IDisposable
             Stop();
         }
 
-        if (Options.Node.Length > 0 && Clock.Now >= _replaced.NextLook)
+        if (Options.Node.Length > 0 && Clock.Now >= _librariesDue)
         {
-            _replaced = (Clock.Now + LibrariesEvery, ReplacedLibraries.Of(Environment.ProcessId));
+            _librariesDue = Clock.Now + LibrariesEvery;
+            _replacedLibraries = ReplacedLibraries.Of(Environment.ProcessId);
         }
     }
 
     private ProxyReport Report()
     {
-        var pinned = _sessions.Select(s => (Session: s.Value, s.Value.Attachment?.Obstacle)).Where(s => s.Obstacle is not null).ToList();
-        var open = _sessions.Values.Where(session => session.Attachment is { Obstacle: null, State: { RisksTransaction: true } state }
-            && Clock.Now - state.TransactionSince >= SessionRoute.ShortHold).ToList();
+        var pinned = _sessions
+            .Select(s => (Session: s.Value, s.Value.Attachment?.Obstacle))
+            .Where(s => s.Obstacle is not null)
+            .ToList();
+        var open = _sessions.Values.Where(HasLongTransaction).ToList();
         var view = Counters.View(Options.Name, Options.Listen.Port, Clients, pinned.Count);
-        return new ProxyReport(_run, Options.Node, 0, view, [.. pinned.Take(MostNamed).Select(s => $"{s.Session} ({s.Obstacle})")])
+        var pinnedNames = pinned.Take(MostNamed).Select(s => $"{s.Session} ({s.Obstacle})");
+        return new ProxyReport(_run, Options.Node, Round: 0, view, [.. pinnedNames])
         {
             Open = [.. open.Take(MostNamed).Select(session => $"{session}")],
             OpenCount = open.Count,
@@ -252,11 +294,13 @@ internal sealed class SessionProxy : IDisposable
                 return;
             }
 
-            do
+            var isAdded = false;
+            while (!isAdded)
             {
                 id = (uint)RandomNumberGenerator.GetInt32(ProxySession.FirstId, int.MaxValue);
+                isAdded = _sessions.TryAdd(id, new ProxySession(this, client, id));
             }
-            while (!_sessions.TryAdd(id, new ProxySession(this, client, id)));
+
             await _sessions[id].RunAsync();
         }
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -279,48 +323,62 @@ internal sealed class SessionProxy : IDisposable
     {
         if (gate.Drain is { } drain && drain != before.Drain)
         {
-            var settled = Settled = new Wakeup();
+            var settled = new Wakeup();
+            Settled = settled;
             _ = Task.Run(() => DrainAsync(drain, settled));
             return;
         }
 
-        _ = Task.Run(async () =>
-        {
-            Wake(Attachments);
-            if (gate.Term != before.Term && gate.Leader is { } leader)
-            {
-                var role = leader.IsSource() ? "is the link's source" : $"leads epoch {SessionTerms.EpochOf(gate.Term)}";
-                Options.Log($"{leader.Name} {role}");
+        _ = Task.Run(() => FollowGateAsync(before, gate));
+    }
 
-                // Idle sessions follow too, so that they keep one of the server's connections, and KILL finds them.
-                var limit = new ParallelOptions { MaxDegreeOfParallelism = IdleAtOnce };
-                await Parallel.ForEachAsync(Attachments, limit, (attachment, _) => new ValueTask(attachment.AttachSoonAsync()));
-            }
-        });
+    private async Task FollowGateAsync(Gate before, Gate gate)
+    {
+        Wake(Attachments);
+        if (gate.Term == before.Term || gate.Leader is not { } leader)
+        {
+            return;
+        }
+
+        var role = leader.IsSource()
+            ? "is the link's source"
+            : $"leads epoch {SessionTerms.EpochOf(gate.Term)}";
+        Options.Log($"{leader.Name} {role}");
+
+        // Idle sessions follow too, so that they keep one of the server's connections, and KILL finds them.
+        var limit = new ParallelOptions { MaxDegreeOfParallelism = IdleAtOnce };
+        await Parallel.ForEachAsync(
+            Attachments, limit, (attachment, _) => new ValueTask(attachment.AttachSoonAsync()));
     }
 
     private async Task DrainAsync(Drain drain, Wakeup settled)
     {
-        await using var timer = new Timer(
-            _ =>
-            {
-                Wake(Attachments.Where(a => !a.Drain.HasDone(drain)));
-                settled.Set();
-            },
-            null, TimeSpan.Zero, DrainCheck);
+        await using var timer = new Timer(_ => WakeUnsettled(), null, TimeSpan.Zero, DrainCheck);
         foreach (var (id, session) in _sessions.ToArray())
         {
-            while (Cluster.Gate.Drain == drain && _sessions.ContainsKey(id) && session.Attachment?.Drain.HasDone(drain) == false)
+            while (Cluster.Gate.Drain == drain && IsUnsettled(id, session))
             {
                 await settled.WaitAsync();
             }
         }
 
-        foreach (var link in Cluster.Links.Where(l => Cluster.Gate.Drain == drain && l.Notice?.Node == drain.Agent.Notice?.Node))
+        foreach (var link in Cluster.Links)
         {
-            link.Round = drain.Round;
+            if (Cluster.Gate.Drain == drain && link.Notice?.Node == drain.Agent.Notice?.Node)
+            {
+                link.Round = drain.Round;
+            }
         }
 
         SendReports();
+
+        bool IsUnsettled(uint id, ProxySession session) =>
+            _sessions.ContainsKey(id) && session.Attachment?.Drain.HasDone(drain) == false;
+
+        void WakeUnsettled()
+        {
+            Wake(Attachments.Where(a => !a.Drain.HasDone(drain)));
+            settled.Set();
+        }
     }
 }

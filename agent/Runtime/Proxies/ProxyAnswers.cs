@@ -49,8 +49,15 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
     public async ValueTask DisposeAsync()
     {
         Evidence.Dispose();
-        await (_source?.DisposeAsync() ?? default);
-        await (_local.IsValueCreated ? _local.Value.DisposeAsync() : default);
+        if (_source is { } source)
+        {
+            await source.DisposeAsync();
+        }
+
+        if (_local.IsValueCreated)
+        {
+            await _local.Value.DisposeAsync();
+        }
     }
 
     /// <summary>Null: no source takes the writes.</summary>

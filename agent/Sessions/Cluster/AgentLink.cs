@@ -9,10 +9,12 @@ namespace MySqlHa.Sessions;
 
 /// <summary>How a proxy authenticates to agents, and verifies them.</summary>
 /// <param name="ServerName">The name to request in the TLS handshake; null: that of the address.</param>
-internal sealed record AgentAccess(string Token, string? ServerName, SslClientAuthenticationOptions Tls);
+internal sealed record AgentAccess(
+    string Token, string? ServerName, SslClientAuthenticationOptions Tls);
 
 /// <summary>The connection to one agent, which is opened again whenever it ends.</summary>
-internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options, Action<AgentLink> changed)
+internal sealed class AgentLink(
+    DnsEndPoint address, SessionProxyOptions options, Action<AgentLink> changed)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(0.2);
@@ -33,18 +35,26 @@ internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options
     /// <summary>The node has left the cluster.</summary>
     public bool IsDismissed { get; set; }
 
-    public void Report(ProxyReport report) => _socket?.Send(new ProxyMessage { Report = report with { Round = Round } });
+    public void Report(ProxyReport report) =>
+        _socket?.Send(new ProxyMessage { Report = report with { Round = Round } });
 
     /// <summary>Null: no answer came.</summary>
-    public async Task<AgentMessage?> AskAsync(ProxyMessage question, TimeSpan? timeout = null, CancellationToken cancellation = default)
+    public async Task<AgentMessage?> AskAsync(
+        ProxyMessage question, TimeSpan? timeout = null, CancellationToken cancellation = default)
     {
         var call = Interlocked.Increment(ref _lastCall);
-        var answer = _calls[call] = new TaskCompletionSource<AgentMessage?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var answer = new TaskCompletionSource<AgentMessage?>(
+            TaskCreationOptions.RunContinuationsAsynchronously);
+        _calls[call] = answer;
         try
         {
-            var socket = _socket;
-            socket?.Send(question with { Call = call });
-            return socket is null ? null : await answer.Task.WaitAsync(timeout ?? AnswerTimeout, cancellation);
+            if (_socket is not { } socket)
+            {
+                return null;
+            }
+
+            socket.Send(question with { Call = call });
+            return await answer.Task.WaitAsync(timeout ?? AnswerTimeout, cancellation);
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
@@ -65,32 +75,51 @@ internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options
             try
             {
                 await ConnectAsync(socket, stopping);
-                (Refusal, Round, logged) = (null, 0, "");
+                Refusal = null;
+                Round = 0;
+                logged = "";
                 _socket = new(socket, ProxyJson.Default.AgentMessage, ProxyJson.Default.ProxyMessage);
                 await _socket.RunAsync(Receive, stopping);
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                Refusal = RefusalIn(e, socket.HttpStatusCode) is { } why ? $"the agent at {address.Host}:{address.Port} {why}" : null;
-                var cause = e is OperationCanceledException ? "timed out" : PlainText.OneLine(e.GetBaseException().Message);
-                var problem = Refusal ?? $"the agent at {address.Host}:{address.Port} does not answer: {cause}";
+                var agent = $"the agent at {address.Host}:{address.Port}";
+                Refusal = RefusalIn(e, socket.HttpStatusCode) is { } why ? $"{agent} {why}" : null;
+                var problem = Refusal ?? $"{agent} does not answer: {CauseOf(e)}";
                 if (problem != logged && !stopping.IsCancellationRequested)
                 {
-                    options.Log(logged = problem);
+                    logged = problem;
+                    options.Log(problem);
                 }
             }
 
-            (_socket, Notice) = (null, null);
-            _calls.Values.ToList().ForEach(call => call.TrySetResult(null));
-            changed(this);
-            await Task.Delay(Refusal is null ? Retry : RetryRefused, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Disconnected();
+            await Task.Delay(Refusal is null ? Retry : RetryRefused, stopping).WithoutThrowing();
         }
     }
 
+    private void Disconnected()
+    {
+        _socket = null;
+        Notice = null;
+        foreach (var call in _calls.Values)
+        {
+            _ = call.TrySetResult(null);
+        }
+
+        changed(this);
+    }
+
+    private static string CauseOf(Exception e) => e is OperationCanceledException
+        ? "timed out"
+        : PlainText.OneLine(e.GetBaseException().Message);
+
     private static string? RefusalIn(Exception e, HttpStatusCode status) => status switch
     {
-        HttpStatusCode.Unauthorized => "does not know the token; add its line to the api.tokens file, or upgrade the agent",
-        HttpStatusCode.Forbidden => "refuses the token's role; make a token with 'mysqlha token new --role proxy'",
+        HttpStatusCode.Unauthorized =>
+            "does not know the token; add its line to the api.tokens file, or upgrade the agent",
+        HttpStatusCode.Forbidden =>
+            "refuses the token's role; make a token with 'mysqlha token new --role proxy'",
         HttpStatusCode.NotFound => "is too old for session proxies; upgrade it",
         _ => e.InnerException?.InnerException is AuthenticationException
             ? "shows a certificate that cannot be verified; pass the cluster's CA with --ca, and the node's own address with --address"
@@ -100,8 +129,13 @@ internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options
     private async Task ConnectAsync(ClientWebSocket socket, CancellationToken stopping)
     {
         var access = options.Access();
-        using var http = new HttpMessageInvoker(
-            new SocketsHttpHandler { SslOptions = access.Tls, UseProxy = false, AllowAutoRedirect = false });
+        var handler = new SocketsHttpHandler
+        {
+            SslOptions = access.Tls,
+            UseProxy = false,
+            AllowAutoRedirect = false,
+        };
+        using var http = new HttpMessageInvoker(handler);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         timeout.CancelAfter(AnswerTimeout);
         socket.Options.CollectHttpResponseDetails = true;
@@ -111,7 +145,8 @@ internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options
             socket.Options.SetRequestHeader("Host", name);
         }
 
-        await socket.ConnectAsync(new UriBuilder("wss", address.Host, address.Port, "proxy").Uri, http, timeout.Token);
+        var uri = new UriBuilder("wss", address.Host, address.Port, "proxy").Uri;
+        await socket.ConnectAsync(uri, http, timeout.Token);
     }
 
     private void Receive(AgentMessage message)

@@ -31,7 +31,8 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         if (Accounts.Find(user) is not { } facts)
         {
             var question = new ProxyMessage { Account = new AccountQuestion(user) };
-            facts = await AskAnyAsync(question, answer => answer.Account, Brief) ?? AccountFacts.Unknown;
+            facts = await AskAnyAsync(question, answer => answer.Account, Brief)
+                ?? AccountFacts.Unknown;
             Accounts.Keep(user, facts);
         }
 
@@ -49,16 +50,19 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         while (Clock.Now < deadline && SessionTerms.StayInCluster(lost.Term, cluster.Gate.Term))
         {
             var news = cluster.News;
+            var age = Clock.Now - lost.OpenedAt;
             var question = new OutcomeQuestion(
-                epoch, lost.Server.Uuid, lost.Executed, lost.Greeting.Connection, mark, Clock.Now - lost.OpenedAt);
-            if (cluster.LinkOf(cluster.Gate.Leader) is { Notice.Route: { Established: true } route } leader && route.Epoch > epoch
-                && SessionTerms.StayInCluster(lost.Term, cluster.TermOf(leader))
-                && await leader.AskAsync(new ProxyMessage { Outcome = question }) is { Outcome: { } outcome })
+                epoch, lost.Server.Uuid, lost.Executed, lost.Greeting.Connection, mark, age);
+            if (EstablishedLeaderAfter(lost.Term) is { } leader)
             {
-                return outcome;
+                var answer = await leader.AskAsync(new ProxyMessage { Outcome = question });
+                if (answer is { Outcome: { } outcome })
+                {
+                    return outcome;
+                }
             }
 
-            await news.WaitAsync(SessionProxy.Heartbeat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await news.WaitAsync(SessionProxy.Heartbeat).WithoutThrowing();
         }
 
         return CommitOutcome.Unknown;
@@ -81,7 +85,13 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         await AskLeaderAsync(new ProxyMessage { Inserts = inserts }) is { GenerateIds: true };
 
     /// <summary>Updates the list of hidden state and <see cref="Code"/>. False: the leader's agent did not answer.</summary>
-    public async Task<bool> UpdateAsync() => await Task.WhenAll(_listing.NextAsync(ListAsync), UpdateCodeAsync()) is [true, true];
+    public async Task<bool> UpdateAsync()
+    {
+        var listing = _listing.NextAsync(ListAsync);
+        var indexing = UpdateCodeAsync();
+        var answered = await Task.WhenAll(listing, indexing);
+        return answered is [true, true];
+    }
 
     /// <summary>False: the leader's agent did not answer. One that answers may be unable to tell.</summary>
     public Task<bool> UpdateCodeAsync() => _indexing.NextAsync(IndexAsync);
@@ -93,6 +103,23 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         {
             _ = link.AskAsync(new ProxyMessage { Code = Code.Version });
         }
+    }
+
+    /// <summary>Null: no leader can tell yet what was committed in this term.</summary>
+    private AgentLink? EstablishedLeaderAfter(long term)
+    {
+        var leader = cluster.LinkOf(cluster.Gate.Leader);
+        if (leader is not { Notice.Route: { Established: true } route })
+        {
+            return null;
+        }
+
+        if (route.Epoch <= SessionTerms.EpochOf(term))
+        {
+            return null;
+        }
+
+        return SessionTerms.StayInCluster(term, cluster.TermOf(leader)) ? leader : null;
     }
 
     private async Task<bool> ListAsync()
@@ -114,7 +141,11 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         var answer = await AskLeaderAsync(new ProxyMessage { Code = Code.Version });
         if (answer is { Code: { } code })
         {
-            Code = code.Objects is null ? Code : new CodeIndex(code.Version, code.Objects);
+            if (code.Objects is not null)
+            {
+                Code = new CodeIndex(code.Version, code.Objects);
+            }
+
             Interlocked.MemoryBarrier();
             CodeAt = asked;
         }
@@ -122,21 +153,29 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         return answer is not null;
     }
 
-    private async Task<AgentMessage?> AskLeaderAsync(ProxyMessage question, TimeSpan? timeout = null)
+    private async Task<AgentMessage?> AskLeaderAsync(
+        ProxyMessage question, TimeSpan? timeout = null)
     {
         var gate = cluster.Gate;
-        return cluster.LinkOf(gate.Leader) is { } leader ? await leader.AskAsync(question, timeout, gate.Closing) : null;
+        if (cluster.LinkOf(gate.Leader) is not { } leader)
+        {
+            return null;
+        }
+
+        return await leader.AskAsync(question, timeout, gate.Closing);
     }
 
     /// <summary>While the leader's agent is away, a follower's answers.</summary>
-    private async Task<T?> AskAnyAsync<T>(ProxyMessage question, Func<AgentMessage, T?> part, TimeSpan? timeout = null)
+    private async Task<T?> AskAnyAsync<T>(
+        ProxyMessage question, Func<AgentMessage, T?> part, TimeSpan? timeout = null)
         where T : class
     {
         var gate = cluster.Gate;
         var current = cluster.Links.Where(l => cluster.TermOf(l) >= gate.Term);
         foreach (var link in current.OrderBy(l => l.Notice?.Node != gate.Leader?.Node))
         {
-            if (await link.AskAsync(question, timeout) is { } answer && part(answer) is { } found)
+            var answer = await link.AskAsync(question, timeout);
+            if (answer is not null && part(answer) is { } found)
             {
                 return found;
             }

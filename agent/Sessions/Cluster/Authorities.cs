@@ -17,7 +17,8 @@ internal sealed class Authorities(string pem)
     {
         TargetHost = serverName,
         CertificateChainPolicy = Policy(),
-        RemoteCertificateValidationCallback = (_, shown, _, _) => shown is X509Certificate2 certificate && isTrusted(certificate),
+        RemoteCertificateValidationCallback = (_, shown, _, _) =>
+            shown is X509Certificate2 certificate && isTrusted(certificate),
     };
 
     public bool Issued(X509Certificate2 shown, string subject)
@@ -30,7 +31,18 @@ internal sealed class Authorities(string pem)
 
         using var chain = new X509Chain { ChainPolicy = Policy() };
         chain.ChainPolicy.CustomTrustStore.ImportFromPem(pem);
-        return shown.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == subject && chain.Build(shown) && (_issued[key] = true);
+        if (shown.GetNameInfo(X509NameType.SimpleName, forIssuer: false) != subject)
+        {
+            return false;
+        }
+
+        var isIssued = chain.Build(shown);
+        if (isIssued)
+        {
+            _issued[key] = true;
+        }
+
+        return isIssued;
     }
 
     /// <summary>As between nodes, a wrong clock does not make a certificate invalid.</summary>

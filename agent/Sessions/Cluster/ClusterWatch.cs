@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using MySqlHa.Model;
 using MySqlHa.Transport;
 
@@ -9,7 +10,11 @@ namespace MySqlHa.Sessions;
 
 /// <summary>Listens to all agents, and joins their notices into one <see cref="Gate"/>. Thread-safe.</summary>
 /// <param name="changed">Gets the gate before and after a change.</param>
-internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, Action<Gate, Gate> changed, CancellationToken stopping)
+internal sealed class ClusterWatch(
+    SessionProxyOptions options,
+    JobLocks jobs,
+    Action<Gate, Gate> changed,
+    CancellationToken stopping)
     : IDisposable
 {
     private readonly Lock _lock = new();
@@ -17,7 +22,7 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
     private readonly ConcurrentDictionary<string, KnownServer> _servers = new();
     private readonly ConcurrentDictionary<NodeId, string> _ownersCertificates = new();
     private CancellationTokenSource _closing = new();
-    private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _news = NewSignal();
     private volatile Authorities _authorities = new("");
     private volatile RemoteCertificateValidationCallback _isSource = (_, _, _, _) => false;
     private volatile SessionTerms _terms = new();
@@ -38,28 +43,66 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
 
     public void Start() => Connect(options.Agents);
 
-    public KnownServer Server(string uuid) => _servers.GetOrAdd(uuid, static known => new KnownServer(known));
+    public KnownServer Server(string uuid) =>
+        _servers.GetOrAdd(uuid, static known => new KnownServer(known));
 
     /// <summary>
     /// Passwords go only to a server with a certificate of the cluster, or with the one that its agent has named. A link's source is
     /// verified as the link verifies it.
     /// </summary>
-    public SslClientAuthenticationOptions TlsFor(RouteTarget target) => target.IsSource()
-        ? new SslClientAuthenticationOptions { TargetHost = target.Name, RemoteCertificateValidationCallback = _isSource }
-        : Authorities.Verifying(
-            $"{target.Node.Hex}.mysqlha",
-            shown => _authorities.Issued(shown, MysqldCertificate.Subject)
-                || shown.GetCertHashString(HashAlgorithmName.SHA256) == _ownersCertificates.GetValueOrDefault(target.Node));
+    public SslClientAuthenticationOptions TlsFor(RouteTarget target)
+    {
+        if (target.IsSource())
+        {
+            return new SslClientAuthenticationOptions
+            {
+                TargetHost = target.Name,
+                RemoteCertificateValidationCallback = _isSource,
+            };
+        }
+
+        var serverName = $"{target.Node.Hex}.mysqlha";
+        return Authorities.Verifying(serverName, shown => IsTrusted(shown, target.Node));
+    }
 
     public long TermOf(AgentLink link) => link.Notice is { } notice ? _terms.Of(notice.Route) : -1;
 
     public void Dispose() => _closing.Dispose();
 
     /// <summary>The agent that speaks for a server. Any agent does so for a link's source, and first the one that drains it.</summary>
-    public AgentLink? LinkOf(RouteTarget? node) => node is null ? null
-        : node.IsSource() ? Links.MaxBy(link => (TermOf(link), link.Notice?.Route.Step > DrainStep.None))
-        : _gate.Drain?.Agent is { } draining && draining.Notice?.Node == node.Node ? draining
-        : Links.FirstOrDefault(link => link.Notice?.Node == node.Node);
+    public AgentLink? LinkOf(RouteTarget? node)
+    {
+        if (node is null)
+        {
+            return null;
+        }
+
+        if (node.IsSource())
+        {
+            return Links.MaxBy(link => (TermOf(link), link.Notice?.Route.Step > DrainStep.None));
+        }
+
+        if (_gate.Drain?.Agent is { } draining && draining.Notice?.Node == node.Node)
+        {
+            return draining;
+        }
+
+        return Links.FirstOrDefault(link => link.Notice?.Node == node.Node);
+    }
+
+    private static TaskCompletionSource NewSignal() =>
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private bool IsTrusted(X509Certificate2 shown, NodeId node)
+    {
+        if (_authorities.Issued(shown, MysqldCertificate.Subject))
+        {
+            return true;
+        }
+
+        var fingerprint = shown.GetCertHashString(HashAlgorithmName.SHA256);
+        return fingerprint == _ownersCertificates.GetValueOrDefault(node);
+    }
 
     private void Connect(IEnumerable<DnsEndPoint> addresses)
     {
@@ -77,29 +120,71 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
     {
         lock (_lock)
         {
-            var (before, gate) = (_gate, _gate);
+            var before = _gate;
+            var gate = before;
             var wasOpen = before.IsOpen;
-            HeardAt = from.Notice is null ? HeardAt : Clock.Now;
-            if (from.Notice is { Route.Cluster.Length: > 0 } notice && !stopping.IsCancellationRequested
-                && (notice.Route.Cluster == gate.Cluster || gate.Cluster == "" || Links.All(l => l.Notice?.Route.Cluster != gate.Cluster)))
+            if (from.Notice is not null)
             {
-                gate = Follow(gate.Cluster == notice.Route.Cluster ? gate : Replace(notice.Route.Cluster, 0, null), notice);
+                HeardAt = Clock.Now;
             }
 
-            // A hold ends with the connection to the agent that asked for it.
-            var drain = LinkOf(gate.Leader) is { Notice.Route: { Step: not DrainStep.None } route } leader
-                && TermOf(leader) == gate.Term
-                ? new Drain(leader, route.Round, route.Step, route.Wait, route.Next)
-                : null;
-            DrainSince = drain == gate.Drain ? DrainSince : Clock.Now;
-            _gate = gate = drain == gate.Drain ? gate : gate with { Drain = drain };
+            if (from.Notice is { Route.Cluster: { Length: > 0 } cluster } notice && Follows(cluster))
+            {
+                if (cluster != gate.Cluster)
+                {
+                    gate = Replace(cluster, term: 0, leader: null);
+                }
+
+                gate = Follow(gate, notice);
+            }
+
+            var drain = DrainOf(gate);
+            if (drain != gate.Drain)
+            {
+                DrainSince = Clock.Now;
+                gate = gate with { Drain = drain };
+            }
+
+            _gate = gate;
             if (gate != before || gate.IsOpen != wasOpen)
             {
                 changed(before, gate);
             }
 
-            Interlocked.Exchange(ref _news, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+            var news = Interlocked.Exchange(ref _news, NewSignal());
+            news.SetResult();
         }
+    }
+
+    /// <summary>Another cluster is followed only when no agent of the present one is heard.</summary>
+    private bool Follows(string cluster)
+    {
+        if (stopping.IsCancellationRequested)
+        {
+            return false;
+        }
+
+        var present = _gate.Cluster;
+        if (cluster == present || present == "")
+        {
+            return true;
+        }
+
+        return Links.All(link => link.Notice?.Route.Cluster != present);
+    }
+
+    /// <summary>A hold ends with the connection to the agent that asked for it.</summary>
+    private Drain? DrainOf(Gate gate)
+    {
+        var leader = LinkOf(gate.Leader);
+        if (leader is not { Notice.Route: { Step: not DrainStep.None } route })
+        {
+            return null;
+        }
+
+        return TermOf(leader) == gate.Term
+            ? new Drain(leader, route.Round, route.Step, route.Wait, route.Next)
+            : null;
     }
 
     private Gate Follow(Gate gate, AgentNotice notice)
@@ -107,29 +192,41 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
         jobs.Heard(notice.Locks ?? []);
         var route = notice.Route;
         _terms.Heard(route);
-        var (term, source) = (_terms.Of(route), route.Link?.Source);
-        if (term > gate.Term && source is not null && notice.SourceAuthority is { } pem)
+        var term = _terms.Of(route);
+        var source = route.Link?.Source;
+        var isLaterTerm = term > gate.Term;
+        var closesPresentTerm = term == gate.Term && route.Closed && source is null;
+        if (isLaterTerm && source is not null && notice.SourceAuthority is { } pem)
         {
-            _isSource = pem.Length > 0 ? SourceTrust.Of(source.Name, pem) : (_, shown, _, _) => shown is not null;
+            _isSource = pem.Length > 0
+                ? SourceTrust.Of(source.Name, pem)
+                : (_, shown, _, _) => shown is not null;
         }
 
-        if (term > gate.Term && (source ?? route.Writer) is { } writer)
+        if (isLaterTerm && (source ?? route.Writer) is { } writer)
         {
             gate = Replace(route.Cluster, term, writer);
         }
-        else if (term > gate.Term || (term == gate.Term && route.Closed && source is null))
+        else if (isLaterTerm || closesPresentTerm)
         {
             _changesDirection |= route.Link?.ChangesDirection == true;
             _ = _closing.CancelAsync();
         }
 
+        LearnMembers(gate, notice);
+        return gate;
+    }
+
+    private void LearnMembers(Gate gate, AgentNotice notice)
+    {
         if (notice.OwnersCertificate.Length > 0)
         {
             _ownersCertificates[notice.Node] = notice.OwnersCertificate;
         }
 
         var members = notice.Members.Select(m => new DnsEndPoint(m.Host, m.HttpPort)).ToList();
-        if (notice.Node == gate.Leader?.Node)
+        var isFromLeader = notice.Node == gate.Leader?.Node;
+        if (isFromLeader)
         {
             Server(notice.ServerUuid).Committed(notice.Newest);
             foreach (var gone in _links.Keys.Except(members).Except(options.Agents))
@@ -140,23 +237,30 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
         }
 
         var lacksLeadersAgent = gate.LeadsToSource || LinkOf(gate.Leader) is null;
-        if (notice.Node == gate.Leader?.Node || lacksLeadersAgent || gate.Closing.IsCancellationRequested)
+        if (isFromLeader || lacksLeadersAgent || gate.Closing.IsCancellationRequested)
         {
-            _authorities = notice.Authority == _authorities.Pem ? _authorities : new Authorities(notice.Authority);
+            if (notice.Authority != _authorities.Pem)
+            {
+                _authorities = new Authorities(notice.Authority);
+            }
+
             Connect(members);
         }
-
-        return gate;
     }
 
     private Gate Replace(string cluster, long term, RouteTarget? leader)
     {
         _ = _closing.CancelAsync();
         _closing = new CancellationTokenSource();
-        _terms = leader is null ? new SessionTerms() : _terms;
+        if (leader is null)
+        {
+            _terms = new SessionTerms();
+        }
+
         var involvesSource = _gate.LeadsToSource || leader?.IsSource() == true;
         var keepsCommits = cluster == _gate.Cluster && (_changesDirection || !involvesSource);
         _changesDirection = false;
-        return new Gate(cluster, term, leader, null, _closing.Token) { Lineage = _gate.Lineage + (keepsCommits ? 0 : 1) };
+        var lineage = keepsCommits ? _gate.Lineage : _gate.Lineage + 1;
+        return new Gate(cluster, term, leader, Drain: null, _closing.Token) { Lineage = lineage };
     }
 }

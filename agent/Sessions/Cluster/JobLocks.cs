@@ -44,8 +44,10 @@ internal sealed class JobLocks(Guid run, Action publish, Action<LockClaim> close
     {
         lock (_lock)
         {
-            _losses.Add((new LockClaim(job, term, ++_lastLoss), Clock.Now));
-            close(_losses[^1].Claim);
+            _lastLoss++;
+            var loss = new LockClaim(job, term, _lastLoss);
+            _losses.Add((loss, Clock.Now));
+            close(loss);
             Publish();
         }
     }
@@ -56,8 +58,14 @@ internal sealed class JobLocks(Guid run, Action publish, Action<LockClaim> close
     {
         lock (_lock)
         {
-            return _others.Values.SelectMany(other => other.Said.Claims).Concat(_holders.Values)
-                .Any(claim => claim.Loss == 0 && claim.Term >= since && claim.Term < present && claim.Job.IsRelatedTo(job));
+            var ofOthers = _others.Values.SelectMany(other => other.Said.Claims);
+            return ofOthers.Concat(_holders.Values).Any(IsOnItsWay);
+        }
+
+        bool IsOnItsWay(LockClaim claim)
+        {
+            var isOnEarlierLeader = claim.Term >= since && claim.Term < present;
+            return claim.Loss == 0 && isOnEarlierLeader && claim.Job.IsRelatedTo(job);
         }
     }
 
@@ -69,7 +77,9 @@ internal sealed class JobLocks(Guid run, Action publish, Action<LockClaim> close
             {
                 var known = _others.GetValueOrDefault(said.Run).Said;
                 var newest = known?.Version >= said.Version ? known : said;
-                newest.Claims.Where(claim => claim.Loss > 0).Except(known?.Claims ?? []).ToList().ForEach(close);
+                var losses = newest.Claims.Where(claim => claim.Loss > 0);
+                var newLosses = losses.Except(known?.Claims ?? []).ToList();
+                newLosses.ForEach(close);
                 _others[said.Run] = (newest, Clock.Now);
             }
         }
@@ -81,13 +91,17 @@ internal sealed class JobLocks(Guid run, Action publish, Action<LockClaim> close
     {
         lock (_lock)
         {
-            foreach (var (silent, other) in _others.Where(other => heardAt - other.Value.At > Memory).ToList())
+            var silent = _others.Where(other => heardAt - other.Value.At > Memory).ToList();
+            foreach (var (otherRun, other) in silent)
             {
-                other.Said.Claims.Where(claim => claim.Loss == 0 && claim.Term < term).ToList().ForEach(close);
-                _ = _others.Remove(silent);
+                var held = other.Said.Claims.Where(claim => claim.Loss == 0);
+                var lost = held.Where(claim => claim.Term < term).ToList();
+                lost.ForEach(close);
+                _ = _others.Remove(otherRun);
             }
 
-            if (_losses.RemoveAll(loss => heardAt - loss.At > Memory) > 0)
+            var forgotten = _losses.RemoveAll(loss => heardAt - loss.At > Memory);
+            if (forgotten > 0)
             {
                 Publish();
             }

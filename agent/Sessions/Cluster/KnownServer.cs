@@ -24,10 +24,18 @@ internal sealed class KnownServer(string uuid)
         }
     }
 
-    public void Listed(HiddenState state, Instant asked) => _hidden = _hidden?.Asked > asked ? _hidden : new Listing(state, asked);
+    public void Listed(HiddenState state, Instant asked)
+    {
+        var hasNewerList = _hidden?.Asked > asked;
+        if (!hasNewerList)
+        {
+            _hidden = new Listing(state, asked);
+        }
+    }
 
     /// <summary>The agent's last list; null: it may be older than this.</summary>
-    public HiddenState? HiddenSince(Instant since) => _hidden is { } listing && listing.Asked > since ? listing.State : null;
+    public HiddenState? HiddenSince(Instant since) =>
+        _hidden is { } listing && listing.Asked > since ? listing.State : null;
 
     private sealed record Listing(HiddenState State, Instant Asked);
 }

@@ -7,7 +7,8 @@ using System.Threading.Channels;
 namespace MySqlHa.Sessions;
 
 /// <summary>JSON messages over a WebSocket, between a proxy and an agent. Both sides send at least once in a heartbeat.</summary>
-internal sealed class MessageSocket<TIn, TOut>(WebSocket socket, JsonTypeInfo<TIn> incoming, JsonTypeInfo<TOut> outgoing)
+internal sealed class MessageSocket<TIn, TOut>(
+    WebSocket socket, JsonTypeInfo<TIn> incoming, JsonTypeInfo<TOut> outgoing)
 {
     private const int LongestMessage = 8 << 20;
     private const int MostQueued = 100_000;
@@ -32,8 +33,8 @@ internal sealed class MessageSocket<TIn, TOut>(WebSocket socket, JsonTypeInfo<TI
         {
             await Task.WhenAll(both);
         }
-        catch (Exception e) when (e is WebSocketException or IOException or JsonException or OperationCanceledException
-            or ObjectDisposedException)
+        catch (Exception e) when (e is WebSocketException or IOException or JsonException
+            or OperationCanceledException or ObjectDisposedException)
         {
             // The proxy connects again.
         }
@@ -49,7 +50,9 @@ internal sealed class MessageSocket<TIn, TOut>(WebSocket socket, JsonTypeInfo<TI
             message.Advance(part.Count);
             if (part.EndOfMessage)
             {
-                receive(JsonSerializer.Deserialize(message.WrittenSpan, incoming) ?? throw new JsonException("a message is null"));
+                var received = JsonSerializer.Deserialize(message.WrittenSpan, incoming)
+                    ?? throw new JsonException("a message is null");
+                receive(received);
                 message.ResetWrittenCount();
             }
         }
@@ -59,7 +62,8 @@ internal sealed class MessageSocket<TIn, TOut>(WebSocket socket, JsonTypeInfo<TI
     {
         await foreach (var message in _queue.Reader.ReadAllAsync(ends))
         {
-            await socket.SendAsync(JsonSerializer.SerializeToUtf8Bytes(message, outgoing), WebSocketMessageType.Text, true, ends);
+            var json = JsonSerializer.SerializeToUtf8Bytes(message, outgoing);
+            await socket.SendAsync(json, WebSocketMessageType.Text, endOfMessage: true, ends);
         }
     }
 }

@@ -12,17 +12,20 @@ internal sealed class SharedQuery<T>
         lock (_lock)
         {
             var before = _last;
-            _last = _next ??= Task.Run(async () =>
-            {
-                await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                lock (_lock)
-                {
-                    _next = null;
-                }
-
-                return await query();
-            });
+            _next ??= Task.Run(() => RunAfterAsync(before, query));
+            _last = _next;
             return _next;
         }
+    }
+
+    private async Task<T> RunAfterAsync(Task before, Func<Task<T>> query)
+    {
+        await before.WithoutThrowing();
+        lock (_lock)
+        {
+            _next = null;
+        }
+
+        return await query();
     }
 }

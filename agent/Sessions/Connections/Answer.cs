@@ -4,9 +4,11 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>Follows the packets of one answer, and writes them in the form that the client expects. The caller copies rows.</summary>
-internal sealed class Answer(CommandCode command, SessionState state, Capabilities client, PacketWriter output)
+internal sealed class Answer(
+    CommandCode command, SessionState state, Capabilities client, PacketWriter output)
 {
-    private Part _part = command is CommandCode.Fetch or CommandCode.FieldList ? Part.Rows : Part.First;
+    private Part _part =
+        command is CommandCode.Fetch or CommandCode.FieldList ? Part.Rows : Part.First;
     private ulong _definitions;
     private ulong _laterDefinitions;
     private int _columnsEof;
@@ -33,7 +35,7 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
     public bool IsDone => _part == Part.Done;
 
     /// <summary>The output should be sent. It is kept longer while its EOF after the columns may still have to change.</summary>
-    public bool IsFull => output.Count >= (_columnsEof > 0 && command == CommandCode.Execute ? 16 : 1) * Wire.Piece;
+    public bool IsFull => output.Count >= (ColumnsEofMayChange ? 16 : 1) * Wire.Piece;
 
     public bool IsBetweenResults => _part == Part.First && HasEffect;
 
@@ -49,13 +51,21 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
 
     public SqlError? Error { get; private set; }
 
+    private bool ColumnsEofMayChange => _columnsEof > 0 && command == CommandCode.Execute;
+
     /// <summary>The output so far has gone to the client.</summary>
-    public void Delivered() => (HasEffect, _columnsEof) = (true, 0);
+    public void Delivered()
+    {
+        HasEffect = true;
+        _columnsEof = 0;
+    }
 
     /// <summary>Whether the packet with this beginning is a row. All others go to <see cref="Take"/>.</summary>
     public bool BeginsRow(byte first, int length)
     {
-        if (_part is not (Part.BeforeRows or Part.Rows) || first == Packet.Error || (first == Packet.End && length < Packet.Longest))
+        var expectsRows = _part is Part.BeforeRows or Part.Rows;
+        var endsRows = first == Packet.Error || (first == Packet.End && length < Packet.Longest);
+        if (!expectsRows || endsRows)
         {
             return false;
         }
@@ -73,7 +83,8 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
         {
             EndColumns();
             output.Whole(payload);
-            (Error, _part) = (new SqlError(payload.ToArray()), Part.Done);
+            Error = new SqlError(payload.ToArray());
+            _part = Part.Done;
         }
         else if (_part == Part.Definitions)
         {
@@ -82,13 +93,7 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
         }
         else if (command == CommandCode.Prepare)
         {
-            var id = (uint)reader.Fixed(4);
-            output.Begin().Byte(first).Fixed(StatementId, 4).Bytes(reader.Rest).End();
-            var (columns, parameters) = (reader.Fixed(2), reader.Fixed(2));
-            Prepared = (id, (int)parameters);
-            state.Last.Prepared(warns: reader.Fixed(3) >> 8 > 0, IsForClient);
-            (_definitions, _laterDefinitions) = parameters > 0 ? (parameters, columns) : (columns, 0);
-            _part = _definitions > 0 ? Part.Definitions : Part.Done;
+            TakePrepared(first, ref reader);
         }
         else if (command == CommandCode.Statistics)
         {
@@ -103,13 +108,45 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
         {
             output.Whole(payload);
             WantsFile = first == Packet.LocalFile;
-            (_definitions, _part) = WantsFile ? (0, _part) : (new PacketReader(payload).Number(), Part.Definitions);
+            _definitions = 0;
+            if (!WantsFile)
+            {
+                _definitions = new PacketReader(payload).Number();
+                _part = Part.Definitions;
+            }
         }
+    }
+
+    private void TakePrepared(byte first, ref PacketReader reader)
+    {
+        var id = (uint)reader.Fixed(4);
+        output.Begin().Byte(first).Fixed(StatementId, 4).Bytes(reader.Rest).End();
+        var columns = reader.Fixed(2);
+        var parameters = reader.Fixed(2);
+        Prepared = (id, (int)parameters);
+        var warnings = reader.Fixed(3) >> 8;
+        state.Last.Prepared(warns: warnings > 0, IsForClient);
+        if (parameters > 0)
+        {
+            ExpectDefinitions(parameters, later: columns);
+        }
+        else
+        {
+            ExpectDefinitions(columns, later: 0);
+        }
+    }
+
+    private void ExpectDefinitions(ulong count, ulong later)
+    {
+        _definitions = count;
+        _laterDefinitions = later;
+        _part = count > 0 ? Part.Definitions : Part.Done;
     }
 
     private void CountDefinition()
     {
-        if (--_definitions > 0)
+        _definitions--;
+        if (_definitions > 0)
         {
             return;
         }
@@ -118,8 +155,7 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
         if (command == CommandCode.Prepare)
         {
             EndColumns();
-            (_definitions, _laterDefinitions) = (_laterDefinitions, 0);
-            _part = _definitions > 0 ? Part.Definitions : Part.Done;
+            ExpectDefinitions(_laterDefinitions, later: 0);
         }
     }
 
@@ -139,7 +175,8 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
         state.Track(ok);
         if (IsForClient)
         {
-            state.Last.Answered(ok.EndsRows ? -1 : (long)ok.AffectedRows, ok.Warnings > 0, ok.EndsRows);
+            var rowCount = ok.EndsRows ? -1 : (long)ok.AffectedRows;
+            state.Last.Answered(rowCount, warns: ok.Warnings > 0, ok.EndsRows);
         }
 
         ok.Status |= state.ShownStatus;
@@ -154,12 +191,17 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
         if (_columnsEof > 0)
         {
             // Old clients learn only from the EOF after the columns that a result has OUT parameters.
-            BinaryPrimitives.WriteUInt16LittleEndian(
-                output.Written.Span[(_columnsEof - 2)..], (ushort)(ok.Status & ~ServerStatus.StateChanged));
-            ok.Status &= ~(ok.Status.HasFlag(ServerStatus.OutParameters) ? ServerStatus.OutParameters | ServerStatus.MoreResults : 0);
+            var statusInEof = output.Written.Span[(_columnsEof - 2)..];
+            var status = ok.Status & ~ServerStatus.StateChanged;
+            BinaryPrimitives.WriteUInt16LittleEndian(statusInEof, (ushort)status);
+            if (ok.Status.HasFlag(ServerStatus.OutParameters))
+            {
+                ok.Status &= ~(ServerStatus.OutParameters | ServerStatus.MoreResults);
+            }
         }
 
         ok.Write(output, client, state.ClientTracks);
-        (HasEffect, _columnsEof) = (true, 0);
+        HasEffect = true;
+        _columnsEof = 0;
     }
 }

@@ -9,7 +9,8 @@ internal static class AnswerRelay
     /// <param name="client">Null: the answer is discarded.</param>
     /// <param name="reads">Gets the rows; null: they are not compared later.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    public static async ValueTask RunAsync(Wire server, Answer answer, Wire? client, RepeatableReads? reads)
+    public static async ValueTask RunAsync(
+        Wire server, Answer answer, Wire? client, RepeatableReads? reads)
     {
         while (!answer.IsDone)
         {
@@ -20,10 +21,8 @@ internal static class AnswerRelay
 
             while (!server.Has(Packet.Header + 1))
             {
-                // As with a direct connection, the server learns at once that the client has gone.
-                await (server.HasEnded ? throw new WireEndedException(server)
-                    : client is not null && !client.Has(1) && client.HasEnded ? throw new WireEndedException(client)
-                    : server.Wakeup.WaitAsync());
+                ThrowIfEnded(server, client);
+                await server.Wakeup.WaitAsync();
             }
 
             var length = Packet.LengthIn(server.Buffered);
@@ -35,18 +34,40 @@ internal static class AnswerRelay
 
             await server.NeedAsync(Packet.Header + length);
             server.Output.Sequence = (byte)(server.Buffered[3] + 1);
-            answer.Take(server.Take(Packet.Header + length)[Packet.Header..]);
+            var packet = server.Take(Packet.Header + length);
+            answer.Take(packet[Packet.Header..]);
             if (answer.WantsFile)
             {
                 await DeliverAsync(answer, client);
-                await CopyFileAsync(client ?? throw new InvalidDataException("a repeated read asks for a file"), server);
+                if (client is null)
+                {
+                    throw new InvalidDataException("a repeated read asks for a file");
+                }
+
+                await CopyFileAsync(client, server);
             }
         }
     }
 
-    private static async ValueTask CopyRowAsync(Wire server, Answer answer, Wire? client, RepeatableReads? reads)
+    private static void ThrowIfEnded(Wire server, Wire? client)
     {
-        for (var length = Packet.Longest; length == Packet.Longest;)
+        if (server.HasEnded)
+        {
+            throw new WireEndedException(server);
+        }
+
+        // As with a direct connection, the server learns at once that the client has gone.
+        if (client is not null && !client.Has(1) && client.HasEnded)
+        {
+            throw new WireEndedException(client);
+        }
+    }
+
+    private static async ValueTask CopyRowAsync(
+        Wire server, Answer answer, Wire? client, RepeatableReads? reads)
+    {
+        var length = Packet.Longest;
+        while (length == Packet.Longest)
         {
             await server.NeedAsync(Packet.Header);
             length = Packet.LengthIn(server.Take(Packet.Header));
@@ -69,11 +90,15 @@ internal static class AnswerRelay
     /// <summary>LOAD DATA LOCAL: an empty message ends the file.</summary>
     private static async Task CopyFileAsync(Wire client, Wire server)
     {
-        for (var (before, length) = (0, -1); length != 0 || before == Packet.Longest;)
+        var continuesMessage = false;
+        var hasEnded = false;
+        while (!hasEnded)
         {
             await client.NeedAsync(Packet.Header);
             client.Output.Sequence = (byte)(client.Buffered[3] + 1);
-            (before, length) = (length, Packet.LengthIn(client.Take(Packet.Header)));
+            var length = Packet.LengthIn(client.Take(Packet.Header));
+            hasEnded = length == 0 && !continuesMessage;
+            continuesMessage = length == Packet.Longest;
             server.Output.Header(length);
             for (var left = length; left > 0;)
             {
@@ -94,8 +119,9 @@ internal static class AnswerRelay
         if (client is null)
         {
             answer.Output.Clear();
+            return ValueTask.CompletedTask;
         }
 
-        return client?.FlushAsync() ?? default;
+        return client.FlushAsync();
     }
 }

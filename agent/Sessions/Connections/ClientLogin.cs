@@ -16,10 +16,10 @@ internal sealed class ClientLogin(SessionProxy proxy, Wire client)
     private const int LongestPassword = 1024;
     private const byte AsksForKey = 2;
     private static readonly RSA Key = RSA.Create(2048);
-    private static readonly Lazy<Task<string>> PublicKey = new(() => Task.Run(Key.ExportSubjectPublicKeyInfoPem));
+    private static readonly Lazy<Task<string>> PublicKey =
+        new(() => Task.Run(Key.ExportSubjectPublicKeyInfoPem));
 
-    // Printable, because some clients read it as text.
-    private readonly byte[] _nonce = [.. RandomNumberGenerator.GetBytes(Greeting.NonceLength).Select(b => (byte)('0' + (b % 64)))];
+    private readonly byte[] _nonce = NewNonce();
 
     private bool _skippedPassword;
 
@@ -37,7 +37,11 @@ internal sealed class ClientLogin(SessionProxy proxy, Wire client)
 
     public async Task<LoginRequest> StartTlsAsync(SslStreamCertificateContext certificate)
     {
-        var options = new SslServerAuthenticationOptions { ServerCertificateContext = certificate, AllowTlsResume = true };
+        var options = new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = certificate,
+            AllowTlsResume = true,
+        };
         await client.StartTlsAsync(tls => tls.AuthenticateAsServerAsync(options));
         return LoginRequest.Read(await client.ReadAsync(LongestRequest));
     }
@@ -47,31 +51,53 @@ internal sealed class ClientLogin(SessionProxy proxy, Wire client)
     {
         _skippedPassword = false;
         var knowsPlugins = request.Capabilities.HasFlag(Capabilities.PluginAuth);
-        var mayWithholdPassword = !knowsPlugins || !client.IsSecure || PasswordProof.NativePlugin.SequenceEqual(request.Plugin);
-        var isNative = mayWithholdPassword && (await proxy.Agents.AccountAsync(request.UserName)).AreNative;
+        var mayWithholdPassword = !knowsPlugins
+            || !client.IsSecure
+            || PasswordProof.NativePlugin.SequenceEqual(request.Plugin);
+        var isNative = false;
+        if (mayWithholdPassword)
+        {
+            var facts = await proxy.Agents.AccountAsync(request.UserName);
+            isNative = facts.AreNative;
+        }
+
         byte[] plugin = [.. isNative ? PasswordProof.NativePlugin : Greeting.Plugin];
-        var proof = knowsPlugins && (changesUser || !plugin.SequenceEqual(request.Plugin))
-            ? await AskAsync([Packet.AuthSwitch, .. plugin, 0, .. _nonce, 0])
-            : request.Proof;
+        var proof = request.Proof;
+        var mustNamePlugin = changesUser || !plugin.SequenceEqual(request.Plugin);
+        if (knowsPlugins && mustNamePlugin)
+        {
+            proof = await AskAsync([Packet.AuthSwitch, .. plugin, 0, .. _nonce, 0]);
+        }
+
         if (proof is [] or [0])
         {
             return new Credential([]);
         }
 
-        if (isNative && await proxy.Agents.VerifyAsync(new AccountQuestion(request.UserName, _nonce, proof)) is { } account)
+        if (isNative)
         {
+            var question = new AccountQuestion(request.UserName, _nonce, proof);
+            var account = await proxy.Agents.VerifyAsync(question)
+                ?? throw new RefusedException(SqlError.UnsupportedLogin);
+
             // A wrong proof goes to the server too, which refuses it and counts the failure.
-            return new Credential(account.NativeSecret ?? RandomNumberGenerator.GetBytes(proof.Length), IsNativeSecret: true);
+            var secret = account.NativeSecret ?? RandomNumberGenerator.GetBytes(proof.Length);
+            return new Credential(secret, IsNativeSecret: true);
         }
 
-        if (isNative || !knowsPlugins)
+        if (!knowsPlugins)
         {
             throw new RefusedException(SqlError.UnsupportedLogin);
         }
 
         var recent = proxy.Passwords.Find((request.UserName, client.Remote));
-        _skippedPassword = recent is not null && CryptographicOperations.FixedTimeEquals(proof, PasswordProof.Of(plugin, _nonce, recent));
-        return new Credential(_skippedPassword ? recent! : await ReadPasswordAsync());
+        if (recent is not null && Proves(proof, plugin, recent))
+        {
+            _skippedPassword = true;
+            return new Credential(recent);
+        }
+
+        return new Credential(await ReadPasswordAsync());
     }
 
     /// <summary>The server has accepted the login. Like a server, the proxy then takes the first proof of the client's next one.</summary>
@@ -88,13 +114,25 @@ internal sealed class ClientLogin(SessionProxy proxy, Wire client)
         }
     }
 
+    /// <summary>It is printable, because some clients read it as text.</summary>
+    private static byte[] NewNonce()
+    {
+        var random = RandomNumberGenerator.GetBytes(Greeting.NonceLength);
+        return [.. random.Select(b => (byte)('0' + (b % 64)))];
+    }
+
+    private bool Proves(byte[] proof, byte[] plugin, byte[] password) =>
+        CryptographicOperations.FixedTimeEquals(proof, PasswordProof.Of(plugin, _nonce, password));
+
     private async Task<byte[]> ReadPasswordAsync()
     {
         var password = await AskAsync([Packet.MoreAuthData, Packet.FullAuthentication]);
         if (password is [AsksForKey])
         {
             var key = await PublicKeyAsync();
-            password = Decrypt(await AskAsync([Packet.MoreAuthData, .. key.Select(c => (byte)c), (byte)'\n']));
+            byte[] keyPacket = [Packet.MoreAuthData, .. key.Select(c => (byte)c), (byte)'\n'];
+            var encrypted = await AskAsync(keyPacket);
+            password = Decrypt(encrypted);
         }
         else if (!client.IsSecure)
         {
@@ -114,7 +152,8 @@ internal sealed class ClientLogin(SessionProxy proxy, Wire client)
     {
         try
         {
-            return [.. Key.Decrypt(encrypted, RSAEncryptionPadding.OaepSHA1).Select((b, i) => (byte)(b ^ _nonce[i % _nonce.Length]))];
+            var masked = Key.Decrypt(encrypted, RSAEncryptionPadding.OaepSHA1);
+            return [.. masked.Select((b, i) => (byte)(b ^ _nonce[i % _nonce.Length]))];
         }
         catch (CryptographicException e)
         {

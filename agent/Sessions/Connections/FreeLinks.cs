@@ -12,7 +12,7 @@ internal sealed class FreeLinks
     public const int Often = 10;
 
     private const int Most = 8;
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(0.2);
+    private static readonly TimeSpan KeepTime = TimeSpan.FromSeconds(0.2);
     private readonly Lock _lock = new();
     private readonly List<Free> _free = [];
     private Dictionary<string, int> _logins = [];
@@ -35,7 +35,13 @@ internal sealed class FreeLinks
         {
             _logins[kind] = _logins.GetValueOrDefault(kind) + 1;
             var found = _free.FindLast(free => free.Kind == kind);
-            return found is not null && _free.Remove(found) ? found.Link : null;
+            if (found is null)
+            {
+                return null;
+            }
+
+            _ = _free.Remove(found);
+            return found.Link;
         }
     }
 
@@ -43,7 +49,8 @@ internal sealed class FreeLinks
     {
         lock (_lock)
         {
-            return _free.Count < Most && _loginsBefore.GetValueOrDefault(kind) + _logins.GetValueOrDefault(kind) >= Often;
+            var logins = _loginsBefore.GetValueOrDefault(kind) + _logins.GetValueOrDefault(kind);
+            return _free.Count < Most && logins >= Often;
         }
     }
 
@@ -57,16 +64,17 @@ internal sealed class FreeLinks
             _free.Add(free);
         }
 
-        await Task.Delay(Life);
+        await Task.Delay(KeepTime);
         lock (_lock)
         {
-            if (!_free.Remove(free))
+            var wasStillFree = _free.Remove(free);
+            if (!wasStillFree)
             {
                 return;
             }
         }
 
-        await link.QuitAsync().WaitAsync(SessionProxy.Heartbeat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await link.QuitAsync().WaitAsync(SessionProxy.Heartbeat).WithoutThrowing();
         link.Dispose();
     }
 

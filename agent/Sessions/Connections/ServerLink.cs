@@ -5,7 +5,8 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>A session's connection to a server, and the proxy's own commands on it.</summary>
-internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greeting) : ServerConnection(wire, target, greeting)
+internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greeting)
+    : ServerConnection(wire, target, greeting)
 {
     /// <summary>A hint that frees a SELECT from the client's time limit.</summary>
     public const string Unlimited = "MAX_EXECUTION_TIME(60000)";
@@ -24,15 +25,24 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
 
     public KnownServer Server { get; set; } = new("");
 
-    public static async Task<ServerLink> ConnectAsync(RouteTarget target, CancellationToken cancellation)
+    public static async Task<ServerLink> ConnectAsync(
+        RouteTarget target, CancellationToken cancellation)
     {
         var opened = await OpenAsync(target, cancellation);
         return new ServerLink(opened.Wire, target, opened.Greeting);
     }
 
     /// <summary>A query for one row that no setting of the session changes.</summary>
-    public static string Select(params IEnumerable<string> values) =>
-        $"SELECT /*+ {Unlimited} */ {string.Join(", ", values.Select(v => $"CAST({v} AS BINARY) v"))} LIMIT 1";
+    public static string Select(params IEnumerable<string> values)
+    {
+        var columns = values.Select(value => $"CAST({value} AS BINARY) v");
+        return $"SELECT /*+ {Unlimited} */ {string.Join(", ", columns)} LIMIT 1";
+    }
+
+    /// <summary>The error that the server has sent between commands; null: none.</summary>
+    public SqlError? UnaskedError() => Wire.Buffered is [_, _, _, _, Packet.Error, _, _, ..] packet
+        ? new SqlError(packet[Packet.Header..].ToArray())
+        : null;
 
     /// <summary>Adds a command to the next <see cref="RunAsync"/>.</summary>
     public ServerLink Add(CommandCode code, ReadOnlySpan<byte> argument = default)
@@ -48,18 +58,23 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
         return this;
     }
 
-    public ServerLink AddSet(List<string> assignments) => assignments.Count == 0 ? this : Add($"SET {string.Join(", ", assignments)}");
+    public ServerLink AddSet(List<string> assignments) =>
+        assignments.Count == 0 ? this : Add($"SET {string.Join(", ", assignments)}");
 
     /// <summary>Adds COM_SET_OPTION. Like an error, it leaves ROW_COUNT() at -1. It keeps warnings, and gets the trackers.</summary>
-    public ServerLink AddOption() => Add(CommandCode.SetOption, [AllowsSeveralStatements ? (byte)0 : (byte)1, 0]);
+    public ServerLink AddOption() =>
+        Add(CommandCode.SetOption, [AllowsSeveralStatements ? (byte)0 : (byte)1, 0]);
 
     /// <summary>Runs the added commands in one round trip. Returns the last result, or throws the first error.</summary>
     public async Task<Result> RunAsync() => (await RunCommandsAsync(tolerated: 0))[^1];
 
     /// <summary>The same, but it returns all results with columns.</summary>
     /// <param name="tolerated">The number of an error that is ignored.</param>
-    public async Task<List<Result>> RunAllAsync(int tolerated = 0) =>
-        (await RunCommandsAsync(tolerated)).FindAll(result => result.Columns.Count > 0);
+    public async Task<List<Result>> RunAllAsync(int tolerated = 0)
+    {
+        var results = await RunCommandsAsync(tolerated);
+        return results.FindAll(result => result.Columns.Count > 0);
+    }
 
     private async Task<List<Result>> RunCommandsAsync(int tolerated)
     {
@@ -82,20 +97,34 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
         {
             try
             {
-                if (SparesQuota && !isPrepared)
+                if (isPrepared)
+                {
+                    results.Add(await RunPreparedAsync(argument));
+                    continue;
+                }
+
+                if (SparesQuota)
                 {
                     await SendAsync(code, argument);
                 }
 
-                results.Add(await (isPrepared ? RunPreparedAsync(argument) : ReadResultAsync()));
+                results.Add(await ReadResultAsync());
             }
             catch (RefusedException e)
             {
-                refused ??= e.Error.Number == tolerated ? null : e;
+                if (e.Error.Number != tolerated)
+                {
+                    refused ??= e;
+                }
             }
         }
 
-        return refused is null ? results : throw refused;
+        if (refused is not null)
+        {
+            throw refused;
+        }
+
+        return results;
     }
 
     private async Task<Result> RunPreparedAsync(byte[] sql)
@@ -107,7 +136,8 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
         }
         catch (RefusedException)
         {
-            return await QueryAsync(sql); // not every statement can be prepared, and their number is limited
+            // Not every statement can be prepared, and their number is limited.
+            return await QueryAsync(sql);
         }
 
         await SendAsync(CommandCode.Execute, (byte[])[.. id, 0, 1, 0, 0, 0]);

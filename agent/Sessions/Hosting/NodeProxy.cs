@@ -10,10 +10,21 @@ namespace MySqlHa.Sessions;
 /// <param name="Identity">If it changes, the agent starts a new proxy.</param>
 /// <param name="Certificate">With its private key, as PEM.</param>
 internal sealed record NodeProxyFile(
-    string Identity, string Node, string Name, string Listen, string Agent, TimeSpan Wait, int MostClients, string Token, string Authority,
+    string Identity,
+    string Node,
+    string Name,
+    string Listen,
+    string Agent,
+    TimeSpan Wait,
+    int MostClients,
+    string Token,
+    string Authority,
     string Certificate);
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(NodeProxyFile))]
 internal sealed partial class NodeProxyJson : JsonSerializerContext;
 
@@ -27,16 +38,17 @@ internal static class NodeProxy
     public static Task RunAsync(string data, Action<string> log, CancellationToken stopping)
     {
         SystemCertificates.Ignore();
-        var file = Read(data) ?? throw new IOException($"{FileIn(data)} cannot be read; start the agent, which starts its proxy");
-        var (certificate, agent) = (ProxyCertificate.Of(file.Certificate), IPEndPoint.Parse(file.Agent));
+        var file = Read(data) ?? throw new IOException(
+            $"{FileIn(data)} cannot be read; start the agent, which starts its proxy");
+        var certificate = ProxyCertificate.Of(file.Certificate);
+        var agent = IPEndPoint.Parse(file.Agent);
         var options = new SessionProxyOptions
         {
             Name = file.Name,
             Node = file.Node,
             Listen = IPEndPoint.Parse(file.Listen),
             Agents = [new DnsEndPoint($"{agent.Address}", agent.Port)],
-            Access = () => new AgentAccess(file.Token, ApiCertificate.ServerName, Authorities.Verifying(
-                ApiCertificate.ServerName, shown => new Authorities(file.Authority).Issued(shown, ApiCertificate.Subject))),
+            Access = Access,
             Certificate = () => certificate,
             Wait = file.Wait,
             MostClients = file.MostClients,
@@ -44,12 +56,24 @@ internal static class NodeProxy
         };
         return ProxyProcess.RunAsync(options, ControlOf(data), file.Identity, Refresh, stopping);
 
+        AgentAccess Access()
+        {
+            var tls = Authorities.Verifying(
+                ApiCertificate.ServerName,
+                shown => new Authorities(file.Authority).Issued(shown, ApiCertificate.Subject));
+            return new AgentAccess(file.Token, ApiCertificate.ServerName, tls);
+        }
+
         bool Refresh()
         {
-            (var before, file) = (file, Read(data) ?? file);
+            var before = file;
+            file = Read(data) ?? file;
             try
             {
-                certificate = before.Certificate == file.Certificate ? certificate : ProxyCertificate.Of(file.Certificate);
+                if (file.Certificate != before.Certificate)
+                {
+                    certificate = ProxyCertificate.Of(file.Certificate);
+                }
             }
             catch (Exception e) when (e is CryptographicException or ArgumentException)
             {
@@ -64,7 +88,8 @@ internal static class NodeProxy
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(FileIn(data)), NodeProxyJson.Default.NodeProxyFile);
+            var json = File.ReadAllBytes(FileIn(data));
+            return JsonSerializer.Deserialize(json, NodeProxyJson.Default.NodeProxyFile);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -11,7 +11,8 @@ internal static class PortProbe
     private const byte ProtocolVersion = 10;
 
     /// <summary>Empty: it greets.</summary>
-    public static async Task<string> ProblemAsync(IPEndPoint port, TimeSpan patience, CancellationToken cancellation)
+    public static async Task<string> ProblemAsync(
+        IPEndPoint port, TimeSpan patience, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(patience);
@@ -21,7 +22,8 @@ internal static class PortProbe
             await client.ConnectAsync(port, limit.Token);
             var first = new byte[HeaderLength + 1];
             await client.GetStream().ReadExactlyAsync(first, limit.Token);
-            return first[HeaderLength] == ProtocolVersion ? ""
+            return first[HeaderLength] == ProtocolVersion
+                ? ""
                 : $"port {port.Port} turns clients away; see proxy.log and proxy.max-connections";
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)

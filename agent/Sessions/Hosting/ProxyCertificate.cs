@@ -12,14 +12,17 @@ internal static class ProxyCertificate
     {
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(pem);
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(pem, pem), chain, offline: true);
+        var certificate = X509Certificate2.CreateFromPem(pem, pem);
+        return SslStreamCertificateContext.Create(certificate, chain, offline: true);
     }
 
     /// <summary>Some drivers send a password only over TLS, even to their own machine, and do not verify the certificate.</summary>
     public static SslStreamCertificateContext SelfSigned()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var (request, now) = (new CertificateRequest("CN=mysqlha proxy", key, HashAlgorithmName.SHA256), DateTimeOffset.UtcNow);
-        return SslStreamCertificateContext.Create(request.CreateSelfSigned(now.AddDays(-1), now.AddYears(10)), null, offline: true);
+        var request = new CertificateRequest("CN=mysqlha proxy", key, HashAlgorithmName.SHA256);
+        var now = DateTimeOffset.UtcNow;
+        var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddYears(10));
+        return SslStreamCertificateContext.Create(certificate, null, offline: true);
     }
 }

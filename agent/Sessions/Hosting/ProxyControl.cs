@@ -15,8 +15,7 @@ internal sealed class ProxyControl(string name)
     private static readonly TimeSpan KeepTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    public UnixDomainSocketEndPoint Address { get; } =
-        new($"\0mysqlha-proxy-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..32]}");
+    public UnixDomainSocketEndPoint Address { get; } = AddressOf(name);
 
     // The agent's sockets stay unread in its connection, so they belong to no process meanwhile.
     private Socket? _deposit;
@@ -37,28 +36,34 @@ internal sealed class ProxyControl(string name)
     });
 
     /// <summary>Takes the listening sockets of the running proxy, which accepts no more clients.</summary>
-    public List<Socket> Succeed() => Ask(Request.Succeed, peer => SocketPassing.Receive(peer, 5 * Timeout)) ?? [];
+    public List<Socket> Succeed() =>
+        Ask(Request.Succeed, peer => SocketPassing.Receive(peer, 5 * Timeout)) ?? [];
 
     /// <summary>Keeps listening sockets open for a few seconds after this process has closed them.</summary>
     public void Deposit(IReadOnlyList<Socket> listeners) => Ask(Request.Deposit, peer =>
     {
         // A frozen proxy would keep the ports for ever.
-        SocketPassing.Send(peer, peer.Receive(new byte[1]) == 1 ? listeners : []);
+        var hasAnswered = peer.Receive(new byte[1]) == 1;
+        SocketPassing.Send(peer, hasAnswered ? listeners : []);
         return listeners;
     });
 
-    public List<Socket> Withdraw() => Ask(Request.Withdraw, peer => SocketPassing.Receive(peer, Timeout)) ?? [];
+    public List<Socket> Withdraw() =>
+        Ask(Request.Withdraw, peer => SocketPassing.Receive(peer, Timeout)) ?? [];
 
     /// <summary>Returns when a successor has the sockets, or when cancelled.</summary>
     /// <param name="listeners">The first is that of <see cref="Address"/>.</param>
-    public async Task ServeAsync(IReadOnlyList<Socket> listeners, string identity, CancellationToken stopping)
+    public async Task ServeAsync(
+        IReadOnlyList<Socket> listeners, string identity, CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)
         {
             try
             {
                 var peer = await listeners[0].AcceptAsync(stopping);
-                if (await Task.Run(() => Answer(peer, listeners, identity), CancellationToken.None) == Request.Succeed)
+                var request =
+                    await Task.Run(() => Answer(peer, listeners, identity), CancellationToken.None);
+                if (request == Request.Succeed)
                 {
                     return;
                 }
@@ -70,13 +75,30 @@ internal sealed class ProxyControl(string name)
         }
     }
 
+    private static UnixDomainSocketEndPoint AddressOf(string name)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(name));
+        return new($"\0mysqlha-proxy-{Convert.ToHexStringLower(hash)[..32]}");
+    }
+
     private Request Answer(Socket peer, IReadOnlyList<Socket> listeners, string identity)
     {
         var request = new byte[1];
         try
         {
             peer.ReceiveTimeout = (int)Timeout.TotalMilliseconds;
-            switch (SocketPassing.IsOfThisUser(peer) && peer.Receive(request) == 1 ? (Request)request[0] : default)
+            if (!SocketPassing.IsOfThisUser(peer))
+            {
+                return default;
+            }
+
+            var received = peer.Receive(request);
+            if (received != 1)
+            {
+                return default;
+            }
+
+            switch ((Request)request[0])
             {
                 case Request.Identify:
                     _ = peer.Send(Encoding.UTF8.GetBytes(identity));
@@ -87,9 +109,7 @@ internal sealed class ProxyControl(string name)
                 case Request.Deposit:
                     _ = peer.Send(request);
                     Interlocked.Exchange(ref _deposit, peer)?.Dispose();
-                    _ = Task.Delay(KeepTime).ContinueWith(
-                        _ => (Interlocked.CompareExchange(ref _deposit, null, peer) == peer ? peer : null)?.Dispose(),
-                        TaskScheduler.Default);
+                    _ = Task.Delay(KeepTime).ContinueWith(_ => Expire(peer), TaskScheduler.Default);
                     break;
                 case Request.Withdraw:
                     HandBack(peer);
@@ -104,6 +124,15 @@ internal sealed class ProxyControl(string name)
             {
                 peer.Dispose();
             }
+        }
+    }
+
+    private void Expire(Socket deposit)
+    {
+        var kept = Interlocked.CompareExchange(ref _deposit, null, deposit);
+        if (kept == deposit)
+        {
+            deposit.Dispose();
         }
     }
 
@@ -127,9 +156,16 @@ internal sealed class ProxyControl(string name)
         using var peer = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            peer.ReceiveTimeout = peer.SendTimeout = (int)Timeout.TotalMilliseconds;
+            peer.SendTimeout = (int)Timeout.TotalMilliseconds;
+            peer.ReceiveTimeout = (int)Timeout.TotalMilliseconds;
             peer.Connect(Address);
-            return SocketPassing.IsOfThisUser(peer) && peer.Send([(byte)request]) == 1 ? talk(peer) : null;
+            if (!SocketPassing.IsOfThisUser(peer))
+            {
+                return null;
+            }
+
+            var sent = peer.Send([(byte)request]);
+            return sent == 1 ? talk(peer) : null;
         }
         catch (Exception e) when (e is SocketException or IOException)
         {

@@ -26,34 +26,36 @@ internal static partial class ProxyProcess
     /// <param name="identity">See <see cref="ProxyControl.Identify"/>.</param>
     /// <param name="isWanted">Asked regularly. If not, the proxy accepts no more clients.</param>
     public static async Task RunAsync(
-        SessionProxyOptions options, ProxyControl control, string identity, Func<bool> isWanted, CancellationToken stopping)
+        SessionProxyOptions options,
+        ProxyControl control,
+        string identity,
+        Func<bool> isWanted,
+        CancellationToken stopping)
     {
-        await (options.TrustsLocalClients ? ClientLogin.PublicKeyAsync() : Task.CompletedTask);
-        using var proxy = new SessionProxy(options);
-        await using var heartbeat = new Timer(_ => proxy.Beat(), null, SessionProxy.Heartbeat, SessionProxy.Heartbeat);
-        // A proxy that cannot work must not replace one that can.
-        await UntilAsync(() => proxy.Cluster.Links.Any(l => l.Notice is not null) || Refusal(proxy) is not null, FirstContact, stopping);
-        if (Refusal(proxy) is { } refusal)
+        if (options.TrustsLocalClients)
         {
-            throw new IOException(refusal);
+            _ = await ClientLogin.PublicKeyAsync();
         }
 
-        if (proxy.Cluster.Links.All(l => l.Notice is null) && control.Identify() is not null)
-        {
-            throw new IOException("no agent answers, so the running proxy stays; check the addresses");
-        }
+        using var proxy = new SessionProxy(options);
+        await using var heartbeat =
+            new Timer(_ => proxy.Beat(), null, SessionProxy.Heartbeat, SessionProxy.Heartbeat);
+        await RequireAgentAsync(proxy, control, stopping);
 
         var listeners = Listen(options, control);
-        options.Log($"listening on {string.Join(" and ", listeners.Skip(1).Select(l => l.LocalEndPoint))}");
+        var forClients = listeners[1..];
+        var addresses = forClients.Select(listener => listener.LocalEndPoint);
+        options.Log($"listening on {string.Join(" and ", addresses)}");
         proxy.Beat();
         using var retires = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        Task[] serving =
-            [control.ServeAsync(listeners, identity, retires.Token), .. listeners.Skip(1).Select(l => proxy.AcceptAsync(l, retires.Token))];
-        bool IsAbandoned() => options.Node.Length > 0 && proxy.Clients == 0 && Clock.Now - proxy.Cluster.HeardAt > Abandoned;
-        while (await Task.WhenAny(serving[0], Task.Delay(SessionProxy.Heartbeat, CancellationToken.None)) != serving[0]
-            && isWanted() && !IsAbandoned() && !proxy.IsLeaving)
+        var succession = control.ServeAsync(listeners, identity, retires.Token);
+        List<Task> serving = [succession];
+        foreach (var listener in forClients)
         {
+            serving.Add(proxy.AcceptAsync(listener, retires.Token));
         }
+
+        await UntilRetiredAsync(proxy, succession, isWanted);
 
         await retires.CancelAsync();
         await Task.WhenAll(serving).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -61,7 +63,7 @@ internal static partial class ProxyProcess
         options.Log($"accepting no more clients; {proxy.Clients} are still connected");
         while (proxy.Clients > 0 && !stopping.IsCancellationRequested)
         {
-            await Task.Delay(SessionProxy.Heartbeat, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(SessionProxy.Heartbeat, stopping).WithoutThrowing();
             _ = isWanted(); // this also picks up new keys
         }
 
@@ -69,12 +71,60 @@ internal static partial class ProxyProcess
         await UntilAsync(() => proxy.Clients == 0, StopTime, CancellationToken.None);
     }
 
-    private static string? Refusal(SessionProxy proxy) =>
-        proxy.Cluster.Links.All(l => l.Refusal is not null) ? proxy.Cluster.Links.First().Refusal : null;
-
-    private static async Task UntilAsync(Func<bool> condition, TimeSpan limit, CancellationToken stopping)
+    /// <summary>A proxy that cannot work must not replace one that can.</summary>
+    private static async Task RequireAgentAsync(
+        SessionProxy proxy, ProxyControl control, CancellationToken stopping)
     {
-        for (var until = Clock.Now + limit; !condition() && Clock.Now < until;)
+        await UntilAsync(() => HearsAgent() || Refusal(proxy) is not null, FirstContact, stopping);
+        if (Refusal(proxy) is { } refusal)
+        {
+            throw new IOException(refusal);
+        }
+
+        if (!HearsAgent() && control.Identify() is not null)
+        {
+            throw new IOException("no agent answers, so the running proxy stays; check the addresses");
+        }
+
+        bool HearsAgent() => proxy.Cluster.Links.Any(link => link.Notice is not null);
+    }
+
+    private static async Task UntilRetiredAsync(
+        SessionProxy proxy, Task succession, Func<bool> isWanted)
+    {
+        while (true)
+        {
+            var beat = Task.Delay(SessionProxy.Heartbeat, CancellationToken.None);
+            var first = await Task.WhenAny(succession, beat);
+            if (first == succession)
+            {
+                return;
+            }
+
+            var isStillWanted = isWanted();
+            if (!isStillWanted || IsAbandoned(proxy) || proxy.IsLeaving)
+            {
+                return;
+            }
+        }
+    }
+
+    private static bool IsAbandoned(SessionProxy proxy)
+    {
+        var isOfNode = proxy.Options.Node.Length > 0;
+        return isOfNode && proxy.Clients == 0 && Clock.Now - proxy.Cluster.HeardAt > Abandoned;
+    }
+
+    private static string? Refusal(SessionProxy proxy) =>
+        proxy.Cluster.Links.All(l => l.Refusal is not null)
+            ? proxy.Cluster.Links.First().Refusal
+            : null;
+
+    private static async Task UntilAsync(
+        Func<bool> condition, TimeSpan limit, CancellationToken stopping)
+    {
+        var deadline = Clock.Now + limit;
+        while (!condition() && Clock.Now < deadline)
         {
             await Task.Delay(Moment, stopping);
         }
@@ -83,17 +133,36 @@ internal static partial class ProxyProcess
     private static List<Socket> Listen(SessionProxyOptions options, ProxyControl control)
     {
         var inherited = control.Succeed();
-        EndPoint[] addresses =
-            [control.Address, options.Listen, .. options.Socket is { } path ? [new UnixDomainSocketEndPoint(path)] : (EndPoint[])[]];
-        var kept = Array.ConvertAll(addresses, address => inherited.Find(s => $"{s.LocalEndPoint}" == $"{address}"));
-        inherited.Except(kept).ToList().ForEach(unused => unused?.Dispose());
-        return [.. addresses.Select((address, i) => kept[i] ?? Open(address))];
+        List<EndPoint> addresses = [control.Address, options.Listen];
+        if (options.Socket is { } path)
+        {
+            addresses.Add(new UnixDomainSocketEndPoint(path));
+        }
+
+        var kept = addresses.ConvertAll(InheritedAt);
+        foreach (var unused in inherited.Except(kept))
+        {
+            unused?.Dispose();
+        }
+
+        var listeners = new List<Socket>();
+        foreach (var (address, socket) in addresses.Zip(kept))
+        {
+            listeners.Add(socket ?? Open(address));
+        }
+
+        return listeners;
+
+        Socket? InheritedAt(EndPoint address) =>
+            inherited.Find(socket => $"{socket.LocalEndPoint}" == $"{address}");
     }
 
     private static Socket Open(EndPoint address)
     {
-        var file = address is UnixDomainSocketEndPoint && $"{address}" is [not '@', ..] path ? path : null;
-        var listener = new Socket(address.AddressFamily, SocketType.Stream, address is IPEndPoint ? ProtocolType.Tcp : default);
+        var isFile = address is UnixDomainSocketEndPoint && $"{address}" is [not '@', ..];
+        var file = isFile ? $"{address}" : null;
+        var protocol = address is IPEndPoint ? ProtocolType.Tcp : default;
+        var listener = new Socket(address.AddressFamily, SocketType.Stream, protocol);
         try
         {
             if (file is not null && IsLeftOver(file))

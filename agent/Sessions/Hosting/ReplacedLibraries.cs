@@ -24,7 +24,8 @@ internal static partial class ReplacedLibraries
     public static string? In(IEnumerable<string> maps)
     {
         var found = maps.Select(line => Replaced().Match(line)).Where(match => match.Success);
-        var names = new SortedSet<string>(found.Select(match => match.Groups["name"].Value), StringComparer.Ordinal);
+        var libraries = found.Select(match => match.Groups["name"].Value);
+        var names = new SortedSet<string>(libraries, StringComparer.Ordinal);
         var more = names.Count > MostNamed ? " and others" : "";
         return names.Count == 0 ? null : string.Join(", ", names.Take(MostNamed)) + more;
     }

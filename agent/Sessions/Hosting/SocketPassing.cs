@@ -20,7 +20,8 @@ internal static unsafe partial class SocketPassing
 
     public static void Send(Socket peer, IReadOnlyList<Socket> sockets)
     {
-        var control = new Control { Length = (nuint)(ControlHeader + (sockets.Count * sizeof(int))), Level = SocketLevel, Type = Rights };
+        var length = (nuint)(ControlHeader + (sockets.Count * sizeof(int)));
+        var control = new Control { Length = length, Level = SocketLevel, Type = Rights };
         for (var i = 0; i < sockets.Count; i++)
         {
             control.Descriptors[i] = (int)sockets[i].SafeHandle.DangerousGetHandle();
@@ -29,7 +30,8 @@ internal static unsafe partial class SocketPassing
         byte one = 0;
         var data = stackalloc nint[] { (nint)(&one), 1 };
         var message = new Message { Data = data, DataCount = 1, Control = &control, ControlLength = control.Length };
-        if (sendmsg(peer.SafeHandle, &message, NoSignal) < 0)
+        var sent = sendmsg(peer.SafeHandle, &message, NoSignal);
+        if (sent < 0)
         {
             throw new IOException($"sockets cannot be passed on: {Marshal.GetLastPInvokeErrorMessage()}");
         }
@@ -43,11 +45,19 @@ internal static unsafe partial class SocketPassing
         var data = stackalloc nint[] { (nint)(&one), 1 };
         var message = new Message { Data = data, DataCount = 1, Control = &control, ControlLength = (nuint)sizeof(Control) };
         var sockets = new List<Socket>();
-        if (peer.Poll(timeout, SelectMode.SelectRead) && recvmsg(peer.SafeHandle, &message, CloseOnExec) > 0 && control.Type == Rights)
+        if (!peer.Poll(timeout, SelectMode.SelectRead))
         {
-            for (var i = 0; i < ((int)control.Length - ControlHeader) / sizeof(int); i++)
+            return sockets;
+        }
+
+        var received = recvmsg(peer.SafeHandle, &message, CloseOnExec);
+        if (received > 0 && control.Type == Rights)
+        {
+            var count = ((int)control.Length - ControlHeader) / sizeof(int);
+            for (var i = 0; i < count; i++)
             {
-                sockets.Add(new Socket(new SafeSocketHandle(control.Descriptors[i], ownsHandle: true)));
+                var handle = new SafeSocketHandle(control.Descriptors[i], ownsHandle: true);
+                sockets.Add(new Socket(handle));
             }
         }
 

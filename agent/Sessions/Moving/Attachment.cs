@@ -12,9 +12,12 @@ internal sealed class Attachment : IDisposable
     /// <summary>How long others wait for a session, or for its locks, to arrive on a new leader.</summary>
     public static readonly TimeSpan Arrival = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(50);
+
     private readonly SessionProxy _proxy;
     private readonly Wire _client;
+    private readonly MoveCheck _check;
+    private readonly LeaderWait _wait;
     private volatile ServerLink? _link;
     private TaskCompletionSource? _wanted;
     private Instant _activeAt = Clock.Now;
@@ -25,6 +28,8 @@ internal sealed class Attachment : IDisposable
     {
         _proxy = proxy;
         _client = client;
+        _check = new MoveCheck(proxy.Agents, this);
+        _wait = new LeaderWait(proxy, client, this);
         Login = login;
         Locks = new NamedLocks(proxy.Jobs, login);
         Drain = new SessionDrain(proxy, this);
@@ -53,24 +58,25 @@ internal sealed class Attachment : IDisposable
     public TimeSpan IdleFor => Clock.Now - _activeAt;
 
     /// <summary>Why a planned change of leader would close the session; null: it would not. Any thread may read it.</summary>
-    public string? Obstacle => _link is null ? null : State.Obstacle ?? State.Hidden switch
-    {
-        { MayHoldLock: true } when Locks.AreStuck || _proxy.Agents.CannotList => CloseReasons.UserLock,
-        { MayHaveObjects: true } hidden when hidden.HasListedObjects || _proxy.Agents.CannotList => CloseReasons.UnknownState,
-        _ => null,
-    };
+    public string? Obstacle => _link is null ? null : _check.Obstacle();
+
+    private bool IsWanted => Locks.Copy is not null || Volatile.Read(ref _wanted) is not null;
 
     /// <summary>Time alone may give it something to do. Any thread may read it.</summary>
-    public bool NeedsTending => _link is null || HasTimedOut || State.Context.AssumedSince is not null || State.Obstacle is not null
+    public bool NeedsTending => _link is null
+        || HasTimedOut
+        || State.Context.AssumedSince is not null
+        || State.Obstacle is not null
         || Locks.AreClaimed != State.Hidden.MayHoldLock;
 
     /// <summary>A move or a statement of the proxy restarts the server's own timer, which otherwise comes first.</summary>
-    private bool HasTimedOut => IdleFor.TotalSeconds > State.Context.Settings.WaitTimeout + (_link is null ? 0 : 1);
+    private bool HasTimedOut =>
+        IdleFor.TotalSeconds > State.Context.Settings.WaitTimeout + (_link is null ? 0 : 1);
 
     /// <summary>Called by any thread when the gate has changed, or time has passed.</summary>
     public void Wake()
     {
-        if (_link is { } link && (Locks.JobLostOne || (!_proxy.Cluster.Gate.LeadsTo(link.Target) && Locks.Copy is null)))
+        if (_link is { } link && MustAbort(link))
         {
             link.Wire.Abort(); // a frozen machine closes nothing
         }
@@ -96,7 +102,7 @@ internal sealed class Attachment : IDisposable
         if (_link?.Term != _proxy.Cluster.Gate.Term)
         {
             Wake();
-            await wanted.Task.WaitAsync(Arrival).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await wanted.Task.WaitAsync(Arrival).WithoutThrowing();
         }
 
         _ = Interlocked.CompareExchange(ref _wanted, null, wanted);
@@ -113,16 +119,24 @@ internal sealed class Attachment : IDisposable
     /// <summary>Waits until a command may be sent, and returns its connection.</summary>
     /// <param name="command">Null: the first login.</param>
     public ValueTask<ServerLink> ReadyAsync(ClientCommand? command, Instant deadline) =>
-        _link is { } link && _proxy.Cluster.Gate is { Drain: null, IsOpen: true } gate && gate.Term == link.Term && !Drain.IsHeld
-        && !Locks.AwaitsJob(_term) && !IsLost(link, gate)
-            ? new(link)
-            : new(WaitAsync(command, deadline));
+        _wait.ReadyAsync(command, deadline);
+
+    /// <summary>See <see cref="NamedLocks.AwaitsJob"/>.</summary>
+    public bool AwaitsJob() => Locks.AwaitsJob(_term);
+
+    public void WriteOk()
+    {
+        var ok = new OkPacket { Status = State.ShownStatus };
+        ok.Write(_client.Output, Login.Request.Capabilities);
+    }
 
     /// <summary>Reads state that is not certain, if the client cannot notice that. Otherwise a later call does.</summary>
     public async ValueTask ConfirmAsync()
     {
-        var isDue = State.Context.IsUnconfirmed || Clock.Now - State.Context.AssumedSince > SessionProxy.Heartbeat;
-        if (isDue && State.Last.CanBeRestored && State.CanBeRead && _link is { } link && !IsLost(link, _proxy.Cluster.Gate))
+        var isDue = State.Context.IsUnconfirmed
+            || Clock.Now - State.Context.AssumedSince > SessionProxy.Heartbeat;
+        var shouldRead = isDue && State.Last.CanBeRestored && State.CanBeRead;
+        if (shouldRead && _link is { } link && !IsLost(link, _proxy.Cluster.Gate))
         {
             await OrLoseAsync(StateReader.ConfirmAsync(link, State));
         }
@@ -131,7 +145,8 @@ internal sealed class Attachment : IDisposable
     /// <summary>Does what is due between commands. False: nothing was.</summary>
     public async ValueTask<bool> TendAsync(bool commandWaits)
     {
-        var (gate, link) = (_proxy.Cluster.Gate, _link);
+        var gate = _proxy.Cluster.Gate;
+        var link = _link;
         Locks.ThrowIfJobLostOne();
         if (link is not null && IsLost(link, gate))
         {
@@ -150,16 +165,17 @@ internal sealed class Attachment : IDisposable
             UpdateHidden(gate);
         }
 
-        if (gate.Drain is { } drain && Drain.IsDue(drain, commandWaits) && (link is not null || Locks.Copy is null))
+        var hasOnlyLockCopy = link is null && Locks.Copy is not null;
+        if (gate.Drain is { } drain && Drain.IsDue(drain, commandWaits) && !hasOnlyLockCopy)
         {
             await OrLoseAsync(Drain.SettleAsync(drain));
             return true;
         }
 
-        var isWanted = !commandWaits && (Locks.Copy is not null || Volatile.Read(ref _wanted) is not null);
-        if (gate.IsOpen && (link is null ? isWanted : link.Term != gate.Term))
+        var shouldAttach = link is null ? !commandWaits && IsWanted : link.Term != gate.Term;
+        if (gate.IsOpen && shouldAttach)
         {
-            await OrLoseAsync(AttachAsync(gate));
+            await AttachOrLoseAsync(gate);
             return true;
         }
 
@@ -168,26 +184,41 @@ internal sealed class Attachment : IDisposable
             Login.KeepSpareFor(link is null ? gate.Leader!.Node : Locks.Copy?.Target.Node);
         }
 
-        return !commandWaits && HasTimedOut ? throw new SessionClosedException(CloseReasons.EndedByServer) : false;
+        if (!commandWaits && HasTimedOut)
+        {
+            throw new SessionClosedException(CloseReasons.EndedByServer);
+        }
+
+        return false;
     }
+
+    public Task AttachOrLoseAsync(Gate gate) => OrLoseAsync(AttachAsync(gate));
 
     /// <summary>The connection has ended. Throws <see cref="SessionClosedException"/> unless the session can move.</summary>
     /// <param name="lastWord">The error with which the server ended the connection.</param>
     public async Task LoseAsync(SqlError? lastWord = null)
     {
-        var (link, gate) = (_link!, _proxy.Cluster.Gate);
+        var link = _link!;
+        var gate = _proxy.Cluster.Gate;
         Locks.ThrowIfJobLostOne();
-        if (link.Wire.Buffered is [_, _, _, _, Packet.Error, _, _, ..] unasked
-            && new SqlError(unasked[Packet.Header..].ToArray()) is { Number: SqlError.IdleTooLong } timeout)
+        if (link.UnaskedError() is { Number: SqlError.IdleTooLong } timeout)
         {
-            _client.Output.Sequence = unasked[3];
+            _client.Output.Sequence = link.Wire.Buffered[3];
             throw new SessionClosedException(CloseReasons.EndedByServer, timeout);
         }
 
         // If the same leader still serves, the session was ended on purpose, and must not come back.
         _brokeIn = link.Term;
-        using var probe = gate.Term == link.Term && !gate.Closing.IsCancellationRequested ? await Login.AttachAsync(gate, null) : null;
-        Detach(probe is null ? link : throw new SessionClosedException(CloseReasons.EndedByServer, lastWord));
+        if (gate.Term == link.Term && !gate.Closing.IsCancellationRequested)
+        {
+            using var probe = await Login.AttachAsync(gate, state: null);
+            if (probe is not null)
+            {
+                throw new SessionClosedException(CloseReasons.EndedByServer, lastWord);
+            }
+        }
+
+        Detach(link);
     }
 
     /// <summary>Leaves a server that has become read-only without a drain. False: it is writable.</summary>
@@ -197,7 +228,8 @@ internal sealed class Attachment : IDisposable
         {
             await Drain.SaveAsync(link);
             State.Last.Replace();
-            if (await Login.IdentifyAsync(link, link.Term))
+            var isWritable = await Login.IdentifyAsync(link, link.Term);
+            if (isWritable)
             {
                 return false;
             }
@@ -222,7 +254,13 @@ internal sealed class Attachment : IDisposable
 
     public async Task LogOutAsync()
     {
-        if (_link is { } link && await Login.LogOutAsync(link, isPinned: Obstacle is not null))
+        if (_link is not { } link)
+        {
+            return;
+        }
+
+        var isKeptForReuse = await Login.LogOutAsync(link, isPinned: Obstacle is not null);
+        if (isKeptForReuse)
         {
             _link = null;
         }
@@ -240,8 +278,11 @@ internal sealed class Attachment : IDisposable
     }
 
     /// <summary>A server sends nothing between commands, unless it is closing the connection.</summary>
-    private bool IsLost(ServerLink link, Gate gate) =>
+    public bool IsLost(ServerLink link, Gate gate) =>
         link.Wire.Has(1) || link.Wire.HasEnded || !gate.LeadsTo(link.Target) || Locks.JobLostOne;
+
+    private bool MustAbort(ServerLink link) =>
+        Locks.JobLostOne || (!_proxy.Cluster.Gate.LeadsTo(link.Target) && Locks.Copy is null);
 
     private void UpdateHidden(Gate gate)
     {
@@ -266,75 +307,51 @@ internal sealed class Attachment : IDisposable
         }
     }
 
-    private async Task<ServerLink> WaitAsync(ClientCommand? command, Instant deadline)
+    private Task AttachAsync(Gate gate) =>
+        _link is { } kept ? KeepServerAsync(kept, gate) : ConnectAsync(gate);
+
+    /// <summary>The same server leads a new term.</summary>
+    private async Task KeepServerAsync(ServerLink kept, Gate gate)
     {
-        while (true)
+        kept.Term = gate.Term;
+        if (State.CanBeRead)
         {
-            while (Locks.AwaitsJob(_term))
-            {
-                await _proxy.Cluster.News.WaitAsync(Retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-
-            var (gate, link) = (_proxy.Cluster.Gate, _link);
-            if (link is not null && !IsLost(link, gate) && Drain.LetsPass(command))
-            {
-                return link;
-            }
-
-            if (await TendAsync(commandWaits: true) || gate != _proxy.Cluster.Gate)
-            {
-                continue;
-            }
-
-            if (gate.IsOpen && !Drain.IsHeld && link?.Term == gate.Term)
-            {
-                return link;
-            }
-
-            if (!_client.Has(1) && _client.HasEnded)
-            {
-                throw new WireEndedException(_client);
-            }
-
-            if (Clock.Now >= deadline)
-            {
-                throw Login.NoRoom is { } full ? new SessionClosedException(CloseReasons.Refused, full) : _proxy.NoLeader(Login.Problem);
-            }
-
-            await (gate.IsOpen ? new ValueTask(OrLoseAsync(AttachAsync(gate))) : _client.Wakeup.WaitAsync());
+            _ = await StateReader.ConfirmAsync(kept, State);
+            _ = await Login.IdentifyAsync(kept, gate.Term);
         }
+
+        Arrived(gate);
     }
 
-    private async Task AttachAsync(Gate gate)
+    private async Task ConnectAsync(Gate gate)
     {
-        if (_link is { } kept)
+        var moves = Login.Account is not null;
+        var copy = Locks.Copy;
+        var news = _proxy.Cluster.News;
+        var mayLogIn = !moves || await _check.VerifyAsync();
+        ServerLink? link = null;
+        if (mayLogIn)
         {
-            // The same server leads a new term.
-            kept.Term = gate.Term;
-            if (State.CanBeRead)
-            {
-                _ = await StateReader.ConfirmAsync(kept, State);
-                _ = await Login.IdentifyAsync(kept, gate.Term);
-            }
-
-            Arrived(gate);
-            return;
+            link = await Login.AttachAsync(gate, State, holdsLocks: copy is not null);
         }
 
-        var (moves, copy, news) = (Login.Account is not null, Locks.Copy, _proxy.Cluster.News);
-        var link = !moves || await VerifyAsync() ? await Login.AttachAsync(gate, State, holdsLocks: copy is not null) : null;
         if (link is null)
         {
-            await news.WaitAsync(Retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await news.WaitAsync(Retry).WithoutThrowing();
             return;
         }
 
         link.Wire.Wakeup = _client.Wakeup;
         _link = link;
         var lostLocks = copy is not null && copy != link;
-        if (lostLocks || gate.Term == _brokeIn)
+        if (lostLocks)
         {
-            throw new SessionClosedException(lostLocks ? CloseReasons.UserLock : CloseReasons.EndedByServer);
+            throw new SessionClosedException(CloseReasons.UserLock);
+        }
+
+        if (gate.Term == _brokeIn)
+        {
+            throw new SessionClosedException(CloseReasons.EndedByServer);
         }
 
         State.Hidden.Begin(link, copy is null ? 0 : State.Hidden.LockCalls);
@@ -354,35 +371,9 @@ internal sealed class Attachment : IDisposable
         _ = Interlocked.Exchange(ref _wanted, null)?.TrySetResult();
     }
 
-    /// <summary>The new leader has all stored code that the session can have run. False: its agent does not answer yet.</summary>
-    private async Task<bool> VerifyAsync()
-    {
-        var agents = _proxy.Agents;
-        bool IsVerified() => agents.CodeAt >= State.Hidden.RanAt || (Drain.IsSaved && State.Hidden.CurrentList is not null);
-        if (!IsVerified() && !await agents.UpdateCodeAsync())
-        {
-            return false;
-        }
-
-        var isListed = IsVerified() || State.Hidden.CurrentList is not null;
-        RequireKnownState();
-        return isListed ? true : throw new SessionClosedException(CloseReasons.UnknownState);
-    }
-
-    private void RequireKnownState()
-    {
-        State.Review(_proxy.Agents);
-        if (State.ReasonToClose(locksAreCopied: Locks.Copy is not null) is { } reason)
-        {
-            throw new SessionClosedException(reason);
-        }
-
-        State.ServerLost();
-    }
-
     private void Detach(ServerLink link)
     {
-        RequireKnownState();
+        _check.RequireKnownState();
         _link = null;
         if (Locks.Copy is null)
         {

@@ -15,7 +15,11 @@ internal sealed class KeptPassword : IDisposable
     private readonly Dictionary<NodeId, (Task<SqlError?> Refusal, Instant At)> _trials = [];
     private int _sessions;
 
-    private KeptPassword(string key, Credential password) => (Key, Password) = (key, password);
+    private KeptPassword(string key, Credential password)
+    {
+        Key = key;
+        Password = password;
+    }
 
     public string Key { get; }
 
@@ -24,10 +28,17 @@ internal sealed class KeptPassword : IDisposable
     /// <summary>Dispose the result once for each call.</summary>
     public static KeptPassword Of(byte[] user, Credential password)
     {
-        var key = Convert.ToHexString(SHA256.HashData([.. user, 0, Convert.ToByte(password.IsNativeSecret), .. password.Password]));
+        var kind = Convert.ToByte(password.IsNativeSecret);
+        var hash = SHA256.HashData([.. user, 0, kind, .. password.Password]);
+        var key = Convert.ToHexString(hash);
         lock (InUse)
         {
-            var shared = InUse.GetValueOrDefault(key) ?? (InUse[key] = new KeptPassword(key, password));
+            if (!InUse.TryGetValue(key, out var shared))
+            {
+                shared = new KeptPassword(key, password);
+                InUse[key] = shared;
+            }
+
             shared._sessions++;
             return shared;
         }
@@ -38,24 +49,45 @@ internal sealed class KeptPassword : IDisposable
     {
         lock (InUse)
         {
-            _trials.Where(t => t.Value.Refusal is { IsCompleted: true, Result: not null }).ToList().ForEach(t => _trials.Remove(t.Key));
+            foreach (var (node, trial) in _trials)
+            {
+                if (trial.Refusal is { IsCompleted: true, Result: not null })
+                {
+                    _ = _trials.Remove(node);
+                }
+            }
         }
     }
 
     public async Task LoginAgainAsync(NodeId node, Func<Task> login)
     {
-        var (own, refusal) = (new TaskCompletionSource<SqlError?>(TaskCreationOptions.RunContinuationsAsynchronously), (SqlError?)null);
+        var own = new TaskCompletionSource<SqlError?>(
+            TaskCreationOptions.RunContinuationsAsynchronously);
+        SqlError? refusal = null;
         var first = TrialOn(node, own.Task);
+        var isFirst = first == own.Task;
         try
         {
-            await (first != own.Task && await first is { } earlier ? throw new RefusedException(earlier) : login());
+            if (!isFirst && await first is { } earlier)
+            {
+                throw new RefusedException(earlier);
+            }
+
+            await login();
         }
         catch (Exception e)
         {
-            refusal = e is RefusedException { Error.Number: SqlError.AccessDenied } refused ? refused.Error : null;
+            if (e is RefusedException { Error.Number: SqlError.AccessDenied } refused)
+            {
+                refusal = refused.Error;
+            }
+
             lock (InUse)
             {
-                _trials[node] = refusal is not null || first == own.Task ? (own.Task, Instant.Zero) : _trials.GetValueOrDefault(node);
+                if (refusal is not null || isFirst)
+                {
+                    _trials[node] = (own.Task, Instant.Zero);
+                }
             }
 
             throw;
@@ -70,7 +102,8 @@ internal sealed class KeptPassword : IDisposable
     {
         lock (InUse)
         {
-            if (--_sessions == 0)
+            _sessions--;
+            if (_sessions == 0)
             {
                 _ = InUse.Remove(Key);
             }
@@ -82,9 +115,14 @@ internal sealed class KeptPassword : IDisposable
         lock (InUse)
         {
             var (last, at) = _trials.GetValueOrDefault(node);
-            return last is null || (last is { IsCompleted: true, Result: null } && Clock.Now - at > Trusted)
-                ? (_trials[node] = (own, Clock.Now)).Refusal
-                : last;
+            var isExpired = last is { IsCompleted: true, Result: null } && Clock.Now - at > Trusted;
+            if (last is not null && !isExpired)
+            {
+                return last;
+            }
+
+            _trials[node] = (own, Clock.Now);
+            return own;
         }
     }
 }

@@ -15,7 +15,8 @@ internal sealed record LinkSide(bool IsSource, string Roles, string SystemZone)
     /// <summary>Changes the session's state so that it means the same on the other side, where it has just logged in.</summary>
     public async Task<LinkSide> CrossAsync(ServerLink link, SessionState state)
     {
-        var query = ServerLink.Select("CURRENT_ROLE()", SystemZoneQuery, "@@time_zone", OffsetsOf("@@time_zone"));
+        var query = ServerLink.Select(
+            "CURRENT_ROLE()", SystemZoneQuery, "@@time_zone", OffsetsOf("@@time_zone"));
         var result = await link.Add(query).RunAsync();
         var next = new LinkSide(!IsSource, result.Text(0), result.Text(1));
         var equalDefault = result.Text(3) == SystemZone ? result.Text(2) : null;
@@ -23,10 +24,15 @@ internal sealed record LinkSide(bool IsSource, string Roles, string SystemZone)
 
         // A variable that the other side lacks is dropped unless the session has set it. Its assignment then closes the session.
         var context = state.Context;
-        var lacked = SystemVariables.Inherited.Except((await SessionDefaults.VariablesOfAsync(link)).Values.Keys);
-        var dropped = lacked.Where(name => context.Settings.Values.GetValueOrDefault(name) == Inherited(name)).ToList();
+        var available = await SessionDefaults.VariablesOfAsync(link);
+        var lacked = SystemVariables.Inherited.Except(available.Values.Keys);
+        var dropped = lacked.Where(IsUnchanged).ToList();
         context.Settings = Adapt(context.Settings);
-        context.Roles = context.Roles == Roles ? next.Roles : context.Roles;
+        if (context.Roles == Roles)
+        {
+            context.Roles = next.Roles;
+        }
+
         foreach (var statement in state.Statements.Values)
         {
             statement.Adapt(Adapt);
@@ -34,12 +40,19 @@ internal sealed record LinkSide(bool IsSource, string Roles, string SystemZone)
 
         return next;
 
-        string? Inherited(string name) => context.Inherited.Values.GetValueOrDefault(name);
+        bool IsUnchanged(string name) =>
+            context.Settings.Values.GetValueOrDefault(name)
+            == context.Inherited.Values.GetValueOrDefault(name);
 
         SessionSettings Adapt(SessionSettings settings)
         {
-            var zone = settings.Values[TimeZone] == OfSystem ? equalZone : settings.Values[TimeZone];
-            return settings.Without(dropped).With(TimeZone, zone ?? throw new SessionClosedException(CloseReasons.SystemVariable));
+            var zone = settings.Values[TimeZone];
+            if (zone == OfSystem)
+            {
+                zone = equalZone ?? throw new SessionClosedException(CloseReasons.SystemVariable);
+            }
+
+            return settings.Without(dropped).With(TimeZone, zone);
         }
     }
 

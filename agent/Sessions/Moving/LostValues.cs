@@ -13,8 +13,17 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
 
     public bool AreAny => State.Values.InsertIdIsLost || State.Last.Lost != SqlTraits.None;
 
-    public void Succeeded(ClientCommand command) =>
-        _lastInsert = State.Values.InsertIdIsLost ? command.Facts.Effects.LastInsert ?? _lastInsert : null;
+    public void Succeeded(ClientCommand command)
+    {
+        if (!State.Values.InsertIdIsLost)
+        {
+            _lastInsert = null;
+        }
+        else if (command.Facts.Effects.LastInsert is { } insert)
+        {
+            _lastInsert = insert;
+        }
+    }
 
     /// <summary>Null: the command may run. Throws <see cref="SessionClosedException"/>.</summary>
     public async Task<SqlError?> RefuseAsync(ServerLink link, ClientCommand command)
@@ -22,20 +31,27 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
         // Stored code may be newer than its index.
         var mayStoreLostValue = command.Kind is CommandKind.Write or CommandKind.Compound
             && (State.Values.InsertIdIsLost || command.Has(SqlTraits.CallsRoutine));
-        var isIndexOld = Clock.Now - agents.CodeAt > 2 * SessionProxy.Heartbeat && agents.Code != CodeIndex.Unknown;
+        var isIndexOld = Clock.Now - agents.CodeAt > 2 * SessionProxy.Heartbeat
+            && agents.Code != CodeIndex.Unknown;
         if (isIndexOld || (mayStoreLostValue && !State.Hidden.HasUsedAll(command.Facts.Effects)))
         {
             _ = await agents.UpdateCodeAsync();
             command.Reached = agents.Code.ReachedBy(command.Facts.Effects);
         }
 
-        if (await HasInsertIdAsync(link, command) && await HasDiagnosticsAsync(link, command))
+        var hasInsertId = await HasInsertIdAsync(link, command);
+        if (hasInsertId)
         {
-            return null;
+            var hasDiagnostics = await HasDiagnosticsAsync(link, command);
+            if (hasDiagnostics)
+            {
+                return null;
+            }
         }
 
         // Such a command may be all that the client ever sends, and a pool would keep the session.
-        var isIndirect = command.Reached != ReachedCode.None || command.Kind == CommandKind.Compound;
+        var isIndirect = command.Reached != ReachedCode.None
+            || command.Kind == CommandKind.Compound;
         if (isIndirect && _refusedIndirectRead)
         {
             throw new SessionClosedException(CloseReasons.LostValue, SqlError.ValueLost);
@@ -48,37 +64,52 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
     private async Task<bool> HasInsertIdAsync(ServerLink link, ClientCommand command)
     {
         var values = State.Values;
-        List<InsertTarget> sources = [.. command.Facts.Effects.IdSources, .. command.Reached.IdSources];
-        var reads = command.Has(SqlTraits.ReadsInsertId) || (command.Has(SqlTraits.CallsRoutine) && agents.Code == CodeIndex.Unknown);
+        List<InsertTarget> sources =
+            [.. command.Facts.Effects.IdSources, .. command.Reached.IdSources];
+        var reads = command.Has(SqlTraits.ReadsInsertId)
+            || (command.Has(SqlTraits.CallsRoutine) && agents.Code == CodeIndex.Unknown);
         if (!values.InsertIdIsLost || (!reads && sources.Count == 0))
         {
             return true;
         }
 
         // A later statement may have set it. Asking the server would lose a row count.
-        if (values.InsertIdChanged && (State.Last.CanBeRestored || !command.Has(SqlTraits.ReadsDiagnostics)))
+        if (values.InsertIdChanged)
         {
-            _ = await StateReader.ConfirmAsync(link, State);
-        }
-        else if (values.InsertIdChanged && _lastInsert is { } insert && await GenerateIdsAsync([insert]))
-        {
-            values.InsertIdGenerated();
+            var mayAskServer = State.Last.CanBeRestored || !command.Has(SqlTraits.ReadsDiagnostics);
+            if (mayAskServer)
+            {
+                _ = await StateReader.ConfirmAsync(link, State);
+            }
+            else if (_lastInsert is { } insert && await AllGenerateIdsAsync([insert]))
+            {
+                values.InsertIdGenerated();
+            }
         }
 
-        return !values.InsertIdIsLost || (!reads && await GenerateIdsAsync(sources));
+        if (!values.InsertIdIsLost)
+        {
+            return true;
+        }
+
+        return !reads && await AllGenerateIdsAsync(sources);
     }
 
     /// <summary>The agent cannot see a temporary table that hides another of its name.</summary>
-    private async Task<bool> GenerateIdsAsync(List<InsertTarget> inserts) =>
+    private async Task<bool> AllGenerateIdsAsync(List<InsertTarget> inserts) =>
         attachment.Obstacle is null && await agents.GenerateIdsAsync(inserts);
 
     private async Task<bool> HasDiagnosticsAsync(ServerLink link, ClientCommand command)
     {
         var last = State.Last;
-        if ((command.Traits & last.Lost) == SqlTraits.ReadsFoundRows && last.CountingRead is { } read
-            && await ReadRepeater.RepeatAsync(link, State, read, null))
+        var lacksOnlyFoundRows = (command.Traits & last.Lost) == SqlTraits.ReadsFoundRows;
+        if (lacksOnlyFoundRows && last.CountingRead is { } read)
         {
-            last.CountedAgain();
+            var isRepeated = await ReadRepeater.RepeatAsync(link, State, read, reads: null);
+            if (isRepeated)
+            {
+                last.CountedAgain();
+            }
         }
 
         return !command.Has(last.Lost);

@@ -30,7 +30,8 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
     {
         if (_jobLostOne)
         {
-            throw new SessionClosedException(AreClaimed ? CloseReasons.UserLock : CloseReasons.JobLock);
+            var reason = AreClaimed ? CloseReasons.UserLock : CloseReasons.JobLock;
+            throw new SessionClosedException(reason);
         }
     }
 
@@ -90,7 +91,12 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
     /// <summary>False: they cannot move.</summary>
     public async Task<bool> CopyAsync(ServerLink link, SessionState state, ServerLink? next)
     {
-        if (next is null || state.Hidden is not { LockNames: { Length: <= SqlFacts.MostNames } names, CurrentList: { } list })
+        if (next is null || state.Hidden.LockNames is not { Length: <= SqlFacts.MostNames } names)
+        {
+            return false;
+        }
+
+        if (state.Hidden.CurrentList is not { } list)
         {
             return false;
         }
@@ -98,7 +104,8 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
         var calls = names.Select(SessionSettings.Literal).ToList();
         if (state.Hidden.LockCalls != names.Length)
         {
-            if (list.AwaitedLocks?.Overlaps(names) != false)
+            var mayBeAwaited = list.AwaitedLocks?.Overlaps(names) ?? true;
+            if (mayBeAwaited)
             {
                 return false;
             }
@@ -106,7 +113,8 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
             state.Last.Replace();
             foreach (var name in calls.ToList())
             {
-                calls.AddRange(Enumerable.Repeat(name, await CountAsync(link, name) - 1));
+                var count = await CountAsync(link, name);
+                calls.AddRange(Enumerable.Repeat(name, count - 1));
             }
 
             state.Hidden.LockCalls = calls.Count;
@@ -118,7 +126,8 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
             // The wait is for the copy of an earlier hold, which the server may not have ended yet.
             using var limit = new CancellationTokenSource(2 * SessionProxy.Heartbeat);
             await using var abort = limit.Token.Register(next.Wire.Abort);
-            if (await TakeAsync(next, calls, seconds: 1))
+            var areTaken = await TakeAsync(next, calls, seconds: 1);
+            if (areTaken)
             {
                 return true;
             }
@@ -132,10 +141,12 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
         return false;
     }
 
-    private static async Task<bool> TakeAsync(ServerLink link, IEnumerable<string> names, int seconds)
+    private static async Task<bool> TakeAsync(
+        ServerLink link, IEnumerable<string> names, int seconds)
     {
         var all = string.Join(" AND ", names.Select(name => $"GET_LOCK({name}, {seconds})"));
-        return (await link.Add(ServerLink.Select($"({all})")).RunAsync()).Text(0) == "1";
+        var result = await link.Add(ServerLink.Select($"({all})")).RunAsync();
+        return result.Text(0) == "1";
     }
 
     /// <summary>
@@ -150,12 +161,23 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
         string answer;
         do
         {
-            answer = (await link.Add(release).RunAsync()).Text(0);
+            var result = await link.Add(release).RunAsync();
+            answer = result.Text(0);
             count++;
         }
         while (answer == StillHeld && count < MostCalls);
 
-        var isRestored = answer == TakenAgain && (count == 1 || await TakeAsync(link, Enumerable.Repeat(name, count - 1), seconds: 0));
-        return isRestored ? count : throw new SessionClosedException(CloseReasons.UserLock);
+        var isRestored = answer == TakenAgain;
+        if (isRestored && count > 1)
+        {
+            isRestored = await TakeAsync(link, Enumerable.Repeat(name, count - 1), seconds: 0);
+        }
+
+        if (!isRestored)
+        {
+            throw new SessionClosedException(CloseReasons.UserLock);
+        }
+
+        return count;
     }
 }

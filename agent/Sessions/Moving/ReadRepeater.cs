@@ -11,26 +11,38 @@ internal static class ReadRepeater
         foreach (var (read, digest) in state.Reads.All)
         {
             state.Last.Replace();
-            if (!await RepeatAsync(link, state, read, state.Reads) || state.Reads.TakeDigest()?.SequenceEqual(digest) != true)
+            var isRepeated = await RepeatAsync(link, state, read, state.Reads);
+            if (isRepeated)
             {
-                state.LoseTransaction();
-                _ = await link.Add("ROLLBACK AND NO CHAIN NO RELEASE").RunAsync();
-                return;
+                var newDigest = state.Reads.TakeDigest();
+                if (newDigest is not null && newDigest.SequenceEqual(digest))
+                {
+                    continue;
+                }
             }
+
+            state.LoseTransaction();
+            _ = await link.Add("ROLLBACK AND NO CHAIN NO RELEASE").RunAsync();
+            return;
         }
     }
 
     /// <summary>Discards the answer. False: it has failed.</summary>
-    public static async Task<bool> RepeatAsync(ServerLink link, SessionState state, ClientCommand read, RepeatableReads? reads)
+    public static async Task<bool> RepeatAsync(
+        ServerLink link, SessionState state, ClientCommand read, RepeatableReads? reads)
     {
-        if (read.Statement is { } statement && !statement.IsOn(link) && await statement.PrepareAsync(link, state) is not null)
+        if (read.Statement is { } statement && !statement.IsOn(link))
         {
-            return false;
+            var error = await statement.PrepareAsync(link, state);
+            if (error is not null)
+            {
+                return false;
+            }
         }
 
         var answer = new Answer(read.Code, state, Capabilities.Offered, new PacketWriter());
         link.Wire.Output.Sequence = 0;
-        await link.Wire.SendAsync(read.Statement?.ForServer(read, isRepeated: true) ?? read.Payload);
+        await link.Wire.SendAsync(read.ForServer(isRepeated: true));
         await AnswerRelay.RunAsync(link.Wire, answer, client: null, reads);
         if (read.Statement is { IsClosed: true } closed)
         {

@@ -18,9 +18,13 @@ internal sealed class SessionDefaults
         if (link.Server.LastSettings is null && link.Target.IsSource())
         {
             // The second statement leaves FOUND_ROWS() as after a login.
-            var shown = (await link.Add("SHOW SESSION VARIABLES").Add("SELECT 0 LIMIT 0").RunAllAsync())[0];
+            link.Add("SHOW SESSION VARIABLES");
+            link.Add("SELECT 0 LIMIT 0");
+            var results = await link.RunAllAsync();
+            var shown = results[0];
             var names = Enumerable.Range(0, shown.Rows.Count).Select(row => shown.Text(0, row));
-            link.Server.LastSettings = SessionSettings.Unread.Without(SystemVariables.Inherited.Except(names));
+            var lacked = SystemVariables.Inherited.Except(names);
+            link.Server.LastSettings = SessionSettings.Unread.Without(lacked);
         }
 
         return link.Server.LastSettings ?? SessionSettings.Unread;
@@ -44,8 +48,10 @@ internal sealed class SessionDefaults
             return;
         }
 
-        context.Inherit(await VariablesOfAsync(link), isAssumed: true); // equal values share their memory
-        if (await StateReader.ConfirmAsync(link, state))
+        var ofServer = await VariablesOfAsync(link);
+        context.Inherit(ofServer, isAssumed: true); // equal values share their memory
+        var isConfirmed = await StateReader.ConfirmAsync(link, state);
+        if (isConfirmed)
         {
             context.Inherit(context.Settings, isAssumed: false);
             link.Server.LastSettings = context.Settings;

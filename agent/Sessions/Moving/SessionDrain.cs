@@ -27,25 +27,53 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
     private bool IsBrieflyPinned => Clock.Now - _pinnedAt < Patience;
 
     /// <summary>Any thread may ask.</summary>
-    public bool HasDone(Drain drain) => _settled == drain
-        ? drain.Step == DrainStep.Hold || attachment.Login.Prepared.IsCompleted
-        : attachment.IsRunning && IsOverdue(drain);
+    public bool HasDone(Drain drain)
+    {
+        if (_settled == drain)
+        {
+            return drain.Step == DrainStep.Hold || attachment.Login.Prepared.IsCompleted;
+        }
+
+        return attachment.IsRunning && IsOverdue(drain);
+    }
 
     /// <summary>Whether a command passes a hold, because that lets the session reach a good moment.</summary>
-    public bool LetsPass(ClientCommand? command) =>
-        !IsHeld && (State.InTransaction || IsBrieflyPinned || command?.Has(SqlTraits.ReadsDiagnostics | SqlTraits.Kills) == true);
+    public bool LetsPass(ClientCommand? command)
+    {
+        if (IsHeld)
+        {
+            return false;
+        }
+
+        if (State.InTransaction || IsBrieflyPinned)
+        {
+            return true;
+        }
+
+        return command is not null && command.Has(SqlTraits.ReadsDiagnostics | SqlTraits.Kills);
+    }
 
     public void CommandEnded(ClientCommand command)
     {
-        var releases = command.Has(SqlTraits.ReleasesLock) || command.Code == CommandCode.ResetConnection;
+        var releases = command.Has(SqlTraits.ReleasesLock)
+            || command.Code == CommandCode.ResetConnection;
         _tookLock = command.Facts.Has(SqlTraits.TakesLock) || (_tookLock && !releases);
-        _pinnedAt = _tookLock || State.Obstacle is not null ? _pinnedAt ?? Clock.Now : null;
+        if (_tookLock || State.Obstacle is not null)
+        {
+            _pinnedAt ??= Clock.Now;
+        }
+        else
+        {
+            _pinnedAt = null;
+        }
+
         IsSaved = false;
     }
 
     public void Changed() => IsSaved = false;
 
-    public bool IsDue(Drain drain, bool commandWaits) => _settled != drain && !IsBusy(drain, commandWaits);
+    public bool IsDue(Drain drain, bool commandWaits) =>
+        _settled != drain && !IsBusy(drain, commandWaits);
 
     public async Task SettleAsync(Drain drain)
     {
@@ -60,7 +88,7 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
         }
 
         // A transaction that the last hold gives up on may still end in time, and others may wait for its rows.
-        var continues = State.InTransaction && !State.Reads.IsRepeatable && attachment.Locks.Copy is null;
+        var continues = State.HasUnrepeatableTransaction && attachment.Locks.Copy is null;
         IsHeld = drain.Step == DrainStep.Hold && !continues;
         _settled = drain;
         proxy.Settled.Set();
@@ -75,23 +103,38 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
         }
 
         State.Review(proxy.Agents);
-        if (!IsSaved || State.Values.VariablesChanged || State.Context.IsUnconfirmed)
+        var mustRead = !IsSaved || State.Values.VariablesChanged || State.Context.IsUnconfirmed;
+        if (!mustRead)
         {
-            IsSaved = State.Obstacle is null && await StateReader.ConfirmAsync(link, State, withVariables: true);
+            return;
         }
+
+        if (State.Obstacle is not null)
+        {
+            IsSaved = false;
+            return;
+        }
+
+        IsSaved = await StateReader.ConfirmAsync(link, State, withVariables: true);
     }
 
     private async Task PrepareAsync(Drain drain, ServerLink link)
     {
         // Idle sessions are saved before the hold, to keep that short.
-        var (holds, isIdle) = (drain.Step == DrainStep.Hold, attachment.IdleFor >= 2 * Patience);
+        var holds = drain.Step == DrainStep.Hold;
+        var isIdle = attachment.IdleFor >= 2 * Patience;
         if (holds || isIdle)
         {
             await SaveAsync(link);
         }
 
         var locks = attachment.Locks;
-        if (drain.Next is not { } next || next.Node == link.Target.Node || attachment.Obstacle is not null)
+        if (drain.Next is not { } next || next.Node == link.Target.Node)
+        {
+            return;
+        }
+
+        if (attachment.Obstacle is not null)
         {
             return;
         }
@@ -104,12 +147,15 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
 
         if (holds && mayHoldLock && locks.Copy?.Target != next)
         {
-            locks.AreStuck = !await locks.CopyAsync(link, State, await attachment.Login.Prepared);
+            var nextLink = await attachment.Login.Prepared;
+            var areCopied = await locks.CopyAsync(link, State, nextLink);
+            locks.AreStuck = !areCopied;
         }
     }
 
     private bool IsOverdue(Drain drain) =>
-        drain is { Step: DrainStep.Hold, Wait: DrainWait.Last } && Clock.Now - proxy.Cluster.DrainSince >= SessionRoute.ShortHold;
+        drain is { Step: DrainStep.Hold, Wait: DrainWait.Last }
+        && Clock.Now - proxy.Cluster.DrainSince >= SessionRoute.ShortHold;
 
     private bool IsBusy(Drain drain, bool commandWaits)
     {
@@ -118,9 +164,12 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
             return false;
         }
 
-        var risksError = drain.Wait == DrainWait.All && (State.RisksTransaction || attachment.Obstacle is not null);
-        var isInTransaction = State.InTransaction && (!State.Reads.IsRepeatable || attachment.IdleFor < Patience);
-        var mayAsk = drain.Step == DrainStep.Hold && !commandWaits && State.Last.MayBeAskedFor && attachment.IdleFor < Linger;
+        var risksError = drain.Wait == DrainWait.All
+            && (State.RisksTransaction || attachment.Obstacle is not null);
+        var isInTransaction = State.InTransaction
+            && (!State.Reads.IsRepeatable || attachment.IdleFor < Patience);
+        var isIdleInHold = drain.Step == DrainStep.Hold && !commandWaits;
+        var mayAsk = isIdleInHold && State.Last.MayBeAskedFor && attachment.IdleFor < Linger;
         return risksError || isInTransaction || IsBrieflyPinned || mayAsk;
     }
 }

@@ -8,15 +8,21 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>Logs one session in at leaders: first for the client, then after each change, where it restores the session's state.</summary>
-internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest request, Credential password) : IDisposable
+internal sealed class SessionLogin(
+    SessionProxy proxy, Wire client, LoginRequest request, Credential password) : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>For so long idle sessions log in at the next leader. The others follow after the switchover.</summary>
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(2);
-    private static readonly string[] Identity = ["@@server_uuid", "@@global.gtid_executed", "@@read_only", "CURRENT_USER()"];
-    private static readonly string FirstQuery =
-        ServerLink.Select([.. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "CURRENT_ROLE()", LinkSide.SystemZoneQuery]);
+    private static readonly string[] Identity =
+        ["@@server_uuid", "@@global.gtid_executed", "@@read_only", "CURRENT_USER()"];
+
+    private static readonly string FirstQuery = ServerLink.Select(
+    [
+        .. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "CURRENT_ROLE()",
+        LinkSide.SystemZoneQuery,
+    ]);
 
     private readonly KeptPassword _kept = KeptPassword.Of(request.User, password);
     private (NodeId Node, Task<ServerLink?> Link)? _spare;
@@ -33,13 +39,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
 
     public long FirstTerm { get; set; } = long.MaxValue;
 
-    /// <summary>Proxies beside different applications all see a loopback address.</summary>
-    public ClientJob Job => field ??= new(
-        client.Remote is { } remote && !IPAddress.IsLoopback(remote)
-            ? $"{remote}"
-            : $"{client.Remote ?? IPAddress.Loopback} of {Environment.MachineName}",
-        Request.UserName,
-        Request.Attribute("_pid"u8) is { Length: <= 20 } process ? process : "");
+    public ClientJob Job => field ??= ClientOrigin.JobOf(client, Request);
 
     /// <summary>The error of the last attempt, if the leader had no connection left.</summary>
     public SqlError? NoRoom { get; private set; }
@@ -50,35 +50,61 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     /// <summary>The last login at a next leader. Its result is null if it has failed.</summary>
     public Task<ServerLink?> Prepared { get; private set; } = Task.FromResult<ServerLink?>(null);
 
-    private LoginRequest ForServer => Request with { Capabilities = Request.Capabilities | Capabilities.OfProxy };
+    private LoginRequest ForServer =>
+        Request with { Capabilities = Request.Capabilities | Capabilities.OfProxy };
 
     /// <summary>Null: the leader does not serve now. Throws <see cref="RefusedException"/> if it refuses this session.</summary>
     /// <param name="state">Null: only find out whether the leader serves.</param>
     /// <param name="holdsLocks">See <see cref="StateRestorer.AddCommands"/>.</param>
-    public async Task<ServerLink?> AttachAsync(Gate gate, SessionState? state, bool holdsLocks = false)
+    public async Task<ServerLink?> AttachAsync(
+        Gate gate, SessionState? state, bool holdsLocks = false)
     {
-        var spare = Account is null ? proxy.FreeLinks.Take(KindIn(gate.Term)) : null;
-        if (_spare is var (node, early) && node == gate.Leader!.Node)
+        ServerLink? spare = null;
+        if (Account is null)
         {
-            (spare, _spare) = (await early, null);
+            spare = proxy.FreeLinks.Take(KindIn(gate.Term));
         }
 
-        return await OpenAsync(gate.Leader!, spare, async link =>
+        if (_spare is var (node, early) && node == gate.Leader!.Node)
+        {
+            spare = await early;
+            _spare = null;
+        }
+
+        return await OpenAsync(gate.Leader!, spare, SetUpAsync, gate.Closing);
+
+        async Task<bool> SetUpAsync(ServerLink link)
         {
             if (Account is null)
             {
                 return await LoginFirstAsync(link, gate, state!);
             }
 
-            await (gate.Lineage != _lineage ? throw new SessionClosedException(CloseReasons.Refused)
-                : spare is null ? LoginAgainAsync(link) : Task.CompletedTask);
-            return await (state is null ? IdentifyAsync(link, gate.Term) : RestoreAsync(link, gate.Term, state, holdsLocks));
-        }, gate.Closing);
+            if (gate.Lineage != _lineage)
+            {
+                throw new SessionClosedException(CloseReasons.Refused);
+            }
+
+            if (spare is null)
+            {
+                await LoginAgainAsync(link);
+            }
+
+            if (state is null)
+            {
+                return await IdentifyAsync(link, gate.Term);
+            }
+
+            return await RestoreAsync(link, gate.Term, state, holdsLocks);
+        }
     }
 
     /// <summary>Reads which server this is and what it has committed. False: it is read-only.</summary>
-    public async Task<bool> IdentifyAsync(ServerLink link, long term) =>
-        Identify(link, term, await link.Add(ServerLink.Select(Identity)).RunAsync());
+    public async Task<bool> IdentifyAsync(ServerLink link, long term)
+    {
+        var result = await link.Add(ServerLink.Select(Identity)).RunAsync();
+        return Identify(link, term, result);
+    }
 
     /// <summary>Logs in at the next leader in the background, which also keeps one of its connections for the session.</summary>
     public void Prepare(RouteTarget next, bool isIdle, CancellationToken closing)
@@ -97,7 +123,8 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         // The server applies these flags only to the first session of a connection.
         var hasFlags = (Request.Capabilities & Capabilities.ChangeDefaults) != 0;
         var kind = KindIn(link.Term);
-        if (hasFlags || isPinned || !_facts.MayReuseLinks || !proxy.FreeLinks.Wants(kind))
+        var isReusable = !hasFlags && !isPinned && _facts.MayReuseLinks;
+        if (!isReusable || !proxy.FreeLinks.Wants(kind))
         {
             await link.QuitAsync();
             return false;
@@ -134,11 +161,13 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
 
     private string KindIn(long term) => $"{term} {(uint)Request.Capabilities} {_kept.Key}";
 
-    private async Task<bool> RestoreAsync(ServerLink link, long term, SessionState state, bool holdsLocks)
+    private async Task<bool> RestoreAsync(
+        ServerLink link, long term, SessionState state, bool holdsLocks)
     {
         if (_side!.IsSource != link.Target.IsSource())
         {
-            if (!await IdentifyAsync(link, term))
+            var otherSideServes = await IdentifyAsync(link, term);
+            if (!otherSideServes)
             {
                 return false;
             }
@@ -153,10 +182,12 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             link.AddOption();
         }
 
-        var restorer = new StateRestorer(link.Add(ServerLink.Select(Identity)), state);
+        link.Add(ServerLink.Select(Identity));
+        var restorer = new StateRestorer(link, state);
         restorer.AddCommands(holdsLocks);
         var results = await link.RunAllAsync(tolerated: SqlError.UnknownSchema);
-        if (!Identify(link, term, results[0]))
+        var isWritable = Identify(link, term, results[0]);
+        if (!isWritable)
         {
             return false;
         }
@@ -165,11 +196,16 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         return true;
     }
 
-    private async Task<ServerLink?> LoginEarlyAsync(RouteTarget next, bool isIdle, CancellationToken closing)
+    private async Task<ServerLink?> LoginEarlyAsync(
+        RouteTarget next, bool isIdle, CancellationToken closing)
     {
-        if (isIdle && !await proxy.IdleLogins.WaitAsync(IdleTime, CancellationToken.None))
+        if (isIdle)
         {
-            return null;
+            var hasTurn = await proxy.IdleLogins.WaitAsync(IdleTime, CancellationToken.None);
+            if (!hasTurn)
+            {
+                return null;
+            }
         }
 
         try
@@ -200,7 +236,11 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         var serves = false;
         var queue = Account is null ? proxy.FirstLogins : proxy.Logins;
         var turn = link is null ? queue : null;
-        await (turn?.WaitAsync(CancellationToken.None) ?? Task.CompletedTask);
+        if (turn is not null)
+        {
+            await turn.WaitAsync(CancellationToken.None);
+        }
+
         limit.CancelAfter(Timeout);
         try
         {
@@ -210,14 +250,11 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             NoRoom = null;
             serves = await setUp(link);
         }
-        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or AuthenticationException
-            or RefusedException { Error.Number: SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted }
-            or RefusedException { Error.SaysReadOnly: true }
-            || (e is RefusedException { Error.Number: SqlError.AccountLocked } && target.IsSource() && !proxy.Cluster.Gate.IsOpen)
-            || (Account is not null && e is RefusedException { Error.Number: SqlError.TooManyConnections }))
+        catch (Exception e) when (IsTemporary(e, target))
         {
             Problem = $"{target.Name}: {e.Message}";
-            NoRoom = e is RefusedException { Error: { Number: SqlError.TooManyConnections } full } ? full : null;
+            var error = (e as RefusedException)?.Error;
+            NoRoom = error?.Number == SqlError.TooManyConnections ? error : null;
         }
         finally
         {
@@ -231,39 +268,75 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         return serves ? link : null;
     }
 
+    private bool IsTemporary(Exception failure, RouteTarget target) => failure switch
+    {
+        IOException or SocketException => true,
+        OperationCanceledException or AuthenticationException => true,
+        RefusedException refused => IsTemporary(refused.Error, target),
+        _ => false,
+    };
+
+    private bool IsTemporary(SqlError error, RouteTarget target) => error.Number switch
+    {
+        SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted => true,
+        SqlError.AccountLocked => target.IsSource() && !proxy.Cluster.Gate.IsOpen,
+        SqlError.TooManyConnections => Account is not null,
+        _ => error.SaysReadOnly,
+    };
+
+    private Task<byte[]> LoginAsync(ServerLink link, LoginRequest login) =>
+        link.LoginAsync(login, _kept.Password, proxy.Cluster.TlsFor(link.Target));
+
     private Task LoginAgainAsync(ServerLink link) => _kept.LoginAgainAsync(
-        link.Target.Node, () => link.LoginAsync(ForServer with { Schema = [] }, _kept.Password, proxy.Cluster.TlsFor(link.Target)));
+        link.Target.Node, () => LoginAsync(link, ForServer with { Schema = [] }));
 
     private async Task<bool> LoginFirstAsync(ServerLink link, Gate gate, SessionState state)
     {
         // This comes first, so that a client from a refused address can neither try passwords nor lock the account.
-        if (!await AdmitAsync(link, link.Wire.Local!))
+        var isAdmitted = await AdmitAsync(link, link.Wire.Local!);
+        if (!isAdmitted)
         {
             return false;
         }
 
-        var ok = await link.LoginAsync(ForServer, _kept.Password, proxy.Cluster.TlsFor(link.Target));
+        var ok = await LoginAsync(link, ForServer);
         _kept.Confirm();
-        (proxy.Greeting, _lineage, link.Term) = (link.Greeting, gate.Lineage, gate.Term);
+        proxy.Greeting = link.Greeting;
+        _lineage = gate.Lineage;
+        link.Term = gate.Term;
         _facts = await proxy.Agents.AccountAsync(Request.UserName);
         link.SparesQuota = _facts.LimitQueries;
         Result result;
         try
         {
             // This order leaves FOUND_ROWS() and ROW_COUNT() at 0, as after a login.
-            result = (await link.Add(FirstQuery).Add("SELECT 0 LIMIT 0").Add($"SET {SessionState.TrackersOn}").RunAllAsync())[0];
+            link.Add(FirstQuery).Add("SELECT 0 LIMIT 0").Add($"SET {SessionState.TrackersOn}");
+            var results = await link.RunAllAsync();
+            result = results[0];
         }
         catch (RefusedException e) when (e.Error.Number == SqlError.PasswordExpired)
         {
-            (Account, state.IsUntracked, state.Status) = (Request.UserName, true, OkPacket.Read(ok).Status & ServerStatus.OfSession);
+            state.Status = OkPacket.Read(ok).Status & ServerStatus.OfSession;
+            state.IsUntracked = true;
+            Account = Request.UserName;
             return true;
         }
 
-        // Behind NAT, the server sees another address than the proxy's own.
-        if (!Identify(link, gate.Term, result) || (IPAddress.TryParse(result.Text(4).Split('@')[^1], out var seen)
-            && !seen.Equals(link.Wire.Local) && !await AdmitAsync(link, seen)))
+        var isWritable = Identify(link, gate.Term, result);
+        if (!isWritable)
         {
             return false;
+        }
+
+        // Behind NAT, the server sees another address than the proxy's own.
+        var host = result.Text(4).Split('@')[^1];
+        if (IPAddress.TryParse(host, out var translated) && !translated.Equals(link.Wire.Local))
+        {
+            isAdmitted = await AdmitAsync(link, translated);
+            if (!isAdmitted)
+            {
+                return false;
+            }
         }
 
         LongestCommand = long.Parse(result.Text(6), CultureInfo.InvariantCulture);
@@ -284,7 +357,9 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         }
 
         // A node's server_uuid can change with a crash, so it is read on each connection.
-        (link.Term, link.Server, link.Executed) = (term, proxy.Cluster.Server(result.Text(0)), GtidSet.Parse(result.Text(1)));
+        link.Term = term;
+        link.Server = proxy.Cluster.Server(result.Text(0));
+        link.Executed = GtidSet.Parse(result.Text(1));
         if (result.Text(2) != "0")
         {
             Problem = $"{link.Target.Name} is read-only";
@@ -298,24 +373,22 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     /// <summary>Throws if the server would refuse the client from its own address, or without TLS. False: no agent can tell now.</summary>
     private async Task<bool> AdmitAsync(ServerLink link, IPAddress proxyAddress)
     {
-        var isLocal = client.Remote is null || IPAddress.IsLoopback(client.Remote);
-        var isSecure = client.IsSecure || (isLocal && proxy.Options.TrustsLocalClients);
-        // A local client would reach another machine from the same address as the proxy.
-        var from = client.Remote is null || (isLocal && !IPAddress.IsLoopback(link.Wire.Remote!)) ? proxyAddress : client.Remote;
+        var isSecure = ClientOrigin.IsSecure(client, proxy.Options);
+        var from = ClientOrigin.DirectAddress(client, link, proxyAddress);
         if (isSecure && from.Equals(proxyAddress))
         {
             return true;
         }
 
-        switch (await proxy.Agents.AdmitAsync(new AdmissionQuestion(Request.UserName, $"{from}", $"{proxyAddress}", !isSecure)))
+        var user = Request.UserName;
+        var question = new AdmissionQuestion(user, $"{from}", $"{proxyAddress}", !isSecure);
+        switch (await proxy.Agents.AdmitAsync(question))
         {
             case null:
                 Problem = "no agent can check the account";
                 return false;
             case { SameAccount: false }:
-                throw new RefusedException(
-                    SqlError.Of(SqlError.AccessDenied, "28000", $"Access denied for user '{Request.UserName}'@'{from}'"
-                    + "; an account that is limited by host or certificate needs a proxy beside the application, or a direct connection"));
+                throw new RefusedException(ClientOrigin.Denied(user, from));
             case { NeedsTls: true } when !isSecure:
                 throw new RefusedException(SqlError.NeedsTls);
             default:

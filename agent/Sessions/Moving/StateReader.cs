@@ -4,11 +4,22 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>A session's state as its server has it.</summary>
-internal sealed record RealState(long FoundRows, string InsertId, string Schema, string Roles, bool IsTracked, SessionSettings Settings)
+internal sealed record RealState(
+    long FoundRows,
+    string InsertId,
+    string Schema,
+    string Roles,
+    bool IsTracked,
+    SessionSettings Settings)
 {
     /// <param name="known">Names the variables.</param>
     public static string Query(SessionSettings known) => ServerLink.Select(
-        "FOUND_ROWS()", "LAST_INSERT_ID()", "DATABASE()", "CURRENT_ROLE()", "@@session_track_system_variables", known.Expression);
+        "FOUND_ROWS()",
+        "LAST_INSERT_ID()",
+        "DATABASE()",
+        "CURRENT_ROLE()",
+        "@@session_track_system_variables",
+        known.Expression);
 
     public static RealState In(Result result, SessionSettings known) => new(
         long.Parse(result.Text(0), CultureInfo.InvariantCulture),
@@ -23,9 +34,11 @@ internal sealed record RealState(long FoundRows, string InsertId, string Schema,
 internal static class StateReader
 {
     /// <summary>False: the server has refused, so the state stays as unknown as it was.</summary>
-    public static async Task<bool> ConfirmAsync(ServerLink link, SessionState state, bool withVariables = false)
+    public static async Task<bool> ConfirmAsync(
+        ServerLink link, SessionState state, bool withVariables = false)
     {
-        var (context, values) = (state.Context, state.Values);
+        var context = state.Context;
+        var values = state.Values;
         try
         {
             link.Add(RealState.Query(context.Settings));
@@ -67,6 +80,8 @@ internal static class StateReader
     {
         var query = ServerLink.Select("@@timestamp", "@@insert_id");
         var results = await link.Add(query).Add(query).RunAllAsync();
-        return results[0].Text(0) == results[1].Text(0) || results[1].Text(1) != "0";
+        var hasFixedTimestamp = results[0].Text(0) == results[1].Text(0);
+        var hasInsertId = results[1].Text(1) != "0";
+        return hasFixedTimestamp || hasInsertId;
     }
 }

@@ -21,9 +21,13 @@ internal sealed class StateRestorer(ServerLink link, SessionState state)
         }
 
         var present = _context.Inherited;
-        if (!Ascii.IsValid(_context.Roles) || _context.Roles.Contains('"', StringComparison.Ordinal))
+        var hasPlainRoles = Ascii.IsValid(_context.Roles)
+            && !_context.Roles.Contains('"', StringComparison.Ordinal);
+        if (!hasPlainRoles)
         {
-            present = present.With("character_set_client", "utf8mb4").With("sql_mode", "ANSI_QUOTES");
+            present = present
+                .With("character_set_client", "utf8mb4")
+                .With("sql_mode", "ANSI_QUOTES");
             link.Add("SET character_set_client = utf8mb4, sql_mode = ANSI_QUOTES");
         }
 
@@ -33,7 +37,8 @@ internal sealed class StateRestorer(ServerLink link, SessionState state)
             _ = SessionContext.AddSchema(link, _context.Schema, present);
         }
 
-        link.AddSet([.. _context.Settings.AssignmentsFrom(present), .. state.Values.Assignments, SessionState.TrackersOn]);
+        var settings = _context.Settings.AssignmentsFrom(present);
+        link.AddSet([.. settings, .. state.Values.Assignments, SessionState.TrackersOn]);
         if (!state.Values.Names.IsEmpty)
         {
             state.Values.AddQuery(link);
@@ -62,12 +67,15 @@ internal sealed class StateRestorer(ServerLink link, SessionState state)
 
             link.AddSet(corrections);
             AddCheck();
-            real = RealState.In((await link.RunAllAsync())[0], _context.Settings);
+            var corrected = await link.RunAllAsync();
+            real = RealState.In(corrected[0], _context.Settings);
         }
 
         _context.LacksSchema = real.Schema.Length == 0 && _context.Schema.Length > 0;
         var hasSchema = _context.LacksSchema || real.Schema == _context.Schema;
-        if (!hasSchema || !real.IsTracked || real.InsertId != state.Values.InsertId || Unquoted(real.Roles) != Unquoted(_context.Roles))
+        var hasInsertId = real.InsertId == state.Values.InsertId;
+        var hasRoles = Unquoted(real.Roles) == Unquoted(_context.Roles);
+        if (!hasSchema || !real.IsTracked || !hasInsertId || !hasRoles)
         {
             throw new SessionClosedException(CloseReasons.UnknownState);
         }
@@ -94,13 +102,21 @@ internal sealed class StateRestorer(ServerLink link, SessionState state)
     private void AddCheck()
     {
         state.Last.Replace();
-        _ = state.Last.AddRestoring(link.Add(RealState.Query(_context.Settings)));
+        link.Add(RealState.Query(_context.Settings));
+        _ = state.Last.AddRestoring(link);
     }
 
     private List<string> Corrections(RealState real)
     {
-        var (wanted, collation) = (_context.Settings, real.Settings.Values[SystemVariables.Collation]);
-        var namesOnlyCharacterSet = wanted.Values[SystemVariables.Collation] == collation.Split('_')[0];
-        return (namesOnlyCharacterSet ? wanted.With(SystemVariables.Collation, collation) : wanted).AssignmentsFrom(real.Settings);
+        var wanted = _context.Settings;
+        var collation = real.Settings.Values[SystemVariables.Collation];
+        var characterSet = collation.Split('_')[0];
+        var namesOnlyCharacterSet = wanted.Values[SystemVariables.Collation] == characterSet;
+        if (namesOnlyCharacterSet)
+        {
+            wanted = wanted.With(SystemVariables.Collation, collation);
+        }
+
+        return wanted.AssignmentsFrom(real.Settings);
     }
 }

@@ -30,23 +30,29 @@ internal sealed class CodeIndex(string version, IEnumerable<CodeObject> objects)
     {
         var effects = definitions.Select(SqlEffects.Of).ToList();
         var found = new List<CodeObject>();
-        for (var before = -1L; Size(found) != before;)
+        var previousSize = -1L;
+        while (Size(found) != previousSize)
         {
-            before = Size(found);
+            previousSize = Size(found);
             var index = new CodeIndex("", found);
-            found = [.. definitions.Zip(effects, index.Describe).SelectMany(described => described)];
+            var described = definitions.Zip(effects, index.Describe);
+            found = [.. described.SelectMany(ofDefinition => ofDefinition)];
         }
 
-        var json = JsonSerializer.SerializeToUtf8Bytes(new StoredCode("", found), ProxyJson.Default.StoredCode);
+        var unversioned = new StoredCode("", found);
+        var json = JsonSerializer.SerializeToUtf8Bytes(unversioned, ProxyJson.Default.StoredCode);
         return new StoredCode(Convert.ToHexString(SHA256.HashData(json)), found);
 
         // It grows with every new effect.
-        static long Size(List<CodeObject> found) => found.Sum(code => (long)code.Traits + code.IdSources.Count);
+        static long Size(List<CodeObject> found) =>
+            found.Sum(code => (long)code.Traits + code.IdSources.Count);
     }
 
-    public ReadOnlySpan<(SqlName Schema, CodeObject Code)> Named(SqlName name) => _byName.GetValueOrDefault(name);
+    public ReadOnlySpan<(SqlName Schema, CodeObject Code)> Named(SqlName name) =>
+        _byName.GetValueOrDefault(name);
 
-    public ReachedCode ReachedBy(SqlEffects text) => ReachedBy(text.Words, text.Traits.HasFlag(SqlTraits.ChangesRows));
+    public ReachedCode ReachedBy(SqlEffects text) =>
+        ReachedBy(text.Words, text.Traits.HasFlag(SqlTraits.ChangesRows));
 
     private ReachedCode ReachedBy(HashSet<SqlName> words, bool firesTriggers)
     {
@@ -57,7 +63,8 @@ internal sealed class CodeIndex(string version, IEnumerable<CodeObject> objects)
             {
                 if (words.Contains(schema) && (firesTriggers || !code.IsTrigger))
                 {
-                    reached = new ReachedCode(reached.Traits | code.Traits, reached.IdSources.Union(code.IdSources));
+                    var idSources = reached.IdSources.Union(code.IdSources);
+                    reached = new ReachedCode(reached.Traits | code.Traits, idSources);
                 }
             }
         }
@@ -69,7 +76,12 @@ internal sealed class CodeIndex(string version, IEnumerable<CodeObject> objects)
     private IEnumerable<CodeObject> Describe(StoredDefinition definition, SqlEffects text)
     {
         var own = Combined(definition.Kind == StoredKind.Trigger, ReachedBy(text));
-        CodeObject[] all = definition.Kind == StoredKind.View ? [own, Combined(true, ReachedBy(text.Words, firesTriggers: true))] : [own];
+        List<CodeObject> all = [own];
+        if (definition.Kind == StoredKind.View)
+        {
+            all.Add(Combined(isTrigger: true, ReachedBy(text.Words, firesTriggers: true)));
+        }
+
         return all.Where(code => code.Traits != SqlTraits.None || code.IdSources.Count > 0);
 
         CodeObject Combined(bool isTrigger, ReachedCode reached) => new(

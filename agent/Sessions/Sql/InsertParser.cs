@@ -26,7 +26,7 @@ internal static class InsertParser
 
         var given = ReadList(ref lexer).Index()
             .Where(value => value.Item is not { Tokens: 1, IsDefault: true })
-            .Select(value => value.Index < columns.Count ? columns[value.Index].Name : $"#{value.Index + 1}");
+            .Select(value => ColumnName(columns, value.Index));
         return new InsertTarget(tableSchema, table, [.. given]);
     }
 
@@ -36,12 +36,16 @@ internal static class InsertParser
         lexer.Next();
         if (lexer.Skip("."))
         {
-            (schema, name) = (name, lexer.Name);
+            schema = name;
+            name = lexer.Name;
             lexer.Next();
         }
 
         return (schema, name);
     }
+
+    private static string ColumnName(List<Item> columns, int index) =>
+        index < columns.Count ? columns[index].Name : $"#{index + 1}";
 
     private static List<string> ReadAssigned(SqlLexer lexer)
     {
@@ -63,18 +67,38 @@ internal static class InsertParser
         var items = new List<Item>();
         while (!lexer.EndsStatement && !lexer.Skip(")"))
         {
-            var item = new Item(lexer.Name, lexer.Is("NULL") || lexer.Is("DEFAULT"), Tokens: 0);
-            for (var depth = 0; !lexer.EndsStatement && (depth > 0 || !(lexer.Is(",") || lexer.Is(")"))); lexer.Next())
-            {
-                depth += lexer.Is("(") ? 1 : lexer.Is(")") ? -1 : 0;
-                item.Tokens++;
-            }
-
-            items.Add(item);
+            items.Add(ReadItem(ref lexer));
             _ = lexer.Skip(",");
         }
 
         return items;
+    }
+
+    private static Item ReadItem(ref SqlLexer lexer)
+    {
+        var item = new Item(lexer.Name, lexer.Is("NULL") || lexer.Is("DEFAULT"), Tokens: 0);
+        var depth = 0;
+        for (; !lexer.EndsStatement; lexer.Next())
+        {
+            var endsItem = depth == 0 && (lexer.Is(",") || lexer.Is(")"));
+            if (endsItem)
+            {
+                break;
+            }
+
+            if (lexer.Is("("))
+            {
+                depth++;
+            }
+            else if (lexer.Is(")"))
+            {
+                depth--;
+            }
+
+            item.Tokens++;
+        }
+
+        return item;
     }
 
     private record struct Item(string Name, bool IsDefault, int Tokens);

@@ -18,7 +18,8 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
     /// <summary>Stands for an unknown number of calls of GET_LOCK.</summary>
     public const int ManyCalls = 1 << 20;
 
-    private const SqlTraits OfDynamicSql = SqlTraits.CallsRoutine | SqlTraits.HidesState | SqlTraits.SetsRole | SqlTraits.SetsInsertId;
+    private const SqlTraits OfDynamicSql =
+        SqlTraits.CallsRoutine | SqlTraits.HidesState | SqlTraits.SetsRole | SqlTraits.SetsInsertId;
     private static readonly FrozenDictionary<SqlName, Keyword> Keywords =
         Enum.GetValues<Keyword>().ToFrozenDictionary(keyword => SqlName.Of(Spelling(keyword)));
 
@@ -34,9 +35,13 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
 
     private enum Keyword
     {
-        Select, Insert, Replace, Update, Delete, Load, Set, Call, Execute, Prepare, Temporary, Savepoint, Diagnostics, Open, Declare,
-        Continue, Into, From, For, Lock, Duplicate, Benchmark, GetLock, ServiceGetReadLocks, ServiceGetWriteLocks, ReleaseLock,
-        ReleaseAllLocks, SqlCalcFoundRows, FoundRows, RowCount, LastInsertId, Identity, WarningCount, ErrorCount, Database, Schema, Use,
+        Select, Insert, Replace, Update, Delete, Load, Set, Call, Execute, Prepare, Temporary,
+        Savepoint, Diagnostics, Open, Declare, Continue, Into, From, For, Lock, Duplicate,
+
+        // These count in quotes too.
+        Benchmark, GetLock, ServiceGetReadLocks, ServiceGetWriteLocks, ReleaseLock, ReleaseAllLocks,
+        SqlCalcFoundRows, FoundRows, RowCount, LastInsertId, Identity, WarningCount, ErrorCount,
+        Database, Schema, Use,
     }
 
     public SqlTraits Traits { get; private set; }
@@ -56,9 +61,15 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
     /// <summary>How often it calls GET_LOCK at most.</summary>
     public long LockCalls { get; private set; }
 
+    private bool AddsRows => Saw(Keyword.Insert) || Saw(Keyword.Replace);
+
+    private bool ChangesRows =>
+        AddsRows || Saw(Keyword.Update) || Saw(Keyword.Delete) || Saw(Keyword.Load);
+
     public static SqlEffects Of(StoredDefinition definition)
     {
-        var effects = new SqlEffects(default(SqlDialect).WithMode(definition.SqlMode), definition.Schema, isStored: true);
+        var ofDefinition = default(SqlDialect).WithMode(definition.SqlMode);
+        var effects = new SqlEffects(ofDefinition, definition.Schema, isStored: true);
         effects.ReadAll(Encoding.UTF8.GetBytes(definition.Text));
         return effects;
     }
@@ -66,7 +77,8 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
     /// <summary>Reads up to the next semicolon.</summary>
     public void ReadStatement(ref SqlLexer lexer)
     {
-        var leavesBranch = lexer.Is("END") || lexer.Is("ELSE") || lexer.Is("ELSEIF") || lexer.Is("WHEN") || lexer.Is("UNTIL");
+        var leavesBranch = lexer.Is("END") || lexer.Is("ELSE") || lexer.Is("ELSEIF")
+            || lexer.Is("WHEN") || lexer.Is("UNTIL");
         if (leavesBranch)
         {
             // The statements before it may not have run.
@@ -88,9 +100,19 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
     private static bool IsCall(in SqlLexer lexer) => lexer.Peek().Is("(");
 
     private static bool IsSetting(in SqlLexer lexer) =>
-        lexer.Is("SESSION") || lexer.Is("TRANSACTION") || lexer.Is("NAMES") || lexer.Is("CHARSET") || lexer.Is("CHARACTER");
+        lexer.Is("SESSION") || lexer.Is("TRANSACTION")
+        || lexer.Is("NAMES") || lexer.Is("CHARSET") || lexer.Is("CHARACTER");
 
-    private static bool IsNumber(ReadOnlySpan<byte> word) => !word.ContainsAnyExceptInRange((byte)'0', (byte)'9')
+    private static bool IsLockMode(in SqlLexer lexer) => lexer.Is("UPDATE") || lexer.Is("SHARE");
+
+    private static bool IsRoleClause(in SqlLexer lexer) =>
+        lexer.Is("ROLE") && !lexer.Peek().Is("=");
+
+    private static bool NamesSystemVariable(in SqlLexer lexer) =>
+        lexer.IsSystemVariable || SystemVariables.IsKnown(lexer.Name.ToLowerInvariant());
+
+    private static bool IsNumber(ReadOnlySpan<byte> word) =>
+        !word.ContainsAnyExceptInRange((byte)'0', (byte)'9')
         || word is [(byte)'0', (byte)'x', _, _, ..];
 
     private bool Saw(Keyword keyword) => (_inStatement & (1UL << (int)keyword)) != 0;
@@ -111,25 +133,49 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
 
     private void EndStatement()
     {
-        var changesRows = Saw(Keyword.Insert) || Saw(Keyword.Replace) || Saw(Keyword.Update) || Saw(Keyword.Delete) || Saw(Keyword.Load);
-        Traits |= changesRows ? SqlTraits.ChangesRows : 0;
-        if (Saw(Keyword.GetLock) && (changesRows || Saw(Keyword.From) || Saw(Keyword.Benchmark)))
+        if (ChangesRows)
+        {
+            Traits |= SqlTraits.ChangesRows;
+        }
+
+        var mayRepeatCalls = ChangesRows || Saw(Keyword.From) || Saw(Keyword.Benchmark);
+        if (Saw(Keyword.GetLock) && mayRepeatCalls)
         {
             LockCalls = ManyCalls;
         }
 
         if (!Saw(Keyword.Declare))
         {
-            var setsRowCount = !isStored || changesRows || _selects || Saw(Keyword.Execute) || Saw(Keyword.Call);
-            _answered |= setsRowCount ? SqlTraits.ReadsRowCount | SqlTraits.ReadsWarnings : 0;
-            _answered |= _selects ? SqlTraits.ReadsFoundRows : 0;
-            LastInsert = Saw(Keyword.Duplicate) || _ignoresErrors ? LastInsert : _insert ?? LastInsert;
+            NoteAnswers();
         }
 
         _inStatement = 0;
-        _selects = _assignsAll = false;
+        _assignsAll = false;
+        _selects = false;
         _depth = 0;
         _insert = null;
+    }
+
+    /// <summary>Notes which values the statement sets for the later ones of the text.</summary>
+    private void NoteAnswers()
+    {
+        var runsOtherCode = Saw(Keyword.Execute) || Saw(Keyword.Call);
+        var setsRowCount = !isStored || ChangesRows || _selects || runsOtherCode;
+        if (setsRowCount)
+        {
+            _answered |= SqlTraits.ReadsRowCount | SqlTraits.ReadsWarnings;
+        }
+
+        if (_selects)
+        {
+            _answered |= SqlTraits.ReadsFoundRows;
+        }
+
+        var mayAddNoRow = Saw(Keyword.Duplicate) || _ignoresErrors;
+        if (_insert is not null && !mayAddNoRow)
+        {
+            LastInsert = _insert;
+        }
     }
 
     private void ReadToken(in SqlLexer lexer)
@@ -138,7 +184,12 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
         {
             case SqlToken.Symbol:
                 _depth += (char)lexer.Text[0] switch { '(' => 1, ')' => -1, _ => 0 };
-                Traits |= isStored && Saw(Keyword.Set) && lexer.Is(",") && IsSetting(lexer.Peek()) ? SqlTraits.Sets : 0;
+                var continuesStoredSet = isStored && Saw(Keyword.Set) && lexer.Is(",");
+                if (continuesStoredSet && IsSetting(lexer.Peek()))
+                {
+                    Traits |= SqlTraits.Sets;
+                }
+
                 break;
             case SqlToken.UserVariable when _assignsAll || IsAssigned(lexer):
                 UserVariables = SqlFacts.Bounded(UserVariables, lexer.Name.ToLowerInvariant());
@@ -151,7 +202,8 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
         }
     }
 
-    private bool IsAssigned(in SqlLexer lexer) => lexer.Peek().Is(":=") || (Saw(Keyword.Set) && lexer.Peek().Is("="));
+    private bool IsAssigned(in SqlLexer lexer) =>
+        lexer.Peek().Is(":=") || (Saw(Keyword.Set) && lexer.Peek().Is("="));
 
     private void ReadWord(in SqlLexer lexer)
     {
@@ -165,13 +217,18 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
             Traits |= SqlTraits.HidesState | SqlTraits.ReadsInsertId;
         }
 
-        if (isStored && IsAssigned(lexer) && (lexer.IsSystemVariable || SystemVariables.IsKnown(lexer.Name.ToLowerInvariant())))
+        if (isStored && IsAssigned(lexer) && NamesSystemVariable(lexer))
         {
             Traits |= SqlTraits.Sets;
         }
 
+        if (!Keywords.TryGetValue(word, out var keyword))
+        {
+            return;
+        }
+
         // Functions and system variables keep their meaning in quotes.
-        if (Keywords.TryGetValue(word, out var keyword) && (lexer.Token == SqlToken.Word || keyword >= Keyword.Benchmark))
+        if (lexer.Token == SqlToken.Word || keyword >= Keyword.Benchmark)
         {
             NoteContext(keyword, lexer);
             Traits |= TraitsOf(keyword, lexer) & ~_answered;
@@ -197,11 +254,12 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
                 break;
             case Keyword.Call or Keyword.Load or Keyword.Diagnostics:
             case Keyword.Execute when _inStatement == 0 || isStored:
-            case Keyword.Into when Saw(Keyword.Select) || !(Saw(Keyword.Insert) || Saw(Keyword.Replace)):
+            case Keyword.Into when Saw(Keyword.Select) || !AddsRows:
                 _assignsAll = true;
                 break;
             case Keyword.Continue:
-                _ignoresErrors |= !lexer.Peek().Peek().Peek().Is("NOT"); // CONTINUE HANDLER FOR NOT FOUND
+                // CONTINUE HANDLER FOR NOT FOUND hides no error.
+                _ignoresErrors |= !lexer.Peek().Peek().Peek().Is("NOT");
                 break;
             case Keyword.GetLock:
                 LockCalls++;
@@ -216,25 +274,31 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
         var mayBeVerb = isStored || _inStatement == 1UL << (int)keyword;
         return keyword switch
         {
-            Keyword.For when lexer.Peek().Is("UPDATE") || lexer.Peek().Is("SHARE") => SqlTraits.LocksOrStores,
+            Keyword.For when IsLockMode(lexer.Peek()) => SqlTraits.LocksOrStores,
             Keyword.Lock => SqlTraits.LocksOrStores,
             Keyword.Into when !isStored => SqlTraits.LocksOrStores,
-            Keyword.GetLock or Keyword.ServiceGetReadLocks or Keyword.ServiceGetWriteLocks => SqlTraits.TakesLock,
+            Keyword.GetLock => SqlTraits.TakesLock,
+            Keyword.ServiceGetReadLocks or Keyword.ServiceGetWriteLocks => SqlTraits.TakesLock,
             Keyword.ReleaseLock or Keyword.ReleaseAllLocks => SqlTraits.ReleasesLock,
             Keyword.SqlCalcFoundRows => SqlTraits.CountsFoundRows,
             Keyword.FoundRows when IsCall(lexer) => SqlTraits.ReadsFoundRows,
-            Keyword.RowCount when IsCall(lexer) || Saw(Keyword.Diagnostics) => SqlTraits.ReadsRowCount,
-            Keyword.WarningCount or Keyword.ErrorCount when lexer.IsSystemVariable => SqlTraits.ReadsWarnings,
-            Keyword.LastInsertId when IsCall(lexer) => lexer.Peek().Peek().Is(")") ? ReadInsertId() : SqlTraits.SetsInsertId,
-            Keyword.LastInsertId or Keyword.Identity when lexer.IsSystemVariable && !IsAssigned(lexer) => ReadInsertId(),
+            Keyword.RowCount when IsCall(lexer) || Saw(Keyword.Diagnostics) =>
+                SqlTraits.ReadsRowCount,
+            Keyword.WarningCount or Keyword.ErrorCount when lexer.IsSystemVariable =>
+                SqlTraits.ReadsWarnings,
+            Keyword.LastInsertId when IsCall(lexer) =>
+                lexer.Peek().Peek().Is(")") ? ReadInsertId() : SqlTraits.SetsInsertId,
+            Keyword.LastInsertId or Keyword.Identity
+                when lexer.IsSystemVariable && !IsAssigned(lexer) => ReadInsertId(),
             Keyword.Database or Keyword.Schema when IsCall(lexer) => SqlTraits.ReadsSchemaName,
-            Keyword.Set when lexer.Peek().Is("ROLE") && !lexer.Peek().Peek().Is("=") => SqlTraits.SetsRole,
+            Keyword.Set when IsRoleClause(lexer.Peek()) => SqlTraits.SetsRole,
             Keyword.Set when isStored && IsSetting(lexer.Peek()) => SqlTraits.Sets,
             Keyword.Savepoint when mayBeVerb => SqlTraits.SetsSavepoint,
             Keyword.Temporary when isStored => SqlTraits.HidesState,
             Keyword.Call => SqlTraits.CallsRoutine,
             Keyword.Execute when mayBeVerb => OfDynamicSql,
-            Keyword.Prepare when mayBeVerb && lexer.Peek().Peek().Is("FROM") => ReadPrepared(lexer.Peek().Peek().Peek()),
+            Keyword.Prepare when mayBeVerb && lexer.Peek().Peek().Is("FROM") =>
+                ReadPrepared(lexer.Peek().Peek().Peek()),
             _ => SqlTraits.None,
         };
     }
@@ -254,7 +318,8 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
     private SqlTraits ReadPrepared(in SqlLexer source)
     {
         var reads = SqlTraits.ReadsInsertId | SqlTraits.ReadsFoundRows | SqlTraits.ChangesRows;
-        if (source.Token == SqlToken.Quoted && source.Peek().EndsStatement && !source.Text.Contains((byte)'\\'))
+        var isOneLiteral = source.Token == SqlToken.Quoted && source.Peek().EndsStatement;
+        if (isOneLiteral && !source.Text.Contains((byte)'\\'))
         {
             var prepared = new SqlEffects(dialect, schema, isStored: false);
             prepared.ReadAll(source.Text);

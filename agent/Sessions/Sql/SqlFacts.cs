@@ -58,9 +58,13 @@ internal sealed class SqlFacts(SqlEffects effects)
     /// <summary>The target of a KILL with a literal number.</summary>
     public (uint Id, bool OnlyQuery)? Kill { get; private set; }
 
+    /// <summary>The text explains why the server reports a change of the session's state.</summary>
+    public bool NamesStateChange => !Opens.IsEmpty || !Closes.IsEmpty || Has(SqlTraits.Sets);
+
     public bool Has(SqlTraits any) => (Traits & any) != 0;
 
-    public static SqlFacts Of(ReadOnlySpan<byte> sql, SqlDialect dialect = default, string schema = "")
+    public static SqlFacts Of(
+        ReadOnlySpan<byte> sql, SqlDialect dialect = default, string schema = "")
     {
         var facts = new SqlFacts(new SqlEffects(dialect, schema, isStored: false));
         var statements = 0;
@@ -69,22 +73,13 @@ internal sealed class SqlFacts(SqlEffects effects)
         {
             if (!lexer.EndsStatement)
             {
-                if (statements == 0 || facts.Control == TransactionControl.Configure)
-                {
-                    facts.Control = ControlOf(lexer);
-                    facts.BeforeControl = statements;
-                }
-
-                var unlocks = (lexer.Is("UNLOCK") && !lexer.Peek().Is("INSTANCE")) || ControlOf(lexer) == TransactionControl.Begin;
-                facts.UnlocksTables = unlocks || (facts.UnlocksTables && !lexer.Is("LOCK") && !lexer.Is("FLUSH"));
-                facts.Kind = facts.ReadBeginning(lexer, schema, isFirst: ++statements == 1);
-                facts.ReadEffects(ref lexer, isFirst: statements == 1);
+                facts.ReadStatement(ref lexer, schema, position: statements);
+                statements++;
             }
         }
 
         facts.Traits |= facts.Effects.Traits;
-        var changesQuoting = statements > 1 && facts.Has(SqlTraits.Sets) && sql.ContainsAny((byte)'\\', (byte)'"')
-            && (facts.Collation is not null || facts.SystemVariables.Overlaps(Sessions.SystemVariables.OfRoutines));
+        var changesQuoting = statements > 1 && facts.MayChangeQuotingOf(sql);
         if (lexer.IsUncertain || changesQuoting)
         {
             facts.Control = TransactionControl.None;
@@ -104,7 +99,8 @@ internal sealed class SqlFacts(SqlEffects effects)
         return facts;
     }
 
-    public static ImmutableHashSet<T> Bounded<T>(ImmutableHashSet<T> set, T item) => set.Count > MostNames ? set : set.Add(item);
+    public static ImmutableHashSet<T> Bounded<T>(ImmutableHashSet<T> set, T item) =>
+        set.Count > MostNames ? set : set.Add(item);
 
     private static TransactionControl ControlOf(SqlLexer lexer)
     {
@@ -126,13 +122,19 @@ internal sealed class SqlFacts(SqlEffects effects)
 
     private static string TableName(ref SqlLexer lexer, string schema)
     {
-        _ = lexer.Skip("IF") && (lexer.Skip("NOT") | lexer.Skip("EXISTS"));
+        if (lexer.Skip("IF"))
+        {
+            _ = lexer.Skip("NOT");
+            _ = lexer.Skip("EXISTS");
+        }
+
         var name = InsertParser.ReadTable(ref lexer, schema);
         return $"{name.Schema}.{name.Table}";
     }
 
     private static bool IsDefinition(SqlLexer lexer) =>
-        (lexer.Skip("CREATE") || lexer.Skip("ALTER")) && Definitions.Contains(lexer.Name, StringComparer.OrdinalIgnoreCase);
+        (lexer.Skip("CREATE") || lexer.Skip("ALTER"))
+        && Definitions.Contains(lexer.Name, StringComparer.OrdinalIgnoreCase);
 
     private static bool Mentions(SqlLexer lexer, string word)
     {
@@ -150,7 +152,76 @@ internal sealed class SqlFacts(SqlEffects effects)
         var isDefault = lexer.Is("DEFAULT");
         lexer.Next();
         var collation = lexer.Skip("COLLATE") ? lexer.Name.ToLowerInvariant() : "";
-        return isDefault || collation == "default" ? null : collation.Replace("utf8_", "utf8mb3_", StringComparison.Ordinal);
+        if (isDefault || collation == "default")
+        {
+            return null;
+        }
+
+        return collation.Replace("utf8_", "utf8mb3_", StringComparison.Ordinal);
+    }
+
+    private static bool NamesWarnings(in SqlLexer lexer) =>
+        lexer.Is("WARNINGS") || lexer.Is("ERRORS") || lexer.Is("COUNT");
+
+    private static CommandKind KindOfRollback(SqlLexer lexer)
+    {
+        _ = lexer.Skip("WORK");
+        if (lexer.EndsStatement)
+        {
+            return CommandKind.Rollback;
+        }
+
+        return lexer.Is("TO") ? CommandKind.Write : CommandKind.Compound;
+    }
+
+    private static (uint Id, bool OnlyQuery)? TargetOfKill(SqlLexer lexer)
+    {
+        var onlyQuery = lexer.Is("QUERY");
+        if (onlyQuery || lexer.Is("CONNECTION"))
+        {
+            lexer.Next();
+        }
+
+        if (lexer.Token != SqlToken.Word || !uint.TryParse(lexer.Text, out var id))
+        {
+            return null;
+        }
+
+        return lexer.Peek().EndsStatement ? (id, onlyQuery) : null;
+    }
+
+    private bool MayChangeQuotingOf(ReadOnlySpan<byte> sql)
+    {
+        if (!Has(SqlTraits.Sets) || !sql.ContainsAny((byte)'\\', (byte)'"'))
+        {
+            return false;
+        }
+
+        return Collation is not null
+            || SystemVariables.Overlaps(Sessions.SystemVariables.OfRoutines);
+    }
+
+    private void ReadStatement(ref SqlLexer lexer, string schema, int position)
+    {
+        var isFirst = position == 0;
+        if (isFirst || Control == TransactionControl.Configure)
+        {
+            Control = ControlOf(lexer);
+            BeforeControl = position;
+        }
+
+        var isUnlockTables = lexer.Is("UNLOCK") && !lexer.Peek().Is("INSTANCE");
+        if (isUnlockTables || ControlOf(lexer) == TransactionControl.Begin)
+        {
+            UnlocksTables = true;
+        }
+        else if (lexer.Is("LOCK") || lexer.Is("FLUSH"))
+        {
+            UnlocksTables = false;
+        }
+
+        Kind = ReadBeginning(lexer, schema, isFirst);
+        ReadEffects(ref lexer, isFirst);
     }
 
     private void ReadEffects(ref SqlLexer lexer, bool isFirst)
@@ -177,14 +248,18 @@ internal sealed class SqlFacts(SqlEffects effects)
         {
             case "SELECT" or "WITH" or "TABLE" or "VALUES" or "(":
                 return CommandKind.Read;
-            case "INSERT" or "UPDATE" or "DELETE" or "REPLACE" or "DO" or "LOAD" or "RELEASE" or "EXPLAIN" or "DESCRIBE":
-            case "SAVEPOINT":
+            case "INSERT" or "UPDATE" or "DELETE" or "REPLACE" or "DO" or "LOAD":
+            case "SAVEPOINT" or "RELEASE" or "EXPLAIN" or "DESCRIBE":
                 return CommandKind.Write;
             case "GET":
                 GetsDiagnostics = true;
-                Traits |= isFirst ? SqlTraits.ReadsWarnings | SqlTraits.ReadsRowCount : 0;
+                if (isFirst)
+                {
+                    Traits |= SqlTraits.ReadsWarnings | SqlTraits.ReadsRowCount;
+                }
+
                 return CommandKind.Harmless;
-            case "SHOW" when isFirst && (lexer.Is("WARNINGS") || lexer.Is("ERRORS") || lexer.Is("COUNT")):
+            case "SHOW" when isFirst && NamesWarnings(lexer):
                 Traits |= SqlTraits.ReadsWarnings;
                 return CommandKind.Harmless;
             case "SHOW" or "USE":
@@ -193,27 +268,24 @@ internal sealed class SqlFacts(SqlEffects effects)
                 _ = lexer.Skip("WORK");
                 return lexer.EndsStatement ? CommandKind.Commit : CommandKind.Compound;
             case "ROLLBACK":
-                _ = lexer.Skip("WORK");
-                return lexer.EndsStatement ? CommandKind.Rollback : lexer.Is("TO") ? CommandKind.Write : CommandKind.Compound;
+                return KindOfRollback(lexer);
             case "SET" when lexer.Is("RESOURCE"):
                 return Open(new Pin(CloseReasons.UnknownState));
             case "SET":
                 ReadSettings(lexer);
-                var commits = lexer.Is("ROLE") || lexer.Is("PASSWORD") || lexer.Is("DEFAULT") || SystemVariables.Contains("autocommit");
+                var isOfAccount = lexer.Is("ROLE") || lexer.Is("PASSWORD") || lexer.Is("DEFAULT");
+                var commits = isOfAccount || SystemVariables.Contains("autocommit");
                 return commits ? CommandKind.ImplicitCommit : CommandKind.Write;
             case "CREATE" when lexer.Skip("TEMPORARY") && lexer.Skip("TABLE"):
                 return Open(new Pin(CloseReasons.TemporaryTable, TableName(ref lexer, schema)));
             case "DROP" or "DEALLOCATE" when lexer.Skip("PREPARE"):
                 Closes = [new Pin(CloseReasons.TextPrepare, lexer.Name.ToLowerInvariant())];
                 return CommandKind.Harmless;
-            case "DROP" when lexer.Skip("TEMPORARY") | lexer.Skip("TABLE"):
-                do
-                {
-                    Closes = Bounded(Closes, new Pin(CloseReasons.TemporaryTable, TableName(ref lexer, schema)));
-                }
-                while (lexer.Skip(","));
+            case "DROP" when lexer.Is("TEMPORARY") || lexer.Is("TABLE"):
+                ReadDroppedTables(lexer, schema);
                 return CommandKind.ImplicitCommit;
-            case "BEGIN" or "START" or "CREATE" or "ALTER" or "DROP" or "RENAME" or "TRUNCATE" or "GRANT" or "REVOKE":
+            case "BEGIN" or "START" or "GRANT" or "REVOKE":
+            case "CREATE" or "ALTER" or "DROP" or "RENAME" or "TRUNCATE":
                 return CommandKind.ImplicitCommit;
             case "PREPARE":
                 return Open(new Pin(CloseReasons.TextPrepare, lexer.Name.ToLowerInvariant()));
@@ -222,16 +294,14 @@ internal sealed class SqlFacts(SqlEffects effects)
             case "LOCK" when lexer.Is("INSTANCE"):
                 return Open(new Pin(CloseReasons.TableLock, "instance"));
             case "UNLOCK":
-                Closes = [new Pin(CloseReasons.TableLock, lexer.Is("INSTANCE") ? "instance" : "flush")];
+                var released = lexer.Is("INSTANCE") ? "instance" : "flush";
+                Closes = [new Pin(CloseReasons.TableLock, released)];
                 return CommandKind.ImplicitCommit;
             case "FLUSH" when Mentions(lexer, "LOCK") || Mentions(lexer, "EXPORT"):
                 return Open(new Pin(CloseReasons.TableLock, "flush"));
             case "KILL":
-                var onlyQuery = !lexer.Skip("CONNECTION") && lexer.Skip("QUERY");
                 Traits |= SqlTraits.Kills;
-                Kill = lexer.Token == SqlToken.Word && uint.TryParse(lexer.Text, out var id) && lexer.Peek().EndsStatement
-                    ? (id, onlyQuery)
-                    : null;
+                Kill = TargetOfKill(lexer);
                 return CommandKind.Harmless;
             default:
                 return CommandKind.Compound;
@@ -242,6 +312,18 @@ internal sealed class SqlFacts(SqlEffects effects)
     {
         Opens = Bounded(Opens, pin);
         return CommandKind.Compound;
+    }
+
+    private void ReadDroppedTables(SqlLexer lexer, string schema)
+    {
+        _ = lexer.Skip("TEMPORARY");
+        _ = lexer.Skip("TABLE");
+        do
+        {
+            var table = TableName(ref lexer, schema);
+            Closes = Bounded(Closes, new Pin(CloseReasons.TemporaryTable, table));
+        }
+        while (lexer.Skip(","));
     }
 
     private CommandKind ReadHandler(SqlLexer lexer)
@@ -260,19 +342,32 @@ internal sealed class SqlFacts(SqlEffects effects)
     private void ReadSettings(SqlLexer lexer)
     {
         Traits |= SqlTraits.Sets;
-        Collation = lexer.Skip("NAMES") ? CollationOf(lexer) : Collation;
+        if (lexer.Skip("NAMES"))
+        {
+            Collation = CollationOf(lexer);
+        }
+
         for (; !lexer.EndsStatement; lexer.Next())
         {
             var setsNamesAgain = lexer.Is("NAMES") || lexer.Is("CHARSET") || lexer.Is("SET");
-            if (lexer.Token is SqlToken.Word or SqlToken.Quoted && (lexer.Peek().Is("=") || lexer.Peek().Is(":=")))
+            var isName = lexer.Token is SqlToken.Word or SqlToken.Quoted;
+            if (isName && (lexer.Peek().Is("=") || lexer.Peek().Is(":=")))
             {
                 var name = lexer.Name.ToLowerInvariant();
                 SystemVariables = Bounded(SystemVariables, name);
-                Traits |= Sessions.SystemVariables.IsTracker(name) ? SqlTraits.SetsTrackers : 0;
-                setsNamesAgain = name == "character_set_connection" || name.Contains("collation", StringComparison.Ordinal);
+                if (Sessions.SystemVariables.IsTracker(name))
+                {
+                    Traits |= SqlTraits.SetsTrackers;
+                }
+
+                setsNamesAgain = name == "character_set_connection"
+                    || name.Contains("collation", StringComparison.Ordinal);
             }
 
-            Collation = setsNamesAgain ? null : Collation;
+            if (setsNamesAgain)
+            {
+                Collation = null;
+            }
         }
     }
 }

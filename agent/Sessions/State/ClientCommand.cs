@@ -4,7 +4,8 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>A client's command. Its payload is valid until the next one is read.</summary>
-internal sealed record ClientCommand(CommandCode Code, Memory<byte> Payload, SqlFacts Facts, PreparedStatement? Statement = null)
+internal sealed record ClientCommand(
+    CommandCode Code, Memory<byte> Payload, SqlFacts Facts, PreparedStatement? Statement = null)
 {
     public CommandKind Kind { get; init; } = Facts.Kind;
 
@@ -17,8 +18,15 @@ internal sealed record ClientCommand(CommandCode Code, Memory<byte> Payload, Sql
 
     public bool RunsSql => Code is CommandCode.Query or CommandCode.Execute;
 
+    public bool IsCommitOrRollback => Kind is CommandKind.Commit or CommandKind.Rollback;
+
     public bool Has(SqlTraits any) => (Traits & any) != 0;
 
+    /// <summary>The payload to send. See <see cref="PreparedStatement.ForServer"/>.</summary>
+    public Memory<byte> ForServer(bool isRepeated) =>
+        Statement?.ForServer(this, isRepeated) ?? Payload;
+
     /// <summary>A copy that can be sent again later.</summary>
-    public ClientCommand Keep() => this with { Payload = Statement?.WithTypes(Payload.Span) ?? Payload.ToArray() };
+    public ClientCommand Keep() =>
+        this with { Payload = Statement?.WithTypes(Payload.Span) ?? Payload.ToArray() };
 }

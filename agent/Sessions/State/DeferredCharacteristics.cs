@@ -18,8 +18,16 @@ internal sealed class DeferredCharacteristics
     public void CommandEnded(ClientCommand command, bool inTransaction, bool committed)
     {
         var setsAutocommit = command.Facts.SystemVariables.Contains("autocommit");
-        var hasEndedOne = !setsAutocommit && (committed || command.Kind is CommandKind.Commit or CommandKind.Rollback);
-        AreStuck = (AreStuck && !hasEndedOne) || (_areWaiting && setsAutocommit && !inTransaction);
+        var hasEndedOne = !setsAutocommit && (committed || command.IsCommitOrRollback);
+        if (hasEndedOne)
+        {
+            AreStuck = false;
+        }
+        else if (_areWaiting && setsAutocommit && !inTransaction)
+        {
+            AreStuck = true;
+        }
+
         _areWaiting &= inTransaction;
     }
 }

@@ -27,16 +27,20 @@ internal sealed class HiddenEffects
     public HiddenState? CurrentList => ListSince(RanAt);
 
     /// <summary>Any thread may read this and the next three.</summary>
-    public bool MayHoldLock => ListSince(_lockedAt)?.Locks.Contains(_place.Id) ?? _lockedAt > Instant.Zero;
+    public bool MayHoldLock =>
+        ListSince(_lockedAt)?.Locks.Contains(_place.Id) ?? _lockedAt > Instant.Zero;
 
     public bool HasListedObjects => ListSince(Instant.Zero)?.Objects.Contains(_place.Id) == true;
 
-    public bool HasUnlistedChange => _changedAt > Instant.Zero && ListSince(_changedAt) is not { MayLackObjects: false };
+    public bool HasUnlistedChange =>
+        _changedAt > Instant.Zero && ListSince(_changedAt) is not { MayLackObjects: false };
 
     public bool MayHaveObjects =>
-        HasUnlistedChange || (HasListedObjects && (_changedAt > Instant.Zero || CurrentList is not null));
+        HasUnlistedChange
+        || (HasListedObjects && (_changedAt > Instant.Zero || CurrentList is not null));
 
-    public string[] ListedVariables => ListSince(Instant.Zero)?.Variables.GetValueOrDefault(_place.Id) ?? [];
+    public string[] ListedVariables =>
+        ListSince(Instant.Zero)?.Variables.GetValueOrDefault(_place.Id) ?? [];
 
     /// <summary>Null: unknown.</summary>
     public string[]? LockNames => CurrentList?.LockNames?.GetValueOrDefault(_place.Id);
@@ -45,7 +49,8 @@ internal sealed class HiddenEffects
     public void Begin(ServerLink link, long locks)
     {
         _place = new Place(link.Server, link.Greeting.Connection, Clock.Now);
-        RanAt = _lockedAt = locks > 0 ? Clock.Now : Instant.Zero;
+        _lockedAt = locks > 0 ? Clock.Now : Instant.Zero;
+        RanAt = _lockedAt;
         _changedAt = Instant.Zero;
         LockCalls = locks;
         _words.Clear();
@@ -55,7 +60,8 @@ internal sealed class HiddenEffects
     public void Reset()
     {
         _place = _place with { Since = Clock.Now };
-        _lockedAt = _changedAt = Instant.Zero;
+        _changedAt = Instant.Zero;
+        _lockedAt = Instant.Zero;
     }
 
     public bool HasUsedAll(SqlEffects text) => text.Words.All(_words.ContainsKey);
@@ -73,7 +79,11 @@ internal sealed class HiddenEffects
         foreach (var word in text.Words)
         {
             ref var use = ref CollectionsMarshal.GetValueRefOrAddDefault(_words, word, out _);
-            use = (now, changesRows ? now : use.Written);
+            use.Used = now;
+            if (changesRows)
+            {
+                use.Written = now;
+            }
         }
     }
 
@@ -90,7 +100,8 @@ internal sealed class HiddenEffects
     {
         if (at >= _place.Since)
         {
-            LockCalls = calls + (MayHoldLock || HasUnlistedChange ? LockCalls : 0);
+            var earlierCalls = MayHoldLock || HasUnlistedChange ? LockCalls : 0;
+            LockCalls = earlierCalls + calls;
             _lockedAt = Instant.Later(_lockedAt, at);
         }
     }
@@ -108,7 +119,9 @@ internal sealed class HiddenEffects
         {
             foreach (var (schema, code) in index.Named(word))
             {
-                var at = Instant.Earlier(code.IsTrigger ? use.Written : use.Used, _words.GetValueOrDefault(schema).Used);
+                var nameUsedAt = code.IsTrigger ? use.Written : use.Used;
+                var schemaUsedAt = _words.GetValueOrDefault(schema).Used;
+                var at = Instant.Earlier(nameUsedAt, schemaUsedAt);
                 if (at > Instant.Zero)
                 {
                     found.Add((code.Traits, at));
@@ -127,11 +140,18 @@ internal sealed class HiddenEffects
         if (_words.Count > FewWords && until > _forgottenUntil)
         {
             _forgottenUntil = until;
-            _words.Where(word => word.Value.Used < until).ToList().ForEach(word => _words.Remove(word.Key));
+            foreach (var (word, use) in _words)
+            {
+                if (use.Used < until)
+                {
+                    _ = _words.Remove(word);
+                }
+            }
         }
     }
 
-    private HiddenState? ListSince(Instant since) => _place.Server.HiddenSince(Instant.Later(_place.Since, since));
+    private HiddenState? ListSince(Instant since) =>
+        _place.Server.HiddenSince(Instant.Later(_place.Since, since));
 
     private sealed record Place(KnownServer Server, uint Id, Instant Since);
 }

@@ -49,30 +49,37 @@ internal sealed class LastStatement
     public void Prepared(bool warns, bool byClient)
     {
         _warned = warns && byClient;
-        Lost |= !byClient && (warns || _hasWarnings) ? SqlTraits.ReadsWarnings : 0;
+        if (!byClient && (warns || _hasWarnings))
+        {
+            Lost |= SqlTraits.ReadsWarnings;
+        }
     }
 
     public void Ran(ClientCommand command, bool wrote)
     {
-        var keepsWarnings = !command.RunsSql || (command.Kind is not CommandKind.Read && command.Has(SqlTraits.ReadsWarnings));
+        var showsWarnings = command.Kind != CommandKind.Read
+            && command.Has(SqlTraits.ReadsWarnings);
+        var keepsWarnings = !command.RunsSql || showsWarnings;
         _hasWarnings = _warned || (_hasWarnings && keepsWarnings);
         _clientAsks |= command.Has(SqlTraits.ReadsRowCount);
         if (command.RunsSql)
         {
             _foundRows = null;
-            _rowCount = command.Facts.GetsDiagnostics ? long.MaxValue : _rowCount; // unknown: its OK does not show the kept one
+            if (command.Facts.GetsDiagnostics)
+            {
+                _rowCount = long.MaxValue; // unknown: its OK does not show the kept one
+            }
         }
 
         if (!keepsWarnings)
         {
             var selected = _endedRows && command.Kind is CommandKind.Read or CommandKind.Compound;
             Lost &= selected ? SqlTraits.None : SqlTraits.ReadsFoundRows;
-            var canCountAgain = command.Kind == CommandKind.Read && command.Has(SqlTraits.CountsFoundRows) && !wrote
-                && !command.Has(SqlTraits.NotRepeatable) && command.Payload.Length <= RepeatableReads.MostCommandBytes;
-            CountingRead = canCountAgain ? command.Keep() : null;
+            CountingRead = !wrote && CanCountAgain(command) ? command.Keep() : null;
         }
 
-        _endedRows = _warned = false;
+        _warned = false;
+        _endedRows = false;
     }
 
     /// <summary>The proxy has answered a statement in place of the server.</summary>
@@ -114,10 +121,24 @@ internal sealed class LastStatement
     public void Replace(bool keepsFoundRows = false)
     {
         _replaced |= keepsFoundRows ? SqlTraits.ReadsRowCount : SqlTraits.ReadsDiagnostics;
-        Lost |= _hasWarnings ? SqlTraits.ReadsWarnings : 0;
-        Lost |= HasRowCount ? SqlTraits.ReadsRowCount : 0;
-        Lost |= _foundRows is null && !keepsFoundRows ? SqlTraits.ReadsFoundRows : 0;
-        _hasWarnings = _warned = _endedRows = false;
+        if (_hasWarnings)
+        {
+            Lost |= SqlTraits.ReadsWarnings;
+        }
+
+        if (HasRowCount)
+        {
+            Lost |= SqlTraits.ReadsRowCount;
+        }
+
+        if (_foundRows is null && !keepsFoundRows)
+        {
+            Lost |= SqlTraits.ReadsFoundRows;
+        }
+
+        _endedRows = false;
+        _warned = false;
+        _hasWarnings = false;
         _rowCount = Math.Min(_rowCount, 0);
     }
 
@@ -126,14 +147,31 @@ internal sealed class LastStatement
     {
         var counts = _replaced.HasFlag(SqlTraits.ReadsFoundRows);
         _replaced = SqlTraits.None;
-        var selects = counts && _foundRows is not (null or 1);
-        link.Add(selects ? Counting(_foundRows!.Value) : counts ? "DO 0" : "SET @@session_track_schema = ON");
-        return (selects, _rowCount) switch
+        if (counts && _foundRows is { } rows && rows != 1)
         {
-            (true, 0) => link.Add(CommandCode.Ping),
-            (false, -1) => link.AddOption(),
-            _ => link,
-        };
+            link.Add(Counting(rows));
+            if (_rowCount == 0)
+            {
+                link.Add(CommandCode.Ping);
+            }
+
+            return link;
+        }
+
+        link.Add(counts ? "DO 0" : "SET @@session_track_schema = ON");
+        if (_rowCount == -1)
+        {
+            link.AddOption();
+        }
+
+        return link;
+    }
+
+    private static bool CanCountAgain(ClientCommand command)
+    {
+        var counts = command.Kind == CommandKind.Read && command.Has(SqlTraits.CountsFoundRows);
+        var canBeKept = command.Payload.Length <= RepeatableReads.MostCommandBytes;
+        return counts && canBeKept && !command.Has(SqlTraits.NotRepeatable);
     }
 
     /// <summary>A query that finds this many rows and returns at most one. It uses no table, so it begins no transaction.</summary>

@@ -28,13 +28,15 @@ internal sealed class LostTransaction(string[] beginning)
     {
         // A BEGIN of a client that knows nothing of the loss is meant to commit.
         var control = command.Facts.Control;
-        IsEnding = control == TransactionControl.Rollback || (control == TransactionControl.Begin && IsReported);
+        var beginsAgain = control == TransactionControl.Begin && IsReported;
+        IsEnding = control == TransactionControl.Rollback || beginsAgain;
         if (IsEnding || (control == TransactionControl.Configure && IsReported))
         {
             return true;
         }
 
-        var goesOn = command.Code == CommandCode.Ping || (command.RunsSql && command.Kind != CommandKind.Commit);
+        var goesOn = command.Code == CommandCode.Ping
+            || (command.RunsSql && command.Kind != CommandKind.Commit);
         if (goesOn && now - _reportedAt >= Patience)
         {
             throw new SessionClosedException(CloseReasons.LostTransaction);

@@ -7,7 +7,12 @@ namespace MySqlHa.Sessions;
 /// <summary>A client's prepared statement. It is prepared again at its first use on another server.</summary>
 /// <param name="prepare">The payload of its COM_STMT_PREPARE.</param>
 /// <param name="settings">The session's settings at that time; empty: unknown.</param>
-internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBox<SessionSettings?> settings, string schema, int parameters)
+internal sealed class PreparedStatement(
+    byte[] prepare,
+    SqlFacts facts,
+    StrongBox<SessionSettings?> settings,
+    string schema,
+    int parameters)
 {
     private byte[] _types = [];
     private ServerLink? _link;
@@ -24,31 +29,53 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBo
 
     public bool IsOn(ServerLink link) => _link == link;
 
-    public void Adapt(Func<SessionSettings, SessionSettings> change) =>
-        settings.Value = settings.Value is { } known ? change(known) : null;
+    public void Adapt(Func<SessionSettings, SessionSettings> change)
+    {
+        if (settings.Value is { } known)
+        {
+            settings.Value = change(known);
+        }
+    }
 
-    public void Prepared(ServerLink link, uint serverId) => (_link, _serverId, _serverKnowsTypes) = (link, serverId, false);
+    public void Prepared(ServerLink link, uint serverId)
+    {
+        _link = link;
+        _serverId = serverId;
+        _serverKnowsTypes = false;
+    }
 
     /// <summary>Returns the server's error, or null.</summary>
     public async Task<SqlError?> PrepareAsync(ServerLink link, SessionState state)
     {
         var context = state.Context;
         var changesSchema = schema.Length > 0 && schema != context.Schema;
-        var cannotReturn = changesSchema && (context.Schema.Length == 0 || context.LacksSchema); // no command leaves a schema
-        if (settings.Value is null || cannotReturn || (context.IsUnconfirmed && !await StateReader.ConfirmAsync(link, state)))
+        // No command leaves a schema.
+        var cannotReturn = changesSchema && (context.Schema.Length == 0 || context.LacksSchema);
+        if (settings.Value is null || cannotReturn)
         {
             throw new SessionClosedException(CloseReasons.UnknownState);
         }
 
+        if (context.IsUnconfirmed)
+        {
+            var isConfirmed = await StateReader.ConfirmAsync(link, state);
+            if (!isConfirmed)
+            {
+                throw new SessionClosedException(CloseReasons.UnknownState);
+            }
+        }
+
         var earlier = settings.Value.With(SystemVariables.SchemaCollation, "");
-        var differs = changesSchema || earlier.AssignmentsFrom(context.Settings, SystemVariables.OfParsing).Count > 0;
+        var differs = changesSchema
+            || earlier.AssignmentsFrom(context.Settings, SystemVariables.OfParsing).Count > 0;
         if (differs)
         {
             state.Last.Replace(keepsFoundRows: true);
             await ChangeAsync(link, changesSchema ? schema : null, context.Settings, earlier);
         }
 
-        var answer = new Answer(CommandCode.Prepare, state, Capabilities.Offered, new PacketWriter());
+        var discarded = new PacketWriter();
+        var answer = new Answer(CommandCode.Prepare, state, Capabilities.Offered, discarded);
         link.Wire.Output.Sequence = 0;
         await link.Wire.SendAsync(prepare);
         await AnswerRelay.RunAsync(link.Wire, answer, client: null, reads: null);
@@ -59,7 +86,8 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBo
 
         if (differs)
         {
-            await ChangeAsync(link, changesSchema ? context.Schema : null, earlier, context.Settings);
+            var presentSchema = changesSchema ? context.Schema : null;
+            await ChangeAsync(link, presentSchema, earlier, context.Settings);
         }
 
         return answer.Error;
@@ -76,17 +104,32 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBo
     /// <summary>Clients send the parameters' types once, also with a command that never reaches a server.</summary>
     public void NoteTypes(ReadOnlySpan<byte> execute)
     {
-        if (parameters > 0 && execute.Length > TypesFlag + (2 * parameters) && execute[TypesFlag] != 0
-            && execute.Slice(TypesFlag + 1, 2 * parameters) is var types && !types.SequenceEqual(_types))
+        var length = 2 * parameters;
+        var hasTypes = length > 0 && execute.Length > TypesFlag + length && execute[TypesFlag] != 0;
+        if (!hasTypes)
         {
-            (_types, _serverKnowsTypes) = (types.ToArray(), false);
+            return;
+        }
+
+        var types = execute.Slice(TypesFlag + 1, length);
+        if (!types.SequenceEqual(_types))
+        {
+            _types = types.ToArray();
+            _serverKnowsTypes = false;
         }
     }
 
     /// <summary>Null: the command has its types, or needs none.</summary>
-    public byte[]? WithTypes(ReadOnlySpan<byte> execute) => _types.Length > 0 && execute.Length > TypesFlag && execute[TypesFlag] == 0
-        ? [.. execute[..TypesFlag], 1, .. _types, .. execute[(TypesFlag + 1)..]]
-        : null;
+    public byte[]? WithTypes(ReadOnlySpan<byte> execute)
+    {
+        var lacksTypes = _types.Length > 0 && execute.Length > TypesFlag && execute[TypesFlag] == 0;
+        if (!lacksTypes)
+        {
+            return null;
+        }
+
+        return [.. execute[..TypesFlag], 1, .. _types, .. execute[(TypesFlag + 1)..]];
+    }
 
     /// <param name="isRepeated">The command is an earlier one, whose types may not be the newest.</param>
     public Memory<byte> ForServer(ClientCommand command, bool isRepeated)
@@ -94,7 +137,11 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBo
         var payload = command.Payload;
         if (command.Code == CommandCode.Execute)
         {
-            payload = !_serverKnowsTypes && WithTypes(payload.Span) is { } typed ? typed : payload;
+            if (!_serverKnowsTypes && WithTypes(payload.Span) is { } typed)
+            {
+                payload = typed;
+            }
+
             _serverKnowsTypes = !isRepeated;
         }
 
@@ -102,7 +149,8 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBo
         return payload;
     }
 
-    private static async Task ChangeAsync(ServerLink link, string? schema, SessionSettings from, SessionSettings to)
+    private static async Task ChangeAsync(
+        ServerLink link, string? schema, SessionSettings from, SessionSettings to)
     {
         if (schema is not null)
         {

@@ -22,23 +22,34 @@ internal sealed class RepeatableReads : IDisposable
 
     public void AddRowBytes(ReadOnlySpan<byte> bytes)
     {
-        if ((_rowBytes += bytes.Length) <= MostRowBytes)
+        _rowBytes += bytes.Length;
+        if (_rowBytes <= MostRowBytes)
         {
-            (_hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256)).AppendData(bytes);
+            _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            _hash.AppendData(bytes);
         }
     }
 
     /// <summary>The digest of the rows since the last call; null: they were too many.</summary>
     public byte[]? TakeDigest()
     {
-        (var bytes, _rowBytes) = (_rowBytes, 0);
-        var digest = bytes == 0 ? [] : _hash?.GetHashAndReset();
+        var bytes = _rowBytes;
+        _rowBytes = 0;
+        if (bytes == 0)
+        {
+            return [];
+        }
+
+        var digest = _hash?.GetHashAndReset();
         return bytes <= MostRowBytes ? digest : null;
     }
 
     public void Add(ClientCommand read)
     {
-        if (TakeDigest() is { } digest && _reads.Count < MostCommands && (_commandBytes += read.Payload.Length) <= MostCommandBytes)
+        var digest = TakeDigest();
+        _commandBytes += read.Payload.Length;
+        var fits = _reads.Count < MostCommands && _commandBytes <= MostCommandBytes;
+        if (digest is not null && fits)
         {
             _reads.Add((read.Keep(), digest));
         }
@@ -52,7 +63,8 @@ internal sealed class RepeatableReads : IDisposable
     {
         _ = TakeDigest();
         _reads.Clear();
-        (_commandBytes, IsRepeatable) = (0, repeatable);
+        _commandBytes = 0;
+        IsRepeatable = repeatable;
     }
 
     public void Dispose() => _hash?.Dispose();

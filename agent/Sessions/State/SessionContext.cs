@@ -46,7 +46,12 @@ internal sealed class SessionContext
     /// <summary>COM_RESET_CONNECTION keeps schema and roles.</summary>
     public SessionContext AfterReset() => new()
     {
-        Schema = Schema, LacksSchema = LacksSchema, Roles = Roles, ReadAt = ReadAt, IsUnconfirmed = IsUnconfirmed, WasReset = true,
+        Schema = Schema,
+        LacksSchema = LacksSchema,
+        Roles = Roles,
+        ReadAt = ReadAt,
+        IsUnconfirmed = IsUnconfirmed,
+        WasReset = true,
     };
 
     public void Inherit(SessionSettings settings, bool isAssumed)
@@ -58,14 +63,27 @@ internal sealed class SessionContext
     }
 
     /// <summary>The present settings. If they are unconfirmed, the box is filled if they are read before they change.</summary>
-    public StrongBox<SessionSettings?> Snapshot() => IsUnconfirmed ? _awaited ??= new() : new(Settings);
+    public StrongBox<SessionSettings?> Snapshot()
+    {
+        if (!IsUnconfirmed)
+        {
+            return new(Settings);
+        }
+
+        _awaited ??= new();
+        return _awaited;
+    }
 
     public void Confirm(SessionSettings settings, string schema, string roles)
     {
         _awaited?.Value = settings;
         _awaited = null;
         Settings = settings;
-        Schema = LacksSchema ? Schema : schema;
+        if (!LacksSchema)
+        {
+            Schema = schema;
+        }
+
         Roles = roles;
         AssumedSince = null;
         IsUnconfirmed = false;
@@ -76,7 +94,11 @@ internal sealed class SessionContext
     public void VariableReported(string name, string value, bool isInRoutine)
     {
         IsUnconfirmed |= isInRoutine;
-        _awaited = SystemVariables.OfParsing.Contains(name) ? null : _awaited;
+        if (SystemVariables.OfParsing.Contains(name))
+        {
+            _awaited = null;
+        }
+
         switch (name)
         {
             case var _ when isInRoutine && SystemVariables.OfRoutines.Contains(name):
@@ -88,12 +110,15 @@ internal sealed class SessionContext
                 HasImmovableValue = true;
                 break;
             case var _ when SystemVariables.Temporary.Contains(name):
-                HasTemporaryValue = IsUnconfirmed = true;
+                IsUnconfirmed = true;
+                HasTemporaryValue = true;
                 break;
             case "character_set_connection":
                 _characterSetChanged = true;
-                Settings = Settings.With(
-                    SystemVariables.Collation, value == "utf8mb4" ? Settings.Values["default_collation_for_utf8mb4"] : value);
+                var collation = value == "utf8mb4"
+                    ? Settings.Values["default_collation_for_utf8mb4"]
+                    : value;
+                Settings = Settings.With(SystemVariables.Collation, collation);
                 break;
             case "character_set_server" or "character_set_database":
                 IsUnconfirmed = true; // it stands for a collation
@@ -132,10 +157,14 @@ internal sealed class SessionContext
     public static ServerLink AddSchema(ServerLink link, string schema, SessionSettings settings)
     {
         var name = Encoding.UTF8.GetBytes(schema);
-        return Ascii.IsValid(name)
-            ? link.Add(CommandCode.InitDb, name)
-            : link.Add("SET character_set_client = utf8mb4")
-                .Add(CommandCode.InitDb, name)
-                .Add($"SET character_set_client = {SessionSettings.Literal(settings.Dialect.CharacterSet)}");
+        if (Ascii.IsValid(name))
+        {
+            return link.Add(CommandCode.InitDb, name);
+        }
+
+        link.Add("SET character_set_client = utf8mb4");
+        link.Add(CommandCode.InitDb, name);
+        var characterSet = SessionSettings.Literal(settings.Dialect.CharacterSet);
+        return link.Add($"SET character_set_client = {characterSet}");
     }
 }

@@ -24,33 +24,53 @@ internal sealed record SessionSettings(ImmutableSortedDictionary<string, string>
     public bool Chains { get; private init; }
 
     /// <summary>Selects all values, for <see cref="WithSelected"/>.</summary>
-    public string Expression => !LacksSome && Values.Count == Unread.Values.Count ? AllInherited : ExpressionFor(Values.Keys);
+    public string Expression => !LacksSome && Values.Count == Unread.Values.Count
+        ? AllInherited
+        : ExpressionFor(Values.Keys);
 
     private bool LacksSome { get; init; }
 
-    public static string Literal(string text) => CellWriter.Compact(new Cell.Bytes(Encoding.UTF8.GetBytes(text), "utf8mb4"));
+    public static string Literal(string text) =>
+        CellWriter.Compact(new Cell.Bytes(Encoding.UTF8.GetBytes(text), "utf8mb4"));
 
-    public SessionSettings With(string name, string value) => Values.GetValueOrDefault(name) == value ? this : this with
+    public SessionSettings With(string name, string value)
     {
-        Values = Values.SetItem(name, value),
-        WaitTimeout = name == "wait_timeout" && long.TryParse(value, out var seconds) ? seconds : WaitTimeout,
-        Chains = name == "completion_type" ? value != "NO_CHAIN" : Chains,
-        Dialect = name switch
+        if (Values.GetValueOrDefault(name) == value)
         {
-            "sql_mode" => Dialect.WithMode(value),
-            "character_set_client" => Dialect with { CharacterSet = value },
-            _ => Dialect,
-        },
-    };
+            return this;
+        }
 
-    public SessionSettings Without(IEnumerable<string> names) => this with { Values = Values.RemoveRange(names), LacksSome = true };
+        var values = Values.SetItem(name, value);
+        return name switch
+        {
+            "wait_timeout" when long.TryParse(value, out var seconds) =>
+                this with { Values = values, WaitTimeout = seconds },
+            "completion_type" => this with { Values = values, Chains = value != "NO_CHAIN" },
+            "sql_mode" => this with { Values = values, Dialect = Dialect.WithMode(value) },
+            "character_set_client" =>
+                this with { Values = values, Dialect = Dialect with { CharacterSet = value } },
+            _ => this with { Values = values },
+        };
+    }
+
+    public SessionSettings Without(IEnumerable<string> names) =>
+        this with { Values = Values.RemoveRange(names), LacksSome = true };
 
     public SessionSettings WithSelected(string selected)
     {
         var values = selected.Split('\0');
-        return values.Length == Values.Count
-            ? Values.Keys.Zip(values).Aggregate(this, (settings, read) => settings.With(read.First, read.Second))
-            : throw new SessionClosedException(CloseReasons.SystemVariable);
+        if (values.Length != Values.Count)
+        {
+            throw new SessionClosedException(CloseReasons.SystemVariable);
+        }
+
+        var settings = this;
+        foreach (var (name, value) in Values.Keys.Zip(values))
+        {
+            settings = settings.With(name, value);
+        }
+
+        return settings;
     }
 
     /// <summary>The assignments that give these settings to a session that has others.</summary>
@@ -60,7 +80,8 @@ internal sealed record SessionSettings(ImmutableSortedDictionary<string, string>
         var assignments = new List<string>();
         foreach (var (name, value) in Values)
         {
-            if (only?.Contains(name) != false && Change(name, other.Values.GetValueOrDefault(name), value) is { } change)
+            var isWanted = only is null || only.Contains(name);
+            if (isWanted && Change(name, other.Values.GetValueOrDefault(name), value) is { } change)
             {
                 assignments.Add(Assignment(name, change));
             }
@@ -71,7 +92,8 @@ internal sealed record SessionSettings(ImmutableSortedDictionary<string, string>
 
     private static string ExpressionFor(IEnumerable<string> names)
     {
-        var values = names.Select(name => SystemVariables.Nullable.Contains(name) ? $"IFNULL(@@{name}, X'')" : $"@@{name}");
+        var values = names.Select(
+            name => SystemVariables.Nullable.Contains(name) ? $"IFNULL(@@{name}, X'')" : $"@@{name}");
         return $"CONCAT_WS(CAST(X'00' AS BINARY), {string.Join(',', values)})";
     }
 
@@ -79,7 +101,8 @@ internal sealed record SessionSettings(ImmutableSortedDictionary<string, string>
     private static string? Change(string name, string? from, string to)
     {
         var followsSchema = name == SystemVariables.SchemaCollation && to.Length == 0;
-        if (followsSchema || from == to || (from, to) is ("1", "ON") or ("ON", "1") or ("0", "OFF") or ("OFF", "0"))
+        var isSynonym = (from, to) is ("1", "ON") or ("ON", "1") or ("0", "OFF") or ("OFF", "0");
+        if (followsSchema || from == to || isSynonym)
         {
             return null;
         }
@@ -88,7 +111,8 @@ internal sealed record SessionSettings(ImmutableSortedDictionary<string, string>
         {
             // Another version of MySQL has other flags.
             var present = from.Split(',');
-            var changed = to.Split(',').Except(present).IntersectBy(present.Select(FlagName), FlagName).ToList();
+            var knownFlags = present.Select(FlagName);
+            var changed = to.Split(',').Except(present).IntersectBy(knownFlags, FlagName).ToList();
             return changed.Count > 0 ? string.Join(',', changed) : null;
         }
 
@@ -98,11 +122,26 @@ internal sealed record SessionSettings(ImmutableSortedDictionary<string, string>
     }
 
     /// <summary>Without the scope, the isolation level and READ ONLY would hold for one transaction.</summary>
-    private static string Assignment(string name, string value) => value switch
+    private static string Assignment(string name, string value)
     {
-        _ when name == SystemVariables.Collation && !value.Contains('_') => $"@@SESSION.character_set_connection = {Literal(value)}",
-        "" when SystemVariables.Nullable.Contains(name) => $"@@SESSION.{name} = NULL",
-        not "" when value[(value[0] == '-' ? 1 : 0)..].All(c => char.IsAsciiDigit(c) || c == '.') => $"@@SESSION.{name} = {value}",
-        _ => $"@@SESSION.{name} = {Literal(value)}",
-    };
+        var namesCharacterSet = name == SystemVariables.Collation && !value.Contains('_');
+        if (namesCharacterSet)
+        {
+            return $"@@SESSION.character_set_connection = {Literal(value)}";
+        }
+
+        if (value.Length == 0 && SystemVariables.Nullable.Contains(name))
+        {
+            return $"@@SESSION.{name} = NULL";
+        }
+
+        var literal = IsNumber(value) ? value : Literal(value);
+        return $"@@SESSION.{name} = {literal}";
+    }
+
+    private static bool IsNumber(string value)
+    {
+        var digits = value.StartsWith('-') ? value[1..] : value;
+        return value.Length > 0 && digits.All(c => char.IsAsciiDigit(c) || c == '.');
+    }
 }

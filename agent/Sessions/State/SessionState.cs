@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Packets;
@@ -17,10 +16,8 @@ internal sealed class SessionState : IDisposable
         + " @@session_track_state_change = ON, @@session_track_transaction_info = CHARACTERISTICS";
 
     private readonly HashSet<PreparedStatement> _midway = [];
-    private ImmutableHashSet<Pin> _pins = [];
     private Reported _reported;
     private string _characteristics = "";
-    private bool _locksTables;
 
     /// <summary>The results of the present command after which another statement ran.</summary>
     private int _earlierResults;
@@ -46,6 +43,8 @@ internal sealed class SessionState : IDisposable
 
     public HiddenEffects Hidden { get; private init; } = new();
 
+    public SessionPins Pins { get; } = new();
+
     public SessionValues Values { get; } = new();
 
     public RepeatableReads Reads { get; } = new();
@@ -59,6 +58,12 @@ internal sealed class SessionState : IDisposable
 
     public bool InTransaction => Status.HasFlag(ServerStatus.InTransaction) || _hasOnlySavepoint;
 
+    public bool HasUnrepeatableTransaction => InTransaction && !Reads.IsRepeatable;
+
+    public bool IsInXa => _characteristics.Contains("XA ", StringComparison.Ordinal);
+
+    public bool HasStatementMidway => _midway.Count > 0;
+
     /// <summary>The statements that begin the same kind of transaction again. The server omits a READ ONLY that BEGIN inherited.</summary>
     public string[] Beginning =>
     [
@@ -70,7 +75,8 @@ internal sealed class SessionState : IDisposable
     public LostTransaction? Lost { get; set; }
 
     /// <summary>Some drivers would skip the COMMIT or ROLLBACK of a lost transaction if a ping said that there is none.</summary>
-    public ServerStatus ShownStatus => Lost is { IsEnding: false } ? Status | ServerStatus.InTransaction : Status;
+    public ServerStatus ShownStatus =>
+        Lost is { IsEnding: false } ? Status | ServerStatus.InTransaction : Status;
 
     /// <summary>When the open transaction began.</summary>
     public Instant TransactionSince { get; private set; } = Clock.Now;
@@ -92,43 +98,53 @@ internal sealed class SessionState : IDisposable
     public SqlDialect Dialect => Context.Settings.Dialect;
 
     /// <summary>Why the session cannot move, apart from hidden state; null: it can. Any thread may read it.</summary>
-    public string? Obstacle => !_pins.IsEmpty ? _pins.Min(p => p.Reason)
-        : _locksTables ? CloseReasons.TableLock
-        : _characteristics.Contains("XA ", StringComparison.Ordinal) ? CloseReasons.Xa
-        : _midway.Count > 0 ? CloseReasons.Cursor
-        : Values.CannotMove ? CloseReasons.UserVariable
-        : Context.HasImmovableValue || (Context.HasTemporaryValue && !Context.IsUnconfirmed) ? CloseReasons.SystemVariable
-        : Context.TrackersChanged || IsUntracked || Deferred.AreStuck ? CloseReasons.UnknownState
-        : null;
+    public string? Obstacle => Obstacles.In(this);
 
     /// <summary>Whether the proxy may send statements of its own. One would use up gtid_next.</summary>
-    public bool CanBeRead => !IsUntracked && !Context.HasImmovableValue && !_characteristics.Contains("XA ", StringComparison.Ordinal);
+    public bool CanBeRead => !IsUntracked && !Context.HasImmovableValue && !IsInXa;
 
-    private bool SavepointIsUnreported => (Status & (ServerStatus.InTransaction | ServerStatus.Autocommit)) == 0;
+    private bool Autocommit => Status.HasFlag(ServerStatus.Autocommit);
+
+    private bool SavepointIsUnreported =>
+        (Status & (ServerStatus.InTransaction | ServerStatus.Autocommit)) == 0;
 
     /// <summary>What is left after COM_RESET_CONNECTION.</summary>
     public SessionState AfterReset(ServerStatus status)
     {
         Last.Reset();
-        return new SessionState { Context = Context.AfterReset(), Hidden = Hidden, Last = Last, Status = status };
+        var context = Context.AfterReset();
+        return new() { Context = context, Hidden = Hidden, Last = Last, Status = status };
     }
 
     /// <summary>Whether this command runs within a transaction that outlasts it.</summary>
     public bool Encloses(ClientCommand command) =>
-        InTransaction || (!Status.HasFlag(ServerStatus.Autocommit) && command.Kind is CommandKind.Read or CommandKind.Write);
+        InTransaction || (!Autocommit && command.Kind is CommandKind.Read or CommandKind.Write);
 
-    public bool Records(ClientCommand command) =>
-        command.Kind == CommandKind.Read && Encloses(command) && Reads.IsRepeatable && !command.Has(SqlTraits.NotRepeatable)
-        && (command.Statement is null || !_midway.Contains(command.Statement));
-
-    public void Pin(Pin pin) => _pins = _pins.Add(_pins.Count < SqlFacts.MostNames ? pin : new Pin(CloseReasons.UnknownState));
+    public bool Records(ClientCommand command)
+    {
+        var isPlainRead = command.Kind == CommandKind.Read && !command.Has(SqlTraits.NotRepeatable);
+        var isMidway = command.Statement is { } statement && _midway.Contains(statement);
+        return isPlainRead && !isMidway && Encloses(command) && Reads.IsRepeatable;
+    }
 
     /// <summary>Notes whether the server holds a cursor or long data for a statement.</summary>
-    public void SetMidway(PreparedStatement statement, bool midway) => _ = midway ? _midway.Add(statement) : _midway.Remove(statement);
+    public void SetMidway(PreparedStatement statement, bool midway)
+    {
+        if (midway)
+        {
+            _ = _midway.Add(statement);
+        }
+        else
+        {
+            _ = _midway.Remove(statement);
+        }
+    }
 
     public void EndTransaction()
     {
-        (Status, _characteristics, HasWritten) = (Status & ~(ServerStatus.InTransaction | ServerStatus.InReadOnlyTransaction), "", false);
+        Status &= ~(ServerStatus.InTransaction | ServerStatus.InReadOnlyTransaction);
+        _characteristics = "";
+        HasWritten = false;
         _hasOnlySavepoint = false;
         _endedAt = Clock.Now;
         Reads.Reset(repeatable: true);
@@ -142,7 +158,8 @@ internal sealed class SessionState : IDisposable
         {
             NoteUnreported(traits, at, SqlEffects.ManyCalls);
             var isInPresentTransaction = at > _endedAt && Lost is null;
-            _hasOnlySavepoint |= isInPresentTransaction && SavepointIsUnreported && traits.HasFlag(SqlTraits.SetsSavepoint);
+            var hidesSavepoint = SavepointIsUnreported && traits.HasFlag(SqlTraits.SetsSavepoint);
+            _hasOnlySavepoint |= isInPresentTransaction && hidesSavepoint;
             if (isInPresentTransaction && InTransaction && (traits & SqlTraits.NotRepeatable) != 0)
             {
                 Reads.Reset(repeatable: false);
@@ -155,23 +172,8 @@ internal sealed class SessionState : IDisposable
             Values.Add(variables);
         }
 
-        if (!_pins.IsEmpty && Hidden.CurrentList is { MayLackObjects: false } && !Hidden.HasListedObjects)
-        {
-            _pins = _pins.Except(_pins.Where(IsListed));
-        }
+        Pins.Review(Hidden);
     }
-
-    /// <summary>Why the session cannot continue without its server; null: all of its state is known.</summary>
-    public string? ReasonToClose(bool locksAreCopied) => Obstacle ?? this switch
-    {
-        { Hidden.MayHoldLock: true } when !locksAreCopied => CloseReasons.UserLock,
-        { Hidden.MayHaveObjects: true } or { Context.IsUnconfirmed: true } => CloseReasons.UnknownState,
-        { Values.VariablesChanged: true } => CloseReasons.UserVariable,
-
-        // With this setting, any IS NULL may read the insert id.
-        { Values.InsertIdChanged: true } when Context.Settings.Values["sql_auto_is_null"] is "1" or "ON" => CloseReasons.LostValue,
-        _ => null,
-    };
 
     /// <summary>The command was committed, but its answer and its reports went with the server.</summary>
     public void CommittedUnanswered(ClientCommand command)
@@ -189,7 +191,7 @@ internal sealed class SessionState : IDisposable
         Values.ServerLost();
         Last.Replace();
         _ = Reads.TakeDigest();
-        if (InTransaction && !Reads.IsRepeatable)
+        if (HasUnrepeatableTransaction)
         {
             LoseTransaction();
         }
@@ -201,7 +203,12 @@ internal sealed class SessionState : IDisposable
         EndTransaction();
     }
 
-    public void BeginCommand() => (_reported, Committed, _earlierResults) = (Reported.None, 0, 0);
+    public void BeginCommand()
+    {
+        _reported = Reported.None;
+        Committed = 0;
+        _earlierResults = 0;
+    }
 
     public void Track(in OkPacket ok)
     {
@@ -212,8 +219,8 @@ internal sealed class SessionState : IDisposable
             var data = new PacketReader(entries.Counted());
             switch (kind)
             {
-                case Tracker.Variable when data.Counted() is var variable && !variable.SequenceEqual("statement_id"u8):
-                    TrackVariable(Encoding.ASCII.GetString(variable), data.Text(), isInRoutine);
+                case Tracker.Variable:
+                    TrackVariable(ref data, isInRoutine);
                     break;
                 case Tracker.Schema:
                     Context.SchemaReported(data.Text(), isInRoutine);
@@ -223,7 +230,7 @@ internal sealed class SessionState : IDisposable
                     break;
                 case Tracker.Gtids:
                     _ = data.Byte();
-                    Committed = LastNumberIn(data.Counted());
+                    Committed = ReportedGtids.LastNumberIn(data.Counted());
                     _reported |= Reported.Commit;
                     break;
                 case Tracker.Characteristics:
@@ -232,7 +239,8 @@ internal sealed class SessionState : IDisposable
                 case Tracker.TransactionState:
                     var flags = data.Counted();
                     HasWritten = flags.ContainsAny("Ww"u8);
-                    _locksTables |= flags.Contains((byte)'L'); // the flag can go before the locks do
+                    // The flag can go before the locks do.
+                    Pins.LocksTables |= flags.Contains((byte)'L');
                     break;
             }
         }
@@ -250,11 +258,12 @@ internal sealed class SessionState : IDisposable
     /// <param name="recorded">What <see cref="Records"/> said before the command.</param>
     public void EndCommand(ClientCommand command, bool wasInTransaction, bool recorded, bool failed)
     {
+        var committed = _reported.HasFlag(Reported.Commit);
         if (command.RunsSql)
         {
             Apply(command, failed);
             TrackSavepoint(command, failed);
-            Deferred.CommandEnded(command, InTransaction, committed: _reported.HasFlag(Reported.Commit));
+            Deferred.CommandEnded(command, InTransaction, committed);
         }
 
         if (failed)
@@ -262,24 +271,36 @@ internal sealed class SessionState : IDisposable
             Last.Answered(rowCount: -1, warns: true);
         }
 
-        Last.Ran(command, wrote: failed || HasWritten || _reported.HasFlag(Reported.Commit));
-        if (Lost is { IsEnding: true } && (!failed || InTransaction || _earlierResults > command.Facts.BeforeControl))
+        Last.Ran(command, wrote: failed || HasWritten || committed);
+        var controlRan = !failed || InTransaction || _earlierResults > command.Facts.BeforeControl;
+        if (Lost is { IsEnding: true } && controlRan)
         {
             Lost = null;
         }
 
-        var begins = !wasInTransaction && command is { Kind: CommandKind.ImplicitCommit, Facts.Control: TransactionControl.Begin }
-            && !_characteristics.Contains("SNAPSHOT", StringComparison.Ordinal);
         if (!wasInTransaction || !InTransaction)
         {
             TransactionSince = Hidden.RanAt;
         }
 
+        TrackReads(command, wasInTransaction, recorded, failed);
+    }
+
+    public void Dispose() => Reads.Dispose();
+
+    private void TrackReads(ClientCommand command, bool wasInTransaction, bool recorded, bool failed)
+    {
+        var isBegin = command.Kind == CommandKind.ImplicitCommit
+            && command.Facts.Control == TransactionControl.Begin;
+        var begins = !wasInTransaction && isBegin
+            && !_characteristics.Contains("SNAPSHOT", StringComparison.Ordinal);
+        var hasChanged = HasWritten || _reported.HasFlag(Reported.Change);
+        var ranUnrecordedSql = command.RunsSql && (failed || !recorded);
         if (!InTransaction || begins)
         {
             Reads.Reset(repeatable: !InTransaction || !HasWritten);
         }
-        else if (HasWritten || _reported.HasFlag(Reported.Change) || (command.RunsSql && (failed || !recorded)) || _midway.Count > 0)
+        else if (hasChanged || ranUnrecordedSql || HasStatementMidway)
         {
             Reads.Reset(repeatable: false);
         }
@@ -289,21 +310,16 @@ internal sealed class SessionState : IDisposable
         }
     }
 
-    public void Dispose() => Reads.Dispose();
-
-    /// <summary>The server reports when such an object is made or dropped, and the agent lists its session.</summary>
-    private static bool IsListed(Pin pin) => pin.Reason is CloseReasons.TemporaryTable or CloseReasons.TextPrepare;
-
-    /// <param name="gtids">All commits of one statement, such as UUID:11-13:17.</param>
-    private static long? LastNumberIn(ReadOnlySpan<byte> gtids)
+    private void TrackVariable(ref PacketReader data, bool isInRoutine)
     {
-        var intervals = gtids[(gtids.IndexOf((byte)':') + 1)..];
-        var isPlain = !intervals.ContainsAnyExceptInRange((byte)'-', (byte)':');
-        return isPlain && long.TryParse(intervals[(intervals.LastIndexOfAny(":-"u8) + 1)..], out var number) ? number : null;
-    }
+        var variable = data.Counted();
+        if (variable.SequenceEqual("statement_id"u8))
+        {
+            return;
+        }
 
-    private void TrackVariable(string name, string value, bool isInRoutine)
-    {
+        var name = Encoding.ASCII.GetString(variable);
+        var value = data.Text();
         Deferred.VariableReported(name, Status.HasFlag(ServerStatus.InTransaction));
         if (name is "last_insert_id" or "identity")
         {
@@ -317,11 +333,13 @@ internal sealed class SessionState : IDisposable
 
     private void TrackSavepoint(ClientCommand command, bool failed)
     {
-        var commitsImplicitly = command.Kind == CommandKind.ImplicitCommit && !command.Facts.Has(SqlTraits.Sets)
+        var commitsImplicitly = command.Kind == CommandKind.ImplicitCommit
+            && !command.Facts.Has(SqlTraits.Sets)
             && command.Facts.Closes.IsEmpty;
-        var ends = !failed && (commitsImplicitly || command.Kind is CommandKind.Commit or CommandKind.Rollback);
-        _hasOnlySavepoint = SavepointIsUnreported && !ends && (_hasOnlySavepoint || command.Has(SqlTraits.SetsSavepoint));
-        if (ends || (Status.HasFlag(ServerStatus.Autocommit) && !InTransaction))
+        var ends = !failed && (commitsImplicitly || command.IsCommitOrRollback);
+        var hasSavepoint = _hasOnlySavepoint || command.Has(SqlTraits.SetsSavepoint);
+        _hasOnlySavepoint = SavepointIsUnreported && !ends && hasSavepoint;
+        if (ends || (Autocommit && !InTransaction))
         {
             _endedAt = Hidden.RanAt;
         }
@@ -348,10 +366,13 @@ internal sealed class SessionState : IDisposable
 
     private void Apply(ClientCommand command, bool failed)
     {
-        var (facts, now) = (command.Facts, Clock.Now);
-        var hidesLocks = command.Reached.Traits.HasFlag(SqlTraits.TakesLock) || facts.Has(SqlTraits.CallsRoutine);
+        var facts = command.Facts;
+        var now = Clock.Now;
+        var hidesLocks = command.Reached.Traits.HasFlag(SqlTraits.TakesLock)
+            || facts.Has(SqlTraits.CallsRoutine);
         Hidden.Ran(facts.Effects, now);
-        NoteUnreported(command.Traits, now, hidesLocks ? SqlEffects.ManyCalls : facts.Effects.LockCalls);
+        var lockCalls = hidesLocks ? SqlEffects.ManyCalls : facts.Effects.LockCalls;
+        NoteUnreported(command.Traits, now, lockCalls);
         Values.StatementRan();
         Values.InsertIdChanged |= failed && facts.Has(SqlTraits.ChangesRows);
         if (!facts.Effects.UserVariables.IsEmpty)
@@ -359,26 +380,19 @@ internal sealed class SessionState : IDisposable
             Values.Add(facts.Effects.UserVariables);
         }
 
-        _locksTables &= failed || !facts.UnlocksTables;
+        Pins.LocksTables &= failed || !facts.UnlocksTables;
         Context.CommandEnded(failed ? null : facts.Collation);
-        Context.TrackersChanged |= facts.Has(SqlTraits.SetsTrackers) && (!failed || facts.HasSeveralStatements);
+        var mayHaveRun = !failed || facts.HasSeveralStatements;
+        Context.TrackersChanged |= facts.Has(SqlTraits.SetsTrackers) && mayHaveRun;
         ClientTracks |= Context.TrackersChanged;
 
         var changed = _reported.HasFlag(Reported.Change);
-        var explains = command.Kind == CommandKind.Harmless || !facts.Opens.IsEmpty || !facts.Closes.IsEmpty || facts.Has(SqlTraits.Sets);
+        var explains = command.Kind == CommandKind.Harmless || facts.NamesStateChange;
         if (changed && (facts.Has(SqlTraits.CallsRoutine) || !explains))
         {
             Hidden.Changed(now);
         }
 
-        if (!facts.Opens.IsEmpty && (!failed || changed || facts.HasSeveralStatements))
-        {
-            facts.Opens.ToList().ForEach(Pin);
-        }
-
-        if (!facts.Closes.IsEmpty && !failed)
-        {
-            _pins = _pins.Except(facts.Closes.Where(pin => changed || pin.Reason != CloseReasons.TemporaryTable));
-        }
+        Pins.StatementRan(facts, failed, changed);
     }
 }

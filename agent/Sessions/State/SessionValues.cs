@@ -36,10 +36,16 @@ internal sealed class SessionValues
 
     public void Add(IEnumerable<string> names)
     {
-        foreach (var name in names.Where(n => !_areUnreadable && !Names.Contains(n)))
+        foreach (var name in names)
         {
-            (Names, VariablesChanged) = (Names.Add(name), true);
-            _areUnreadable = Names.Count > SqlFacts.MostNames || name.Any(c => c is < ' ' or > '~' or '`' or '\'' or '"' or '\\');
+            if (_areUnreadable || Names.Contains(name))
+            {
+                continue;
+            }
+
+            Names = Names.Add(name);
+            VariablesChanged = true;
+            _areUnreadable = Names.Count > SqlFacts.MostNames || name.Any(IsSpecial);
         }
     }
 
@@ -68,7 +74,8 @@ internal sealed class SessionValues
     {
         var columns = Names.Select(name => $"@`{name}`").Select(
             n => $"IF(LENGTH({n}) <= 32, {n}, NULL), LEFT(CAST({n} AS BINARY), {Longest + 1}), CAST(COLLATION({n}) AS BINARY)");
-        link.Add(CommandCode.Query, Encoding.UTF8.GetBytes($"SELECT {string.Join(", ", columns)} LIMIT 1"));
+        var query = $"SELECT {string.Join(", ", columns)} LIMIT 1";
+        link.Add(CommandCode.Query, Encoding.UTF8.GetBytes(query));
     }
 
     public void Save(Result result)
@@ -80,19 +87,28 @@ internal sealed class SessionValues
 
     public bool AreIn(Result result) => _assignments.SequenceEqual(AssignmentsIn(result));
 
-    private IEnumerable<string> AssignmentsIn(Result result) => Names.Select((name, i) =>
+    private static bool IsSpecial(char c) => c is < ' ' or > '~' or '`' or '\'' or '"' or '\\';
+
+    private IEnumerable<string> AssignmentsIn(Result result) =>
+        Names.Select((name, i) => Assignment(name, result, at: 3 * i));
+
+    private static string Assignment(string name, Result result, int at)
     {
+        var isNull = result.Rows[0][at + 1] is null;
+        var isNumber = result.Columns[at].Type is Integer or Double or Decimal;
+        var assignment = $"@`{name}` = {Literal(result, at)}";
+
         // A variable keeps its type when it becomes NULL.
-        var isNullNumber = result.Rows[0][(3 * i) + 1] is null && result.Columns[3 * i].Type is Integer or Double or Decimal;
-        return $"@`{name}` = {Literal(result, 3 * i)}" + (isNullNumber ? $", @`{name}` = NULL" : "");
-    });
+        return isNull && isNumber ? $"{assignment}, @`{name}` = NULL" : assignment;
+    }
 
     /// <param name="at">
     /// The first of three columns: type, value and collation. Only the first has all digits of a double.
     /// </param>
     private static string Literal(Result result, int at)
     {
-        var (bytes, collation) = (result.Rows[0][at + 1], result.Text(at + 2));
+        var bytes = result.Rows[0][at + 1];
+        var collation = result.Text(at + 2);
         var number = new Cell.Bare(Digits(at + 1));
         var value = result.Columns[at] switch
         {
@@ -106,6 +122,7 @@ internal sealed class SessionValues
         return CellWriter.Compact(value) + (value is Cell.Bytes ? $" COLLATE `{collation}`" : "");
 
         // The session's character set may be a wide one.
-        string Digits(int column) => bytes is null ? "0" : result.Text(column).Replace("\0", "", StringComparison.Ordinal);
+        string Digits(int column) =>
+            bytes is null ? "0" : result.Text(column).Replace("\0", "", StringComparison.Ordinal);
     }
 }

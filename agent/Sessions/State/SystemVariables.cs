@@ -46,13 +46,19 @@ internal static class SystemVariables
     public static readonly FrozenSet<string> Temporary = ["timestamp", "insert_id"];
 
     /// <summary>These cannot be read, or they hide commits.</summary>
-    public static readonly FrozenSet<string> Immovable = ["rand_seed1", "rand_seed2", "gtid_next", "pseudo_thread_id", "sql_log_bin"];
+    public static readonly FrozenSet<string> Immovable =
+        ["rand_seed1", "rand_seed2", "gtid_next", "pseudo_thread_id", "sql_log_bin"];
 
     /// <summary>The tracker reports their NULL as an empty text.</summary>
-    public static readonly FrozenSet<string> Nullable = ["character_set_results", "innodb_ft_user_stopword_table", "innodb_tmpdir"];
+    public static readonly FrozenSet<string> Nullable =
+        ["character_set_results", "innodb_ft_user_stopword_table", "innodb_tmpdir"];
 
-    public static bool IsTracker(string name) => name.StartsWith("session_track_", StringComparison.Ordinal);
+    public static bool IsTracker(string name) =>
+        name.StartsWith("session_track_", StringComparison.Ordinal);
 
-    public static bool IsKnown(string name) => Inherited.Contains(name) || Temporary.Contains(name) || Immovable.Contains(name)
+    public static bool IsKnown(string name) =>
+        Inherited.Contains(name)
+        || Temporary.Contains(name)
+        || Immovable.Contains(name)
         || name.StartsWith("character_set_", StringComparison.Ordinal);
 }
