@@ -16,7 +16,11 @@ internal sealed class NodeContext
     /// <param name="receive">Handles what this node sends to itself.</param>
     public NodeContext(CoreOptions options, CoreRestored restored, Random random, Instant now, Action<NodeId, PeerMessage> receive)
     {
-        (Options, Random, Now, StartedAt, _receive) = (options, random, now, now, receive);
+        Options = options;
+        Random = random;
+        Now = now;
+        StartedAt = now;
+        _receive = receive;
         Local = restored.Local with
         {
             Life = restored.Local.Life + 1,

@@ -50,7 +50,8 @@ internal sealed class OutputBuilder
     {
         var local = forgetPromises && _local is not null ? _local with { Promise = null } : _local;
         var routes = _routes;
-        (_local, _routes) = (null, null);
+        _local = null;
+        _routes = null;
         return new CoreOutput
         {
             RaftSaves = Take(_raft),

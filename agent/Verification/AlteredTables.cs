@@ -27,48 +27,73 @@ internal sealed class AlteredTables(IVerifiedNode node, CheckLedger ledger)
     {
         lock (_gate)
         {
-            if (node.View is not { Leader: { } leader } view || node.Self is not { Mysqld: MysqldState.Running })
+            if (node.Self is not { Mysqld: MysqldState.Running })
             {
-                _log = node.Self is { Mysqld: MysqldState.Running } ? _log : null;
+                _log = null;
                 return;
             }
 
-            if (_log is null || leader != view.Self)
+            if (node.View is not { Leader: { } leader } view)
             {
-                (_log ??= new DefinitionLog(node.MysqldDirectory)).SkipToEnd();
+                return;
             }
 
-            var statements = leader == view.Self ? _log.ReadNew(cancellation) : [];
-            _definedAt = statements.Count > 0 ? Stopwatch.GetTimestamp() : _definedAt;
-            var others = view.Members.Where(m => m.Id != view.Self && m.IsMember());
+            var leads = leader == view.Self;
+            if (_log is null || !leads)
+            {
+                _log ??= new DefinitionLog(node.MysqldDirectory);
+                _log.SkipToEnd();
+            }
+
+            var statements = leads ? _log.ReadNew(cancellation) : [];
+            if (statements.Count > 0)
+            {
+                _definedAt = Stopwatch.GetTimestamp();
+            }
+
             var listed = statements.Aggregate(ledger.Record.Checks.Altered, With)
-                .RemoveAll(a => leader != view.Self || others.All(m => m.Checks?.Confirmed.Contains(a.Id) == true));
-            ledger.UpdateChecks(checks => listed.SequenceEqual(checks.Altered) ? checks : checks with { Altered = listed });
+                .RemoveAll(altered => !leads || IsConfirmedByAll(view, altered));
+            ledger.UpdateChecks(checks =>
+                listed.SequenceEqual(checks.Altered) ? checks : checks with { Altered = listed });
         }
     }
 
     public async Task NameTablesWithoutKeyAsync(CancellationToken cancellation)
     {
-        if (node.Self is not { Role: MemberRole.Leader } || _definedAt is not { } at || Stopwatch.GetElapsedTime(at) < Quiet)
+        var ddlHasPaused = _definedAt is { } at && Stopwatch.GetElapsedTime(at) >= Quiet;
+        if (node.Self is not { Role: MemberRole.Leader } || !ddlHasPaused)
         {
             return;
         }
 
         _definedAt = null;
         await using var server = new TableReader(node.Agent, cancellation);
-        if (_withoutKey.Among((await server.UseAsync(UserSchemas.WithoutKeyAsync)).Select(t => t.ToString())) is { } tables)
+        var withoutKey = await server.UseAsync(UserSchemas.WithoutKeyAsync);
+        var tables = _withoutKey.Among(withoutKey.Select(t => t.ToString()));
+        if (tables is not null)
         {
             node.ReportEvent(new Reason("no-key", KeyAdvice.For(tables)));
         }
     }
 
-    internal static ImmutableArray<AlteredTable> With(ImmutableArray<AlteredTable> listed, TableStatement statement)
+    internal static ImmutableArray<AlteredTable> With(
+        ImmutableArray<AlteredTable> listed, TableStatement statement)
     {
         // A table that is not compared yet may get another name.
-        var tables = statement.ComputesRows ? statement.Tables : listed.IsEmpty ? [] : statement.NewNames;
+        var renamed = listed.IsEmpty ? [] : statement.NewNames;
+        var tables = statement.ComputesRows ? statement.Tables : renamed;
         var isNameUnknown = tables.Any(table => $"{table}".Contains(SqlDialect.Undecoded));
-        var all = listed.RemoveAll(a => a.Table is { } table && tables.Contains(table))
-            .AddRange(tables.Where(t => UserSchemas.Include(t.Schema)).Select(t => new AlteredTable(Random.Shared.Next(), t)));
-        return isNameUnknown || all.Length > MaxListed ? [new AlteredTable(Random.Shared.Next())] : all;
+        var all = listed.RemoveAll(a => a.Table is { } table && tables.Contains(table));
+        foreach (var table in tables.Where(t => UserSchemas.Include(t.Schema)))
+        {
+            all = all.Add(new AlteredTable(Random.Shared.Next(), table));
+        }
+
+        var comparesEverything = isNameUnknown || all.Length > MaxListed;
+        return comparesEverything ? [new AlteredTable(Random.Shared.Next())] : all;
     }
+
+    private static bool IsConfirmedByAll(ClusterView view, AlteredTable altered) => view.Members
+        .Where(m => m.Id != view.Self && m.IsMember())
+        .All(m => m.Checks?.Confirmed.Contains(altered.Id) == true);
 }

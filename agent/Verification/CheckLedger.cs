@@ -9,13 +9,18 @@ namespace MySqlHa.Verification;
 /// <summary>A pass over all tables that is under way.</summary>
 /// <param name="Next">The object with which it goes on; null: the first one.</param>
 /// <param name="Skipped">The first object that could not be compared, and why.</param>
-internal sealed record RowsPass(DateTimeOffset Began, SchemaObject? Next = null, TablePosition? Position = null, string? Skipped = null);
+internal sealed record RowsPass(
+    DateTimeOffset Began,
+    SchemaObject? Next = null,
+    TablePosition? Position = null,
+    string? Skipped = null);
 
 /// <summary>A pass over all files that is under way, and where it goes on.</summary>
 internal sealed record PagesPass(DateTimeOffset Began, string File = "", long Page = 0);
 
 /// <summary>What a node keeps about its checks.</summary>
-internal sealed record CheckRecord(DataChecks Checks, RowsPass? Rows = null, PagesPass? Pages = null);
+internal sealed record CheckRecord(
+    DataChecks Checks, RowsPass? Rows = null, PagesPass? Pages = null);
 
 /// <summary>Keeps the results and positions of the checks across restarts, and reports the results. Thread-safe.</summary>
 internal sealed class CheckLedger(string path, Action<DataChecks> report)
@@ -23,15 +28,16 @@ internal sealed class CheckLedger(string path, Action<DataChecks> report)
     private readonly Lock _gate = new();
     private CheckRecord? _saved;
 
-    public CheckRecord Record { get; private set; } = File.Exists(path) ? Read(File.ReadAllBytes(path)) : new CheckRecord(DataChecks.None);
+    public CheckRecord Record { get; private set; } =
+        File.Exists(path) ? Read(File.ReadAllBytes(path)) : new CheckRecord(DataChecks.None);
 
     /// <summary>A damaged record only makes the checks begin again.</summary>
     public static CheckRecord Read(byte[] json)
     {
         try
         {
-            return JsonSerializer.Deserialize(json, CheckJson.Default.CheckRecord) is { } record
-                && record.Checks.Altered.All(a => a is not null)
+            var record = JsonSerializer.Deserialize(json, CheckJson.Default.CheckRecord);
+            return record is not null && record.Checks.Altered.All(a => a is not null)
                 ? record
                 : new CheckRecord(DataChecks.None);
         }
@@ -45,7 +51,8 @@ internal sealed class CheckLedger(string path, Action<DataChecks> report)
     {
         lock (_gate)
         {
-            (var before, Record) = (Record, change(Record));
+            var before = Record;
+            Record = change(before);
             if (!ReferenceEquals(before.Checks, Record.Checks))
             {
                 report(Record.Checks);
@@ -53,15 +60,17 @@ internal sealed class CheckLedger(string path, Action<DataChecks> report)
         }
     }
 
-    public void UpdateChecks(Func<DataChecks, DataChecks> change) => Update(record => record with { Checks = change(record.Checks) });
+    public void UpdateChecks(Func<DataChecks, DataChecks> change) =>
+        Update(record => record with { Checks = change(record.Checks) });
 
     /// <summary>Writes the record if it has changed. A position has the key of a user's row, so the file is private.</summary>
     public void Save()
     {
-        if (Record is var record && record != _saved)
+        var record = Record;
+        if (record != _saved)
         {
-            SecretFile.Write($"{path}.new", JsonSerializer.Serialize(record, CheckJson.Default.CheckRecord));
-            File.Move($"{path}.new", path, overwrite: true);
+            SecretFile.Replace(
+                path, JsonSerializer.Serialize(record, CheckJson.Default.CheckRecord));
             _saved = record;
         }
     }

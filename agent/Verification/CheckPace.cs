@@ -15,7 +15,8 @@ internal sealed class CheckPace(double share, TimeProvider clock)
     public TimeSpan After(TimeSpan work)
     {
         var earned = _saved + (clock.GetElapsedTime(_counted) * share);
-        (_saved, _counted) = ((earned < MostSaved ? earned : MostSaved) - work, clock.GetTimestamp());
+        _saved = (earned < MostSaved ? earned : MostSaved) - work;
+        _counted = clock.GetTimestamp();
         return _saved < TimeSpan.Zero ? -_saved / share : TimeSpan.Zero;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class DamageSigns(IVerifiedNode node, PageChecks pages)
     public void Forget() => _log.ReadNew(startFailed: false);
 
     /// <inheritdoc cref="DamageLog.ReadNew"/>
-    public async Task ReadLogAsync(bool startFailed, CancellationToken life)
+    public async Task ReadLogAsync(bool startFailed, CancellationToken cancellation)
     {
         var (damage, missesFile) = _log.ReadNew(startFailed);
         if (damage is not null)
@@ -25,36 +25,54 @@ internal sealed class DamageSigns(IVerifiedNode node, PageChecks pages)
         }
         else if (missesFile && !startFailed)
         {
-            await pages.CheckAsync(null, life); // the recovery of an interrupted DDL may have settled it since
+            // The recovery of an interrupted DDL may have settled it since.
+            await pages.CheckAsync(null, cancellation);
         }
     }
 
     /// <summary>A clone copies damage, so this node may have that of another member.</summary>
-    public async Task CheckSharedFilesAsync(CancellationToken life)
+    public async Task CheckSharedFilesAsync(CancellationToken cancellation)
     {
-        var files = (node.View?.Members ?? []).Select(m => m.Defect?.File).OfType<string>().ToHashSet();
-        foreach (var file in node.Self is { Defect: null } ? files.Except(_checkedFiles) : [])
+        var members = node.View?.Members ?? [];
+        var files = members.Select(m => m.Defect?.File).OfType<string>().ToHashSet();
+        var toCheck = node.Self is { Defect: null } ? files.Except(_checkedFiles) : [];
+        foreach (var file in toCheck)
         {
-            await pages.CheckAsync(file, life);
+            await pages.CheckAsync(file, cancellation);
         }
 
         _checkedFiles = files;
     }
 
-    public async Task CheckBinaryLogsAsync(CancellationToken life)
+    public async Task CheckBinaryLogsAsync(CancellationToken cancellation)
     {
-        var stuck = (node.Self is { Role: MemberRole.Leader } ? node.View!.Members : [])
-            .Where(m => m.Problems.Any(p => p.Code == "receiver-error")).ToList();
-        var problem = stuck.Where(m => !_checkedFor.Contains(m.Id))
-            .Select(m => BinlogCheck.Problem(node.MysqldDirectory, m.Executed.Union(m.Received), life)).FirstOrDefault(p => p is not null);
+        var members = node.Self is { Role: MemberRole.Leader } ? node.View!.Members : [];
+        var stuck = members.Where(m => m.Problems.Any(p => p.Code == "receiver-error")).ToList();
+        var problem = FirstLogProblem(stuck.Where(m => !_checkedFor.Contains(m.Id)), cancellation);
         _checkedFor = [.. stuck.Select(m => m.Id)];
         if (problem is not null)
         {
             node.ReportDefect(new DataDefect(problem));
 
             // Followers that have everything can then connect without reading the damaged log.
-            await using var server = new TableReader(node.Agent, life);
+            await using var server = new TableReader(node.Agent, cancellation);
             _ = await server.RunAsync(Statements.RotateLogs);
         }
+    }
+
+    private string? FirstLogProblem(
+        IEnumerable<MemberView> followers, CancellationToken cancellation)
+    {
+        foreach (var follower in followers)
+        {
+            var held = follower.Executed.Union(follower.Received);
+            var problem = BinlogCheck.Problem(node.MysqldDirectory, held, cancellation);
+            if (problem is not null)
+            {
+                return problem;
+            }
+        }
+
+        return null;
     }
 }

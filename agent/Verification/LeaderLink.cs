@@ -14,27 +14,58 @@ internal sealed class LeaderLink(IVerifiedNode node)
     public bool IsRepairing => _repairs % 2 == 1;
 
     /// <summary>The leader that this node can be compared with now; null: none. Reading a damaged table could crash a server.</summary>
-    public MemberView? Leader => !IsRepairing && node.View is { Established: true, LeaderServes: true, Leader: { } id } view
-        && view.Member(view.Self) is { Role: MemberRole.Follower, ApplierRunning: true, Defect: not { Damaged: true } }
-        && view.Member(id) is { Checks: not null, Defect: not { Damaged: true } } leader ? leader : null;
+    public MemberView? Leader
+    {
+        get
+        {
+            if (IsRepairing)
+            {
+                return null;
+            }
 
-    public ServerAccess AccessTo(NodeAddress leader) => ServerAccess.At(leader.Host, leader.MysqlPort, node.Cloning);
+            if (node.View is not { Established: true, LeaderServes: true, Leader: { } id } view)
+            {
+                return null;
+            }
+
+            var self = view.Member(view.Self);
+            var leader = view.Member(id);
+            var follows = self is { Role: MemberRole.Follower, ApplierRunning: true };
+            var hasDamage = self is { Defect.Damaged: true } || leader is { Defect.Damaged: true };
+            return follows && !hasDamage && leader?.Checks is not null ? leader : null;
+        }
+    }
+
+    public ServerAccess AccessTo(NodeAddress leader) =>
+        ServerAccess.At(leader.Host, leader.MysqlPort, node.Cloning);
 
     /// <param name="work">Gets a check that throws if the leader has changed or a repair has begun; a result counts only after it.</param>
     public async Task CompareAsync(
-        MemberView leader, Func<LiveComparer, Action, CancellationToken, Task> work, CancellationToken cancellation)
+        MemberView leader,
+        Func<LiveComparer, Action, CancellationToken, Task> work,
+        CancellationToken cancellation)
     {
         var repairs = _repairs & ~1;
         bool IsValid() => _repairs == repairs && IsOpen(leader.Epoch);
+        void RequireValid()
+        {
+            if (!IsValid())
+            {
+                throw new OperationCanceledException();
+            }
+        }
+
         _ = await WhileAsync(IsValid, async valid =>
         {
-            await using var comparer = new LiveComparer(AccessTo(leader.Address), node.Agent, valid);
-            await work(comparer, () => _ = IsValid() ? true : throw new OperationCanceledException(), valid);
+            await using var comparer =
+                new LiveComparer(AccessTo(leader.Address), node.Agent, valid);
+            await work(comparer, RequireValid, valid);
             return default(Nothing);
         }, cancellation);
     }
 
-    public async Task<T> RepairAsync<T>(long epoch, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
+    public async Task<T> RepairAsync<T>(
+        long epoch, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
     {
         _repairs++;
         try
@@ -49,7 +80,8 @@ internal sealed class LeaderLink(IVerifiedNode node)
 
     private bool IsOpen(long epoch) => node.View is { EpochOpen: true } view && view.Epoch == epoch;
 
-    private async Task<T> WhileAsync<T>(Func<bool> isValid, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
+    private async Task<T> WhileAsync<T>(
+        Func<bool> isValid, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
     {
         using var valid = CancellationTokenSource.CreateLinkedTokenSource(cancellation, node.Life);
         var running = work(valid.Token);

@@ -19,30 +19,47 @@ internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
     private (long Lsn, CancellationToken Life) _quiet;
 
     /// <summary>Goes on with the pass, until it is complete or finds damage. Each start of mysqld makes one due.</summary>
-    public async Task ContinueAsync(CancellationToken life)
+    public async Task ContinueAsync(CancellationToken cancellation)
     {
         var afterClone = ledger.Record.Checks.ChecksClone;
-        if (node.Self is not { Role: not MemberRole.None } self || (node.CheckShare == 0 && !afterClone && self.Defect is null)
-            || (_ended is { } ended && ended.Life == node.Life && Stopwatch.GetElapsedTime(ended.At) < Verifier.BetweenPasses))
+        if (node.Self is not { Role: not MemberRole.None } self)
+        {
+            return;
+        }
+
+        var isSwitchedOff = node.CheckShare == 0 && !afterClone && self.Defect is null;
+        if (isSwitchedOff || PassEndedLately())
         {
             return;
         }
 
         // A follower is cloned for what mysqld reported, even if no checksum shows it.
-        var mayClear = self is { Role: MemberRole.Leader, Defect.Damaged: true } && ledger.Record.Pages is null;
+        var mayClear = self is { Role: MemberRole.Leader, Defect.Damaged: true }
+            && ledger.Record.Pages is null;
         var pass = ledger.Record.Pages ?? new PagesPass(DateTimeOffset.UtcNow);
-        await using var server = new DataFiles(node.Agent, node.Cloning, life);
-        var pace = afterClone || node.CheckShare == 0 ? new CheckPace(CheckPace.Urgent, TimeProvider.System) : _pace;
-        var files = (await server.ListAsync()).Where(f => string.CompareOrdinal(f, pass.File) >= 0).Order(StringComparer.Ordinal);
-        var isSound = await AllExistAsync(server) && await AreIntactAsync(server, files, pass, pace, life);
-        life.ThrowIfCancellationRequested();
+        await using var server = new DataFiles(node.Agent, node.Cloning, cancellation);
+        var isUrgent = afterClone || node.CheckShare == 0;
+        var pace = isUrgent ? new CheckPace(CheckPace.Urgent, TimeProvider.System) : _pace;
+        var all = await server.ListAsync();
+        var files =
+            all.Where(f => string.CompareOrdinal(f, pass.File) >= 0).Order(StringComparer.Ordinal);
+        var isSound = await CheckExistenceAsync(server);
+        if (isSound)
+        {
+            isSound = await CheckPagesAsync(server, files, pass, pace, cancellation);
+        }
+
+        cancellation.ThrowIfCancellationRequested();
         ledger.Update(record => record with
         {
             Pages = null,
-            Checks = record.Checks with { PagesAt = isSound ? pass.Began : null, ChecksClone = false },
+            Checks =
+                record.Checks with { PagesAt = isSound ? pass.Began : null, ChecksClone = false },
         });
         _ended = (Stopwatch.GetTimestamp(), node.Life);
-        if (isSound && mayClear && node.Self is { Role: MemberRole.Leader } && node.View is { Switchover: "" })
+        var stillLeads = node.Self is { Role: MemberRole.Leader }
+            && node.View is { Switchover: "" };
+        if (isSound && mayClear && stillLeads)
         {
             node.ReportDamageGone();
         }
@@ -50,19 +67,42 @@ internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
 
     /// <summary>Checks at once that all files exist, and the pages of one of them.</summary>
     /// <param name="file">Null: none.</param>
-    public async Task CheckAsync(string? file, CancellationToken life)
+    public async Task CheckAsync(string? file, CancellationToken cancellation)
     {
-        await using var server = new DataFiles(node.Agent, node.Cloning, life);
+        await using var server = new DataFiles(node.Agent, node.Cloning, cancellation);
         var pace = new CheckPace(CheckPace.Urgent, TimeProvider.System);
-        _ = await AllExistAsync(server) && await AreIntactAsync(server, (await server.ListAsync()).Where(f => f == file), null, pace, life);
+        var allExist = await CheckExistenceAsync(server);
+        if (allExist)
+        {
+            var all = await server.ListAsync();
+            _ = await CheckPagesAsync(server, all.Where(f => f == file), null, pace, cancellation);
+        }
     }
 
-    private async Task<bool> AllExistAsync(DataFiles server)
+    private bool PassEndedLately() =>
+        _ended is { } ended
+        && ended.Life == node.Life
+        && Stopwatch.GetElapsedTime(ended.At) < Verifier.BetweenPasses;
+
+    private async Task<string?> FindMissingAsync(DataFiles server)
     {
         // mysqld does not start without its other files, and settings may put them elsewhere.
-        async Task<string?> MissingAsync() => (await server.ListAsync())
-            .FirstOrDefault(f => f.EndsWith(".ibd", StringComparison.Ordinal) && !File.Exists(Path.Combine(node.MysqldDirectory, f)));
-        if (await MissingAsync() is null || await server.WithoutDdlAsync(MissingAsync) is not { } file)
+        var all = await server.ListAsync();
+        return all.Where(f => f.EndsWith(".ibd", StringComparison.Ordinal))
+            .FirstOrDefault(f => !File.Exists(Path.Combine(node.MysqldDirectory, f)));
+    }
+
+    /// <summary>Reports a missing file as a defect. Returns whether all files exist.</summary>
+    private async Task<bool> CheckExistenceAsync(DataFiles server)
+    {
+        if (await FindMissingAsync(server) is null)
+        {
+            return true;
+        }
+
+        // DDL may have been renaming the file.
+        var file = await server.WithoutDdlAsync(() => FindMissingAsync(server));
+        if (file is null)
         {
             return true;
         }
@@ -71,31 +111,48 @@ internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
         return false;
     }
 
+    /// <summary>Reports a damaged page as a defect. Returns whether all pages are intact.</summary>
     /// <param name="pass">Null: no position is kept.</param>
-    private async Task<bool> AreIntactAsync(
-        DataFiles server, IEnumerable<string> files, PagesPass? pass, CheckPace pace, CancellationToken life)
+    private async Task<bool> CheckPagesAsync(
+        DataFiles server,
+        IEnumerable<string> files,
+        PagesPass? pass,
+        CheckPace pace,
+        CancellationToken cancellation)
     {
-        var (size, buffer) = (await server.PageSizeAsync(), new byte[ChunkBytes]);
+        var size = await server.PageSizeAsync();
+        var buffer = new byte[ChunkBytes];
         foreach (var name in files)
         {
             var work = Stopwatch.StartNew();
             using var file = Open(name, size);
-            for (var page = name == pass?.File ? pass.Page : 0; file is { IsCheckable: true }
-                && page < file.Pages; page += ChunkBytes / size)
+            if (file is null)
+            {
+                continue;
+            }
+
+            var first = name == pass?.File ? pass.Page : 0;
+            for (var page = first; file.IsCheckable && page < file.Pages; page += ChunkBytes / size)
             {
                 var suspects = file.Check(page, buffer);
                 var rest = pace.After(work.Elapsed);
                 foreach (var suspect in suspects.DistinctBy(s => s.UsedSince ?? -s.Number))
                 {
-                    if (await IsDamagedAsync(server, name, size, suspect, life))
+                    if (await IsDamagedAsync(server, name, size, suspect, cancellation))
                     {
-                        node.ReportDefect(DataDefect.OfFile(name, $"page {suspect.Number} of {name} {suspect.Problem}"));
+                        var what = $"page {suspect.Number} of {name} {suspect.Problem}";
+                        node.ReportDefect(DataDefect.OfFile(name, what));
                         return false;
                     }
                 }
 
-                await Task.Delay(rest, life);
-                ledger.Update(record => pass is null ? record : record with { Pages = pass with { File = name, Page = page } });
+                await Task.Delay(rest, cancellation);
+                if (pass is not null)
+                {
+                    var position = pass with { File = name, Page = page };
+                    ledger.Update(record => record with { Pages = position });
+                }
+
                 work.Restart();
             }
         }
@@ -103,7 +160,12 @@ internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
         return true;
     }
 
-    private async Task<bool> IsDamagedAsync(DataFiles server, string name, int size, SuspectPage suspect, CancellationToken life)
+    private async Task<bool> IsDamagedAsync(
+        DataFiles server,
+        string name,
+        int size,
+        SuspectPage suspect,
+        CancellationToken cancellation)
     {
         if (suspect.UsedSince is { } allocated && !await IsFlushedAsync(server, allocated))
         {
@@ -117,10 +179,11 @@ internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
                 return false;
             }
 
-            await Task.Delay(BetweenReadings, life);
+            await Task.Delay(BetweenReadings, cancellation);
         }
 
-        return await server.WithoutDdlAsync(async () => (await server.ListAsync()).Contains(name) && IsUnchanged());
+        return await server.WithoutDdlAsync(
+            async () => (await server.ListAsync()).Contains(name) && IsUnchanged());
 
         bool IsUnchanged()
         {
@@ -138,7 +201,8 @@ internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
 
         if (_quiet.Life != node.Life || _quiet.Lsn < allocated)
         {
-            _quiet = ((await server.WithoutDdlAsync(server.LogPositionAsync)).Current, node.Life);
+            var position = await server.WithoutDdlAsync(server.LogPositionAsync);
+            _quiet = (position.Current, node.Life);
         }
 
         return (await server.LogPositionAsync()).Flushed >= _quiet.Lsn;

@@ -20,12 +20,13 @@ internal sealed class ReplacedRows(string archive)
         if (Path is null)
         {
             SecretFile.CreateDirectory(archive);
-            Path = System.IO.Path.Combine(
-                archive, FormattableString.Invariant($"{DateTime.UtcNow:yyyyMMdd'T'HHmmss.fff'Z'}-replaced-rows.sql.gz"));
+            var time = FormattableString.Invariant($"{DateTime.UtcNow:yyyyMMdd'T'HHmmss.fff'Z'}");
+            Path = System.IO.Path.Combine(archive, $"{time}-replaced-rows.sql.gz");
             SecretFile.Write(Path, "");
             DurableDirectory.Sync(archive);
             statement =
-                $"SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '{TableReader.SqlMode}', foreign_key_checks = 0;\n{statement}";
+                $"SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '{TableReader.SqlMode}',"
+                    + $" foreign_key_checks = 0;\n{statement}";
         }
 
         await using var file = new FileStream(Path, FileMode.Append);

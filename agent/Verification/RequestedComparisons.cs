@@ -21,7 +21,8 @@ internal sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, 
 
     private readonly ConcurrentDictionary<long, Job> _jobs = new();
 
-    public async Task<OperatorAnswer> AnswerAsync(CompareRequest request, CancellationToken cancellation)
+    public async Task<OperatorAnswer> AnswerAsync(
+        CompareRequest request, CancellationToken cancellation)
     {
         foreach (var (forgotten, _) in _jobs.Where(j => j.Value.IsForgotten))
         {
@@ -36,78 +37,106 @@ internal sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, 
                 return refused;
             }
 
-            var begun = _jobs[id] = new Job { View = new ComparisonView(id, Done: false, 0, 0) };
-            begun.Work = Task.Run(() => RunAsync(begun, request, cancellation), CancellationToken.None);
+            var begun = new Job { View = new ComparisonView(id, Done: false, 0, 0) };
+            _jobs[id] = begun;
+            begun.Work =
+                Task.Run(() => RunAsync(begun, request, cancellation), CancellationToken.None);
         }
 
         if (!_jobs.TryGetValue(id, out var job))
         {
-            return Refused("not-compared", $"this node does not know comparison {id} any more; begin a new one");
+            return Refused(
+                "not-compared",
+                $"this node does not know comparison {id} any more; begin a new one");
         }
 
         job.AskedAt = Stopwatch.GetTimestamp();
-        if (await Task.WhenAny(job.Work, Task.Delay(AnswerAfter, cancellation)) != job.Work)
+        var first = await Task.WhenAny(job.Work, Task.Delay(AnswerAfter, cancellation));
+        if (first != job.Work)
         {
-            return new OperatorAnswer(OperatorOutcome.Done, new Reason("comparing", "the comparison is under way"))
-            {
-                Comparison = job.View,
-            };
+            return Done("comparing", "the comparison is under way", job.View);
         }
 
-        return await job.Work ?? new OperatorAnswer(OperatorOutcome.Done, new Reason("compared", "the comparison has ended"))
-        {
-            Comparison = job.View with { Done = true },
-        };
+        var refusal = await job.Work;
+        return refusal
+            ?? Done("compared", "the comparison has ended", job.View with { Done = true });
     }
 
     /// <summary>Compares everything for the agent itself. Each difference becomes a defect of this node.</summary>
     public async Task CompareAllAsync(NodeId self, CancellationToken cancellation)
     {
         var request = new CompareRequest(0, self, null, null, null);
-        while (await AnswerAsync(request, cancellation) is { Comparison: { Done: false } running })
+        var answer = await AnswerAsync(request, cancellation);
+        while (answer.Comparison is { Done: false } running)
         {
             cancellation.ThrowIfCancellationRequested();
-            request = request with { Comparison = running.Id };
+            answer = await AnswerAsync(request with { Comparison = running.Id }, cancellation);
         }
     }
 
-    private static OperatorAnswer Refused(string code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));
+    private static OperatorAnswer Done(string code, string text, ComparisonView view) =>
+        new(OperatorOutcome.Done, new Reason(code, text)) { Comparison = view };
+
+    private static OperatorAnswer Refused(string code, string text) =>
+        new(OperatorOutcome.Refused, new Reason(code, text));
 
     private static ImmutableArray<T> Listed<T>(ImmutableArray<T> list, T? more)
         where T : class => more is null || list.Length >= MaxListed ? list : list.Add(more);
 
-    private OperatorAnswer? Refusal() =>
-        node.Self is { Role: MemberRole.Leader } ? Refused("leads", "this node leads; name a follower, which is compared with it")
-        : link.Leader is null && node.Self?.Defect is not { NeedsClone: false } ? Refused("not-compared", WhyNotNow())
-        : _jobs.Values.Count(j => !j.Work.IsCompleted) >= MaxRunning
-            ? Refused("not-compared", $"{MaxRunning} comparisons are under way on this node; try again later")
-        : null;
+    private OperatorAnswer? Refusal()
+    {
+        if (node.Self is { Role: MemberRole.Leader })
+        {
+            return Refused("leads", "this node leads; name a follower, which is compared with it");
+        }
+
+        // A comparison waits for a repair of tables, but not for a clone.
+        if (link.Leader is null && node.Self?.Defect is not { NeedsClone: false })
+        {
+            return Refused("not-compared", WhyNotNow());
+        }
+
+        if (_jobs.Values.Count(j => !j.Work.IsCompleted) >= MaxRunning)
+        {
+            return Refused(
+                "not-compared",
+                $"{MaxRunning} comparisons are under way on this node; try again later");
+        }
+
+        return null;
+    }
 
     private string WhyNotNow() => node.Self?.Defect is { } defect
         ? $"this node needs a repair ({defect.What}); try again after it"
-        : "this node does not follow a sound leader whose agent allows comparisons; see 'mysqlha status'";
+        : "this node does not follow a sound leader whose agent allows comparisons;"
+            + " see 'mysqlha status'";
 
     /// <summary>Goes on after a repair, a lag or a change of leader, unless it gets no further for a minute.</summary>
-    private async Task<OperatorAnswer?> RunAsync(Job job, CompareRequest request, CancellationToken cancellation)
+    private async Task<OperatorAnswer?> RunAsync(
+        Job job, CompareRequest request, CancellationToken cancellation)
     {
         var began = DateTimeOffset.UtcNow;
         while (job.Left is not { Count: 0 })
         {
             var outcome = await Outcomes.OfAsync(async () =>
             {
-                var leader = link.Leader ?? throw new RefusedException(RefusalReason.Busy, WhyNotNow());
+                var leader = link.Leader
+                    ?? throw new RefusedException(RefusalReason.Busy, WhyNotNow());
                 await link.CompareAsync(
-                    leader, (comparer, check, valid) => ContinueAsync(job, request, comparer, check, valid), cancellation);
+                    leader,
+                    (comparer, check, valid) => ContinueAsync(job, request, comparer, check, valid),
+                    cancellation);
                 return default(Nothing);
             }, () => "a comparison");
-            if (outcome is not Outcome<Nothing>.Done && (job.IsForgotten || Stopwatch.GetElapsedTime(job.AdvancedAt) > Patience))
+            var failed = outcome is not Outcome<Nothing>.Done;
+            if (failed && (job.IsForgotten || job.IsStuck))
             {
-                job.View =
-                    job.View with { NotCompared = job.View.NotCompared.Add($"the comparison stopped: {ServerCalls.Sentence(outcome)}") };
+                var why = $"the comparison stopped: {ServerCalls.Sentence(outcome)}";
+                job.View = job.View with { NotCompared = job.View.NotCompared.Add(why) };
                 return null;
             }
 
-            await Task.Delay(outcome is Outcome<Nothing>.Done ? 0 : 500, cancellation);
+            await Task.Delay(failed ? 500 : 0, cancellation);
         }
 
         if (request.Schema is null && job.View is { Differences: [], NotCompared: [] })
@@ -115,25 +144,49 @@ internal sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, 
             ledger.UpdateChecks(checks => checks with { RowsAt = began, LeftOut = null });
         }
 
-        return job.HasObjects || request.Schema is not { } schema ? null : Refused(
+        if (job.HasObjects || request.Schema is not { } schema)
+        {
+            return null;
+        }
+
+        var name = request.Table is { } table ? new TableName(schema, table).ToString() : schema;
+        return Refused(
             "no-such-table",
-            $"{Quoted.Of(request.Table is { } table ? new TableName(schema, table).ToString() : schema)} is not one of your schemas or"
-                + " tables; check the name and its case");
+            $"{Quoted.Of(name)} is not one of your schemas or tables; check the name and its case");
     }
 
-    private async Task ContinueAsync(Job job, CompareRequest request, LiveComparer comparer, Action requireValid, CancellationToken valid)
+    private async Task ContinueAsync(
+        Job job,
+        CompareRequest request,
+        LiveComparer comparer,
+        Action requireValid,
+        CancellationToken valid)
     {
-        var (pace, before) = (new CheckPace(CheckPace.Urgent, TimeProvider.System), job.View.Rows);
-        (comparer.MaxKeys, comparer.Position) = (MaxKeys, job.Position);
+        var pace = new CheckPace(CheckPace.Urgent, TimeProvider.System);
+        var before = job.View.Rows;
+        comparer.MaxKeys = MaxKeys;
+        comparer.Position = job.Position;
         comparer.Pause = work =>
         {
             requireValid();
-            job.AdvancedAt = comparer.Position == job.Position ? job.AdvancedAt : Stopwatch.GetTimestamp();
-            (job.Position, job.View) = (comparer.Position, job.View with { Rows = before + comparer.Rows });
-            return job.IsForgotten ? throw new OperationCanceledException() : Task.Delay(pace.After(work), valid);
+            if (comparer.Position != job.Position)
+            {
+                job.AdvancedAt = Stopwatch.GetTimestamp();
+            }
+
+            job.Position = comparer.Position;
+            job.View = job.View with { Rows = before + comparer.Rows };
+            if (job.IsForgotten)
+            {
+                throw new OperationCanceledException();
+            }
+
+            return Task.Delay(pace.After(work), valid);
         };
-        job.Left ??= new Queue<SchemaObject>(await comparer.ObjectsAsync(request.Schema, request.Table));
-        for (job.HasObjects |= job.Left.Count > 0; job.Left.TryPeek(out var what); _ = job.Left.Dequeue())
+        job.Left ??= new Queue<SchemaObject>(
+            await comparer.ObjectsAsync(request.Schema, request.Table));
+        job.HasObjects |= job.Left.Count > 0;
+        while (job.Left.TryPeek(out var what))
         {
             var verdict = await comparer.CompareAsync(what);
             requireValid();
@@ -142,15 +195,20 @@ internal sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, 
                 node.ReportDefect(defect);
             }
 
-            (job.Position, job.AdvancedAt) = (null, Stopwatch.GetTimestamp());
+            job.Position = null;
+            job.AdvancedAt = Stopwatch.GetTimestamp();
+            var table = what.AsTable();
+            var isComparedTable = table is not null && verdict.Skipped is null;
+            var withoutKey = verdict.HasNoKey ? table?.ToString() : null;
             job.View = job.View with
             {
-                Tables = job.View.Tables + (what.AsTable() is not null && verdict.Skipped is null ? 1 : 0),
+                Tables = job.View.Tables + (isComparedTable ? 1 : 0),
                 Rows = before + comparer.Rows,
                 Differences = Listed(job.View.Differences, verdict.Difference),
                 NotCompared = Listed(job.View.NotCompared, verdict.WhyNotCompared),
-                WithoutKey = Listed(job.View.WithoutKey, verdict.HasNoKey ? what.AsTable()?.ToString() : null),
+                WithoutKey = Listed(job.View.WithoutKey, withoutKey),
             };
+            _ = job.Left.Dequeue();
         }
     }
 
@@ -172,5 +230,7 @@ internal sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, 
         public long AdvancedAt { get; set; } = Stopwatch.GetTimestamp();
 
         public bool IsForgotten => Stopwatch.GetElapsedTime(AskedAt) > Patience;
+
+        public bool IsStuck => Stopwatch.GetElapsedTime(AdvancedAt) > Patience;
     }
 }

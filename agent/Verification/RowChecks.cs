@@ -11,17 +11,27 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
     private long? _ended;
 
     /// <summary>Goes on with the pass, until it is complete or finds a difference.</summary>
-    public Task ContinueAsync(CancellationToken cancellation) =>
-        node is { CheckShare: > 0, Self.Defect: null } && link.Leader is { } leader
-        && (_ended is not { } ended || Stopwatch.GetElapsedTime(ended) >= Verifier.BetweenPasses)
-            ? link.CompareAsync(leader, PassAsync, cancellation)
-            : Task.CompletedTask;
+    public async Task ContinueAsync(CancellationToken cancellation)
+    {
+        var isDue = _ended is not { } ended
+            || Stopwatch.GetElapsedTime(ended) >= Verifier.BetweenPasses;
+        if (isDue && node is { CheckShare: > 0, Self.Defect: null } && link.Leader is { } leader)
+        {
+            await link.CompareAsync(leader, PassAsync, cancellation);
+        }
+    }
 
     /// <summary>Compares the tables that the leader lists as altered.</summary>
     public async Task ConfirmAsync(CancellationToken cancellation)
     {
-        if (node.Self is not { Defect: null } || link.Leader is not { Checks.Altered: var listed } leader
-            || listed.RemoveAll(a => ledger.Record.Checks.Confirmed.Contains(a.Id)) is not { IsEmpty: false } open)
+        if (node.Self is not { Defect: null } || link.Leader is not { Checks: { } checks } leader)
+        {
+            return;
+        }
+
+        var listedIds = checks.Altered.Select(a => a.Id);
+        var open = checks.Altered.RemoveAll(a => ledger.Record.Checks.Confirmed.Contains(a.Id));
+        if (open.IsEmpty)
         {
             return;
         }
@@ -32,29 +42,38 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
             comparer.Pause = work => Task.Delay(pace.After(work), valid);
             foreach (var altered in open)
             {
-                foreach (var what in await comparer.ObjectsAsync(altered.Table?.Schema, altered.Table?.Name))
+                var table = altered.Table;
+                foreach (var what in await comparer.ObjectsAsync(table?.Schema, table?.Name))
                 {
-                    if (await CompareAsync(comparer, what, requireValid) is { Defect: not null })
+                    var verdict = await CompareAsync(comparer, what, requireValid);
+                    if (verdict.Defect is not null)
                     {
                         return;
                     }
                 }
 
-                ledger.UpdateChecks(c => c with { Confirmed = [.. c.Confirmed.Intersect(listed.Select(a => a.Id)), altered.Id] });
+                ledger.UpdateChecks(c =>
+                    c with { Confirmed = [.. c.Confirmed.Intersect(listedIds), altered.Id] });
             }
         }, cancellation);
     }
 
-    private async Task PassAsync(LiveComparer comparer, Action requireValid, CancellationToken valid)
+    private async Task PassAsync(
+        LiveComparer comparer, Action requireValid, CancellationToken valid)
     {
         var pass = ledger.Record.Rows ?? new RowsPass(DateTimeOffset.UtcNow);
-        var left =
-            (await comparer.ObjectsAsync(null, null)).RemoveAll(o => pass.Next is { } next && SchemaObject.Order.Compare(o, next) < 0);
+        var left = await comparer.ObjectsAsync(null, null);
+        if (pass.Next is { } next)
+        {
+            left = left.RemoveAll(o => SchemaObject.Order.Compare(o, next) < 0);
+        }
+
         comparer.Position = left.FirstOrDefault() == pass.Next ? pass.Position : null;
         comparer.Pause = work =>
         {
             requireValid();
-            ledger.Update(record => record with { Rows = pass with { Position = comparer.Position } });
+            ledger.Update(record =>
+                record with { Rows = pass with { Position = comparer.Position } });
             return Task.Delay(_pace.After(work), valid);
         };
         foreach (var what in left)
@@ -69,19 +88,20 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
             pass = pass with { Skipped = pass.Skipped ?? verdict.WhyNotCompared };
         }
 
-        ledger.Update(record => record with
-        {
-            Rows = null,
-            Checks = record.Checks with
-            {
-                RowsAt = pass.Skipped is not null || record.Checks.RowsAt > pass.Began ? record.Checks.RowsAt : pass.Began,
-                LeftOut = pass.Skipped,
-            },
-        });
+        ledger.Update(record => record with { Rows = null, Checks = After(pass, record.Checks) });
         _ended = Stopwatch.GetTimestamp();
     }
 
-    private async Task<Verdict> CompareAsync(LiveComparer comparer, SchemaObject what, Action requireValid)
+    private static DataChecks After(RowsPass pass, DataChecks checks)
+    {
+        // A comparison that an operator requested may be newer than this pass.
+        var keepsTime = pass.Skipped is not null || checks.RowsAt > pass.Began;
+        var verifiedAt = keepsTime ? checks.RowsAt : pass.Began;
+        return checks with { RowsAt = verifiedAt, LeftOut = pass.Skipped };
+    }
+
+    private async Task<Verdict> CompareAsync(
+        LiveComparer comparer, SchemaObject what, Action requireValid)
     {
         var verdict = await comparer.CompareAsync(what);
         requireValid();

@@ -25,10 +25,14 @@ internal sealed class Verifier
 
     public Verifier(IVerifiedNode node)
     {
-        (_node, _link) = (node, new LeaderLink(node));
-        _ledger = new CheckLedger(Path.Combine(node.StateDirectory, "checks.json"), node.ReportChecks);
-        (_altered, _pages) = (new AlteredTables(node, _ledger), new PageChecks(node, _ledger));
-        (_signs, Requested) = (new DamageSigns(node, _pages), new RequestedComparisons(node, _link, _ledger));
+        _node = node;
+        _link = new LeaderLink(node);
+        _ledger =
+            new CheckLedger(Path.Combine(node.StateDirectory, "checks.json"), node.ReportChecks);
+        _altered = new AlteredTables(node, _ledger);
+        _pages = new PageChecks(node, _ledger);
+        _signs = new DamageSigns(node, _pages);
+        Requested = new RequestedComparisons(node, _link, _ledger);
     }
 
     public RequestedComparisons Requested { get; }
@@ -42,25 +46,30 @@ internal sealed class Verifier
         var rows = new RowChecks(_node, _link, _ledger);
         (string Name, Func<CancellationToken, Task> Run)[] checks =
         [
-            ("the rows", rows.ContinueAsync), ("the altered tables", rows.ConfirmAsync), ("the pages", _pages.ContinueAsync),
-            ("mysqld's log", life => _signs.ReadLogAsync(startFailed: false, life)), ("the shared files", _signs.CheckSharedFilesAsync),
-            ("the binary logs", _signs.CheckBinaryLogsAsync), ("the tables' keys", _altered.NameTablesWithoutKeyAsync),
+            ("the rows", rows.ContinueAsync),
+            ("the altered tables", rows.ConfirmAsync),
+            ("the pages", _pages.ContinueAsync),
+            ("mysqld's log", token => _signs.ReadLogAsync(startFailed: false, token)),
+            ("the shared files", _signs.CheckSharedFilesAsync),
+            ("the binary logs", _signs.CheckBinaryLogsAsync),
+            ("the tables' keys", _altered.NameTablesWithoutKeyAsync),
         ];
         var running = Array.ConvertAll(checks, _ => Task.CompletedTask);
         _node.ReportChecks(_ledger.Record.Checks);
         while (!cancellation.IsCancellationRequested)
         {
-            await Task.Delay(Every, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Every, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await ReadAlteredTablesAsync(cancellation);
-            _ = await TryAsync("the checks' progress", () => Task.Run(_ledger.Save, CancellationToken.None));
+            _ = await TryAsync(
+                "the checks' progress", () => Task.Run(_ledger.Save, CancellationToken.None));
             for (var i = 0; i < checks.Length && _node.Self is { Mysqld: MysqldState.Running }; i++)
             {
                 var (name, run) = checks[i];
-                running[i] = !running[i].IsCompleted ? running[i] : Task.Run(async () =>
+                if (running[i].IsCompleted)
                 {
-                    using var life = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _node.Life);
-                    await Task.Delay(await TryAsync(name, () => run(life.Token)) ? TimeSpan.Zero : AfterFailure, life.Token);
-                }, cancellation);
+                    running[i] = Task.Run(() => CheckAsync(name, run, cancellation), cancellation);
+                }
             }
         }
 
@@ -68,14 +77,16 @@ internal sealed class Verifier
     }
 
     /// <summary>On the leader: when this returns, the core has been told of every ALTER TABLE that has ended.</summary>
-    public Task ReadAlteredTablesAsync(CancellationToken cancellation) => TryAsync("the binary log's DDL", () =>
-    {
-        _altered.Update(cancellation);
-        return Task.CompletedTask;
-    });
+    public Task ReadAlteredTablesAsync(CancellationToken cancellation) =>
+        TryAsync("the binary log's DDL", () =>
+        {
+            _altered.Update(cancellation);
+            return Task.CompletedTask;
+        });
 
     /// <summary>After a start of mysqld: when this returns, the core has been told of the damage that mysqld reported.</summary>
-    public Task StartedAsync(bool endedByItself) => TryAsync("mysqld's log", () => _signs.ReadLogAsync(endedByItself, _node.Life));
+    public Task StartedAsync(bool endedByItself) =>
+        TryAsync("mysqld's log", () => _signs.ReadLogAsync(endedByItself, _node.Life));
 
     /// <summary>Nothing that is known about the old data holds for the new one.</summary>
     public void DataReplaced(bool byClone)
@@ -85,19 +96,40 @@ internal sealed class Verifier
     }
 
     public Task<(Outcome<Nothing> Outcome, bool HasChanged)> RepairAsync(
-        long epoch, NodeAddress leader, IEnumerable<TableName> tables, CancellationToken cancellation) =>
-            _link.RepairAsync(epoch, async valid =>
+        long epoch,
+        NodeAddress leader,
+        IEnumerable<TableName> tables,
+        CancellationToken cancellation) =>
+        _link.RepairAsync(epoch, valid => ReplaceRowsAsync(leader, tables, valid), cancellation);
+
+    private async Task<(Outcome<Nothing> Outcome, bool HasChanged)> ReplaceRowsAsync(
+        NodeAddress leader, IEnumerable<TableName> tables, CancellationToken valid)
     {
+        // This node's rows may be the right ones, so each is archived before it is overwritten.
         var replaced = new ReplacedRows(_node.ArchiveDirectory);
-        var repair = new TableRepair(_link.AccessTo(leader), _node.Agent, replaced.SaveAsync, valid);
+        var repair =
+            new TableRepair(_link.AccessTo(leader), _node.Agent, replaced.SaveAsync, valid);
         var outcome = await repair.RunAsync(tables);
         if (replaced.Path is { } path)
         {
-            _node.ReportEvent(new Reason("rows-archived", $"the rows that the repair replaced are in {path}"));
+            _node.ReportEvent(new Reason(
+                "rows-archived", $"the rows that the repair replaced are in {path}"));
         }
 
         return (outcome, repair.HasChanged);
-    }, cancellation);
+    }
+
+    /// <summary>Runs a check once, at most until mysqld ends, and rests after a failure.</summary>
+    private async Task CheckAsync(
+        string name, Func<CancellationToken, Task> check, CancellationToken cancellation)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _node.Life);
+        var succeeded = await TryAsync(name, () => check(stop.Token));
+        if (!succeeded)
+        {
+            await Task.Delay(AfterFailure, stop.Token);
+        }
+    }
 
     /// <summary>
     /// No failure ends a check for good. The same one is logged once. MySQL's message is not, because it may quote a row.
@@ -114,10 +146,13 @@ internal sealed class Verifier
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            var why = e is DbException error ? $"MySQL's error {MysqlDriver.ErrorNumber(error)}" : e.Message;
+            var why = e is DbException error
+                ? $"MySQL's error {MysqlDriver.ErrorNumber(error)}"
+                : e.Message;
             if (_failures.GetValueOrDefault(name) != why)
             {
-                _node.ReportFailure(name, _failures[name] = why);
+                _failures[name] = why;
+                _node.ReportFailure(name, why);
             }
 
             return false;

@@ -9,7 +9,8 @@ namespace MySqlHa.Warming;
 /// killed. A leader also offers its working set to followers, in a variable of this session, so that nothing is logged or replicated.
 /// </summary>
 /// <param name="directory">The server's data directory.</param>
-internal sealed class CachePublisher(ServerAccess agent, string directory, CancellationToken life) : IAsyncDisposable
+internal sealed class CachePublisher(
+    ServerAccess agent, string directory, CancellationToken cancellation) : IAsyncDisposable
 {
     public const string Variable = "mysqlha_working_set";
 
@@ -24,48 +25,62 @@ internal sealed class CachePublisher(ServerAccess agent, string directory, Cance
     /// <summary>Returns how many pages the buffer pool can hold. Throws what <see cref="Outcomes"/> handles.</summary>
     public async Task<long> SaveAsync(bool offers)
     {
-        var server = new TableReader(agent, life);
+        var server = new TableReader(agent, cancellation);
         var ending = server;
         try
         {
             var pool = (await server.RunAsync(
-                "SELECT @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages, @@innodb_page_size AS size,"
+                "SELECT @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages,"
+                + " @@innodb_page_size AS size,"
                 + " @@innodb_buffer_pool_instances AS instances, @@innodb_buffer_pool_filename AS file"))[0];
             var file = Path.Combine(directory, pool.Text("file"));
             var before = File.GetLastWriteTimeUtc(file);
             _ = await server.RunAsync("SET GLOBAL innodb_buffer_pool_dump_now = ON");
-            var cached = new CachedPages(
-                offers ? await NextListAsync(file, before, life) : [], ShareOf(pool.Number("pages")), (int)pool.Number("instances"));
+            var lines = offers ? await NextListAsync(file, before, cancellation) : [];
+            var limit = ShareOf(pool.Number("pages"));
+            var cached = new CachedPages(lines, limit, (int)pool.Number("instances"));
             if (cached.Count < FewPages)
             {
                 await DisposeAsync();
             }
             else
             {
-                var set = await new WorkingSetReader(server, directory, (int)pool.Number("size")).ReadAsync(cached);
+                var reader = new WorkingSetReader(server, directory, (int)pool.Number("size"));
+                var set = await reader.ReadAsync(cached);
                 var text = JsonSerializer.Serialize(set, WorkingSetJson.Default.ListHotIndex);
                 _ = await server.RunAsync($"SET @{Variable} = {Sql.Quoted(text)}");
-                (ending, _offering) = (_offering, server);
+
+                // The variable lasts as long as its session, so the previous session ends instead.
+                ending = _offering;
+                _offering = server;
             }
 
             return pool.Number("pages");
         }
         finally
         {
-            await (ending?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (ending is not null)
+            {
+                await ending.DisposeAsync();
+            }
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await (_offering?.DisposeAsync() ?? ValueTask.CompletedTask);
+        if (_offering is not null)
+        {
+            await _offering.DisposeAsync();
+        }
+
         _offering = null;
     }
 
     /// <summary>
     /// InnoDB deletes the last list before it renames the new one. While it still loads the last list it saves none, and that one is read.
     /// </summary>
-    internal static async Task<IEnumerable<string>> NextListAsync(string file, DateTime last, CancellationToken cancellation)
+    internal static async Task<IEnumerable<string>> NextListAsync(
+        string file, DateTime last, CancellationToken cancellation)
     {
         for (var tries = 0; tries < 50 && File.GetLastWriteTimeUtc(file) <= last; tries++)
         {

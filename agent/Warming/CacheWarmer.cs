@@ -8,7 +8,7 @@ namespace MySqlHa.Warming;
 
 /// <summary>Reads the leader's working set on a follower, until mysqld ends. Throws what <see cref="Outcomes"/> handles.</summary>
 /// <param name="share">The share of the time for which it may read, above 0 and up to 1.</param>
-internal sealed class CacheWarmer(ServerAccess agent, double share, CancellationToken life)
+internal sealed class CacheWarmer(ServerAccess agent, double share, CancellationToken cancellation)
 {
     private const int BatchPages = 1024;
 
@@ -30,24 +30,21 @@ internal sealed class CacheWarmer(ServerAccess agent, double share, Cancellation
             return 0;
         }
 
-        await using var server = new TableReader(agent, life);
+        await using var server = new TableReader(agent, cancellation);
         var pool = (await server.RunAsync(
             "SET SESSION transaction_isolation = 'READ-UNCOMMITTED', lock_wait_timeout = 1;"
-            + " SELECT @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages, VARIABLE_VALUE AS free"
+            + " SELECT @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages,"
+            + " VARIABLE_VALUE AS free"
             + " FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Innodb_buffer_pool_pages_free'"))[0];
-        var (room, evicts) = (CachePublisher.ShareOf(pool.Number("pages")), pool.Number("free") < pool.Number("pages") / 4);
-        var all = JsonSerializer.Deserialize(offered, WorkingSetJson.Default.ListHotIndex)!
-            .SelectMany(index => index.Ranges, (index, range) => new Part(index, range, IdOf(index, range)))
-            .TakeWhile(part => (room -= part.Range.Pages) >= 0).ToList();
-        _round = (_round + 1) % RefreshRounds;
-        _read = [.. all.Select(part => part.Id).Where(id => _read.Contains(id) && !(evicts && (uint)id % RefreshRounds == _round))];
-        foreach (var batch in Split(all.FindAll(part => !_read.Contains(part.Id)), BatchPages))
+        var poolPages = pool.Number("pages");
+        var workingSet = JsonSerializer.Deserialize(offered, WorkingSetJson.Default.ListHotIndex)!;
+        var parts = PartsThatFit(workingSet, CachePublisher.ShareOf(poolPages));
+        BeginRound(parts, cacheIsFull: pool.Number("free") < poolPages / 4);
+
+        var unread = parts.FindAll(part => !_read.Contains(part.Id));
+        foreach (var batch in Split(unread, BatchPages))
         {
-            var statements = batch.GroupBy(part => part.Index).SelectMany(
-                same => Split(same, HotRanges.UsualPages), (same, parts) => same.Key.Read(parts.Select(part => part.Range))).ToList();
-            var rest = await ReadAsync(server, statements, goesOn);
-            await Task.Delay(rest > UntilYoung ? rest : UntilYoung, life);
-            await Task.Delay(await ReadAsync(server, statements, goesOn), life);
+            await ReadTwiceAsync(server, StatementsFor(batch), goesOn);
             if (!goesOn())
             {
                 break;
@@ -60,30 +57,110 @@ internal sealed class CacheWarmer(ServerAccess agent, double share, Cancellation
     }
 
     private static int IdOf(HotIndex index, HotRange range) => HashCode.Combine(
-        index.Schema, index.Table, index.Partition, index.Index, string.Join(',', range.From), string.Join(',', range.To));
+        index.Schema,
+        index.Table,
+        index.Partition,
+        index.Index,
+        string.Join(',', range.From),
+        string.Join(',', range.To));
 
-    private static IEnumerable<List<Part>> Split(IEnumerable<Part> parts, int pages)
+    private static List<Part> PartsThatFit(List<HotIndex> workingSet, long room)
     {
-        var sum = 0;
-        return parts.GroupBy(part => (sum += part.Range.Pages) / pages, (_, some) => some.ToList());
+        var parts = new List<Part>();
+        foreach (var index in workingSet)
+        {
+            foreach (var range in index.Ranges)
+            {
+                if (range.Pages > room)
+                {
+                    return parts;
+                }
+
+                room -= range.Pages;
+                parts.Add(new Part(index, range, IdOf(index, range)));
+            }
+        }
+
+        return parts;
+    }
+
+    /// <summary>Begins a new group whenever the running total reaches a multiple of <paramref name="pages"/>.</summary>
+    private static List<List<Part>> Split(IEnumerable<Part> parts, int pages)
+    {
+        var groups = new List<List<Part>>();
+        var total = 0;
+        foreach (var part in parts)
+        {
+            var before = total;
+            total += part.Range.Pages;
+            if (groups.Count == 0 || total / pages != before / pages)
+            {
+                groups.Add([]);
+            }
+
+            groups[^1].Add(part);
+        }
+
+        return groups;
+    }
+
+    private static List<string> StatementsFor(List<Part> batch)
+    {
+        var statements = new List<string>();
+        foreach (var ofIndex in batch.GroupBy(part => part.Index))
+        {
+            foreach (var parts in Split(ofIndex, HotRanges.UsualPages))
+            {
+                statements.Add(ofIndex.Key.Read(parts.Select(part => part.Range)));
+            }
+        }
+
+        return statements;
+    }
+
+    /// <summary>Forgets the ranges that are no longer offered, and those whose turn it is to be read again.</summary>
+    private void BeginRound(List<Part> offered, bool cacheIsFull)
+    {
+        _round = (_round + 1) % RefreshRounds;
+        _read = [.. offered.Select(part => part.Id).Where(_read.Contains)];
+        if (cacheIsFull)
+        {
+            _ = _read.RemoveWhere(id => (uint)id % RefreshRounds == _round);
+        }
+    }
+
+    private async Task ReadTwiceAsync(
+        TableReader server, List<string> statements, Func<bool> goesOn)
+    {
+        var rest = await ReadAsync(server, statements, goesOn);
+        await Task.Delay(rest > UntilYoung ? rest : UntilYoung, cancellation);
+        rest = await ReadAsync(server, statements, goesOn);
+        await Task.Delay(rest, cancellation);
     }
 
     private async Task<string?> FetchAsync(ServerAccess leader)
     {
-        await using var server = new TableReader(leader, life);
-        return (await server.RunAsync(
+        await using var server = new TableReader(leader, cancellation);
+        var rows = await server.RunAsync(
             "SELECT VARIABLE_VALUE AS value FROM performance_schema.user_variables_by_thread"
             + " JOIN performance_schema.threads USING (THREAD_ID)"
             + $" WHERE VARIABLE_NAME = '{CachePublisher.Variable}' AND PROCESSLIST_USER = {Sql.Quoted(agent.User)}"
-            + " ORDER BY THREAD_ID DESC LIMIT 1")).FirstOrDefault()?["value"];
+            + " ORDER BY THREAD_ID DESC LIMIT 1");
+        return rows.FirstOrDefault()?["value"];
     }
 
     /// <summary>Returns how long to rest afterwards.</summary>
-    private async Task<TimeSpan> ReadAsync(TableReader server, List<string> statements, Func<bool> goesOn)
+    private async Task<TimeSpan> ReadAsync(
+        TableReader server, List<string> statements, Func<bool> goesOn)
     {
         var begun = Stopwatch.GetTimestamp();
-        foreach (var statement in statements.TakeWhile(_ => goesOn()))
+        foreach (var statement in statements)
         {
+            if (!goesOn())
+            {
+                break;
+            }
+
             try
             {
                 _ = await server.RunAsync(statement);

@@ -20,11 +20,16 @@ internal sealed class CachedPages
         var taken = new int[instances];
         foreach (var line in lines)
         {
-            if (line.Split(',') is [var first, var second] && uint.TryParse(first, CultureInfo.InvariantCulture, out var space)
-                && uint.TryParse(second, CultureInfo.InvariantCulture, out var page) && space is > 0 and < FirstSystemSpace
-                && taken[InstanceOf(space, page, instances)]++ < Math.Min(most, MaxPages) / instances)
+            if (!TryParse(line, out var space, out var page) || space is 0 or >= FirstSystemSpace)
             {
-                _sorted.Add(((ulong)space << 32) | page);
+                continue;
+            }
+
+            var instance = InstanceOf(space, page, instances);
+            if (taken[instance] < Math.Min(most, MaxPages) / instances)
+            {
+                taken[instance]++;
+                _sorted.Add(KeyOf(space, page));
                 _ = Spaces.Add(space);
             }
         }
@@ -36,7 +41,18 @@ internal sealed class CachedPages
 
     public HashSet<long> Spaces { get; } = [];
 
-    public bool Has(long space, uint page) => _sorted.BinarySearch(((ulong)space << 32) | page) >= 0;
+    public bool Has(long space, uint page) => _sorted.BinarySearch(KeyOf(space, page)) >= 0;
+
+    private static ulong KeyOf(long space, uint page) => ((ulong)space << 32) | page;
+
+    private static bool TryParse(string line, out uint space, out uint page)
+    {
+        space = 0;
+        page = 0;
+        return line.Split(',') is [var first, var second]
+            && uint.TryParse(first, CultureInfo.InvariantCulture, out space)
+            && uint.TryParse(second, CultureInfo.InvariantCulture, out page);
+    }
 
     private static uint InstanceOf(uint space, uint page, int instances) =>
         unchecked((space << 20) + space + (page >> 6)) % (uint)instances;

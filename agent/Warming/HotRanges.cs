@@ -4,7 +4,8 @@ namespace MySqlHa.Warming;
 
 /// <summary>Turns the cached leaves of one index into ranges of keys. It reads no leaf, and only upper pages that lead to one.</summary>
 /// <param name="read">Returns a page of the index's file.</param>
-internal sealed class HotRanges(NodePointers pointers, Func<uint, byte[]> read, Func<uint, bool> isCached)
+internal sealed class HotRanges(
+    NodePointers pointers, Func<uint, byte[]> read, Func<uint, bool> isCached)
 {
     /// <summary>A range is read by one statement.</summary>
     public const int UsualPages = 128;
@@ -51,7 +52,8 @@ internal sealed class HotRanges(NodePointers pointers, Func<uint, byte[]> read, 
         {
             if (last is not null && last.Key.SequenceEqual(leaf.Key))
             {
-                last = last with { Pages = Math.Min(last.Pages + leaf.Pages, MaxPages + 1), Cached = last.Cached + leaf.Cached };
+                var pages = Math.Min(last.Pages + leaf.Pages, MaxPages + 1);
+                last = last with { Pages = pages, Cached = last.Cached + leaf.Cached };
                 continue;
             }
 
@@ -69,25 +71,47 @@ internal sealed class HotRanges(NodePointers pointers, Func<uint, byte[]> read, 
         }
     }
 
-    private IEnumerable<Leaf> Leaves(byte[] page, int level, ImmutableArray<string> lowest) => pointers.Read(page) is [_, ..] all
-        ? all.SelectMany(pointer =>
+    private IEnumerable<Leaf> Leaves(byte[] page, int level, ImmutableArray<string> lowest)
+    {
+        var children = pointers.Read(page);
+        if (children.Count == 0)
         {
-            if (level == 1)
+            yield return Unread(lowest);
+        }
+
+        foreach (var child in children)
+        {
+            foreach (var leaf in Visit(child, level - 1))
             {
-                return [new Leaf(pointer.Key, pointer.Page, 1, (_lastWasCached = isCached(pointer.Page)) ? 1 : 0)];
+                yield return leaf;
             }
+        }
+    }
 
-            // A scan goes from leaf to leaf, without their parents.
-            return (_lastWasCached || isCached(pointer.Page)) && read(pointer.Page) is var child && pointers.LevelOf(child) == level - 1
-                ? Leaves(child, level - 1, pointer.Key)
-                : Unread(pointer.Key);
-        })
-        : Unread(lowest);
+    private IEnumerable<Leaf> Visit(NodePointer pointer, int level)
+    {
+        if (level == 0)
+        {
+            _lastWasCached = isCached(pointer.Page);
+            return [new Leaf(pointer.Key, pointer.Page, 1, _lastWasCached ? 1 : 0)];
+        }
 
-    private Leaf[] Unread(ImmutableArray<string> lowest)
+        // A scan goes from leaf to leaf, without their parents.
+        if (!_lastWasCached && !isCached(pointer.Page))
+        {
+            return [Unread(pointer.Key)];
+        }
+
+        var page = read(pointer.Page);
+        return pointers.LevelOf(page) == level
+            ? Leaves(page, level, pointer.Key)
+            : [Unread(pointer.Key)];
+    }
+
+    private Leaf Unread(ImmutableArray<string> lowest)
     {
         _lastWasCached = false;
-        return [new Leaf(lowest, 0, MaxPages, 0)];
+        return new Leaf(lowest, 0, MaxPages, 0);
     }
 
     /// <summary>One leaf, or several that follow each other.</summary>

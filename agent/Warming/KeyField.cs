@@ -10,7 +10,8 @@ namespace MySqlHa.Warming;
 /// <param name="Size">In bytes; 0: each record has its own length.</param>
 /// <param name="IsLong">The column may exceed 255 bytes, so a length may take two bytes.</param>
 /// <param name="Literal">Turns the stored bytes into SQL; null: ranges cannot use this column.</param>
-internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, bool IsLong, Func<byte[], string>? Literal)
+internal sealed record KeyField(
+    KeyColumn Column, bool IsNullable, int Size, bool IsLong, Func<byte[], string>? Literal)
 {
     /// <summary>The hidden key of a table that has none. Its values differ by node.</summary>
     public static KeyField RowId { get; } = new(new KeyColumn("", false), false, 6, false, null);
@@ -22,9 +23,13 @@ internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, boo
     public static KeyField Of(Row part)
     {
         long Number(string column) => part[column] is null ? 0 : part.Number(column);
-        var (type, digits, prefix) = (part.Text("DATA_TYPE"), (int)Number("DATETIME_PRECISION"), Number("SUB_PART"));
-        var (characters, octets) = (Number("CHARACTER_MAXIMUM_LENGTH"), Number("CHARACTER_OCTET_LENGTH"));
-        var (charset, fraction) = (part["CHARACTER_SET_NAME"] ?? "binary", (digits + 1) / 2);
+        var type = part.Text("DATA_TYPE");
+        var digits = (int)Number("DATETIME_PRECISION");
+        var prefix = Number("SUB_PART");
+        var characters = Number("CHARACTER_MAXIMUM_LENGTH");
+        var octets = Number("CHARACTER_OCTET_LENGTH");
+        var charset = part["CHARACTER_SET_NAME"] ?? "binary";
+        var fraction = (digits + 1) / 2;
         var isSigned = !part.Text("COLUMN_TYPE").Contains("unsigned", StringComparison.Ordinal);
         var members = part.Text("COLUMN_TYPE").Split("','").Length;
         var width = octets / Math.Max(1, characters);
@@ -40,22 +45,26 @@ internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, boo
             "date" => (3, Date),
             "datetime" => (5 + fraction, DateAndTime),
             "timestamp" => (4 + fraction, Timestamp),
-            "binary" or "char" when width <= 1 || charset is "ucs2" or "utf32" => (prefix > 0 ? prefix * width : octets, Text),
+            "binary" or "char" when width <= 1 || charset is "ucs2" or "utf32" =>
+                (prefix > 0 ? prefix * width : octets, Text),
             "time" => (3 + fraction, null),
             "year" => (1, null),
             "float" => (4, null),
             "double" => (8, null),
             "bit" => ((Number("NUMERIC_PRECISION") + 7) / 8, null),
-            "decimal" => (Packed(Number("NUMERIC_PRECISION") - Number("NUMERIC_SCALE")) + Packed(Number("NUMERIC_SCALE")), null),
+            "decimal" =>
+                (Packed(Number("NUMERIC_PRECISION") - Number("NUMERIC_SCALE")) + Packed(Number("NUMERIC_SCALE")), null),
             "enum" => (members > 255 ? 2 : 1, null),
             "set" => (members > 32 ? 8 : (members + 7) / 8, null),
             _ => (0, Text),
         };
         // A condition on a prefix would also read the rows.
         var decode = prefix > 0 ? null : stored.Decode;
-        return new KeyField(
-            new KeyColumn(part.Text("COLUMN_NAME"), part["COLLATION"] == "D"), part.Flag("IS_NULLABLE"), (int)stored.Size,
-            octets > 255 || type is "tinytext" or "tinyblob", decode is null ? null : bytes => CellWriter.Compact(decode(bytes)))
+        var keyColumn = new KeyColumn(part.Text("COLUMN_NAME"), part["COLLATION"] == "D");
+        var isLong = octets > 255 || type is "tinytext" or "tinyblob";
+        Func<byte[], string>? literal =
+            decode is null ? null : bytes => CellWriter.Compact(decode(bytes));
+        return new KeyField(keyColumn, part.Flag("IS_NULLABLE"), (int)stored.Size, isLong, literal)
         { Prefix = prefix > 0 ? prefix : null };
     }
 
@@ -63,8 +72,11 @@ internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, boo
     private static long Packed(long digits) => (digits / 9 * 4) + (((digits % 9) + 1) / 2);
 
     /// <summary>Big-endian; a signed number has its first bit inverted.</summary>
-    private static BigInteger Integer(ReadOnlySpan<byte> bytes, bool isSigned) =>
-        new BigInteger(bytes, isUnsigned: true, isBigEndian: true) - (isSigned ? BigInteger.One << ((bytes.Length * 8) - 1) : 0);
+    private static BigInteger Integer(ReadOnlySpan<byte> bytes, bool isSigned)
+    {
+        var stored = new BigInteger(bytes, isUnsigned: true, isBigEndian: true);
+        return isSigned ? stored - (BigInteger.One << ((bytes.Length * 8) - 1)) : stored;
+    }
 
     private static Cell.Time Date(byte[] bytes)
     {
@@ -75,15 +87,33 @@ internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, boo
     private static Cell.Time DateAndTime(byte[] bytes)
     {
         var time = (long)Integer(bytes.AsSpan(0, 5), isSigned: true);
-        return new(Invariant($"{(time >> 22) / 13:0000}-{(time >> 22) % 13:00}-{(time >> 17) & 31:00} ")
-            + Invariant($"{(time >> 12) & 31:00}:{(time >> 6) & 63:00}:{time & 63:00}{Fraction(bytes[5..])}"));
+        var months = time >> 22;
+        var date = Invariant($"{months / 13:0000}-{months % 13:00}-{(time >> 17) & 31:00}");
+        var clock = Invariant($"{(time >> 12) & 31:00}:{(time >> 6) & 63:00}:{time & 63:00}");
+        return new($"{date} {clock}{Fraction(bytes[5..])}");
     }
 
     /// <summary>In UTC, like the session that reads the ranges.</summary>
-    private static Cell.Time Timestamp(byte[] bytes) => (long)Integer(bytes.AsSpan(0, 4), isSigned: false) is > 0 and var seconds
-        ? new(Invariant($"{DateTimeOffset.FromUnixTimeSeconds(seconds):yyyy-MM-dd HH:mm:ss}{Fraction(bytes[4..])}"), IsUtc: true)
-        : new("0000-00-00");
+    private static Cell.Time Timestamp(byte[] bytes)
+    {
+        var seconds = (long)Integer(bytes.AsSpan(0, 4), isSigned: false);
+        if (seconds == 0)
+        {
+            return new("0000-00-00");
+        }
 
-    private static string Fraction(byte[] bytes) => bytes.Length == 0 ? ""
-        : "." + Integer(bytes, isSigned: false).ToString(CultureInfo.InvariantCulture).PadLeft(bytes.Length * 2, '0');
+        var time = DateTimeOffset.FromUnixTimeSeconds(seconds);
+        return new(Invariant($"{time:yyyy-MM-dd HH:mm:ss}{Fraction(bytes[4..])}"), IsUtc: true);
+    }
+
+    private static string Fraction(byte[] bytes)
+    {
+        if (bytes.Length == 0)
+        {
+            return "";
+        }
+
+        var digits = Integer(bytes, isSigned: false).ToString(CultureInfo.InvariantCulture);
+        return "." + digits.PadLeft(bytes.Length * 2, '0');
+    }
 }

@@ -24,10 +24,12 @@ internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
     /// <summary>It also counts columns outside of the key, as they were before any instant ALTER TABLE. So it is found by trying.</summary>
     private int _nullBytes;
 
-    public static ulong IndexOf(byte[] page) => BinaryPrimitives.ReadUInt64BigEndian(page.AsSpan(66));
+    public static ulong IndexOf(byte[] page) =>
+        BinaryPrimitives.ReadUInt64BigEndian(page.AsSpan(66));
 
     /// <summary>0: a leaf; null: no page of this index.</summary>
-    public int? LevelOf(byte[] page) => Short(page, 24) == IndexPage && IndexOf(page) == index ? Short(page, 64) : null;
+    public int? LevelOf(byte[] page) =>
+        Short(page, 24) == IndexPage && IndexOf(page) == index ? Short(page, 64) : null;
 
     /// <summary>In the order of the keys; empty: the page cannot be read.</summary>
     public List<NodePointer> Read(byte[] page)
@@ -44,17 +46,41 @@ internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
         return [];
     }
 
-    private static int Short(byte[] page, int at) => BinaryPrimitives.ReadUInt16BigEndian(page.AsSpan(at));
+    private static int Short(byte[] page, int at) =>
+        BinaryPrimitives.ReadUInt16BigEndian(page.AsSpan(at));
 
-    private static int Next(byte[] page, int record) => (record + Short(page, record - 2)) & (page.Length - 1);
+    private static int Next(byte[] page, int record) =>
+        (record + Short(page, record - 2)) & (page.Length - 1);
+
+    /// <summary>The lengths of a record's fields are stored backwards, before its flags for NULL.</summary>
+    private static int ReadSize(byte[] page, KeyField field, ref int lengths)
+    {
+        if (field.Size > 0)
+        {
+            return field.Size;
+        }
+
+        lengths--;
+        var first = page[lengths];
+        if (!field.IsLong || first <= 127)
+        {
+            return first;
+        }
+
+        lengths--;
+        return ((first & 0x3F) << 8) | page[lengths];
+    }
 
     private List<NodePointer>? TryRead(byte[] page, int nullBytes)
     {
-        var (pointers, top) = (new List<NodePointer>(), Math.Min(Short(page, 40), page.Length));
+        var pointers = new List<NodePointer>();
+        var top = Math.Min(Short(page, 40), page.Length);
         var left = top - Heap - Short(page, 46);
         for (var record = Next(page, Infimum); record != Supremum; record = Next(page, record))
         {
-            var (lengths, end, nulls) = (record - RecordHeader - nullBytes, record, 0);
+            var lengths = record - RecordHeader - nullBytes;
+            var end = record;
+            var nulls = 0;
             if (lengths < Heap || record >= top || left <= 0)
             {
                 return null;
@@ -63,9 +89,15 @@ internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
             var key = ImmutableArray.CreateBuilder<string>(_literals);
             foreach (var field in fields)
             {
-                var isNull = field.IsNullable && (page[record - RecordHeader - 1 - (nulls / 8)] & (1 << (nulls++ % 8))) != 0;
-                var size = isNull ? 0 : field.Size > 0 ? field.Size : page[--lengths];
-                size = field is { Size: 0, IsLong: true } && size > 127 ? ((size & 0x3F) << 8) | page[--lengths] : size;
+                var isNull = false;
+                if (field.IsNullable)
+                {
+                    var flags = page[record - RecordHeader - 1 - (nulls / 8)];
+                    isNull = (flags & (1 << (nulls % 8))) != 0;
+                    nulls++;
+                }
+
+                var size = isNull ? 0 : ReadSize(page, field, ref lengths);
                 if (end + size + sizeof(uint) > top || nulls > nullBytes * 8)
                 {
                     return null;
@@ -80,7 +112,8 @@ internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
             }
 
             var isFirst = (page[record - RecordHeader] & 0x10) != 0;
-            pointers.Add(new NodePointer(isFirst ? [] : key.MoveToImmutable(), BinaryPrimitives.ReadUInt32BigEndian(page.AsSpan(end))));
+            var child = BinaryPrimitives.ReadUInt32BigEndian(page.AsSpan(end));
+            pointers.Add(new NodePointer(isFirst ? [] : key.MoveToImmutable(), child));
             left -= end + sizeof(uint) - lengths;
         }
 

@@ -27,27 +27,32 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
 
     public async Task<List<HotIndex>> ReadAsync(CachedPages cached)
     {
-        var (found, left) = (new List<HotIndex>(), MaxRanges);
-        var indexes = (await server.RunAsync(Indexes)).Where(i => cached.Spaces.Contains(i.Number("space")));
+        var found = new List<HotIndex>();
+        var left = MaxRanges;
+        var all = await server.RunAsync(Indexes);
+        var indexes = all.Where(i => cached.Spaces.Contains(i.Number("space")));
         foreach (var table in indexes.GroupBy(i => i["file"]))
         {
             var (place, parts) = await DescribeAsync(table.Key ?? "");
-            var key = table.FirstOrDefault(i => (i.Number("type") & Clustered) != 0)?.Text("name") ?? "";
-            List<KeyField> primary = parts.Contains(key) ? [.. parts[key].Select(KeyField.Of)] : [KeyField.RowId];
-            foreach (var index in table.Where(_ => left > 0 && UserSchemas.Include(place.Schema)))
+            var key = table.FirstOrDefault(i => (i.Number("type") & Clustered) != 0)?.Text("name")
+                ?? "";
+            List<KeyField> primary = parts.Contains(key)
+                ? [.. parts[key].Select(KeyField.Of)]
+                : [KeyField.RowId];
+            foreach (var index in table)
             {
+                if (left <= 0 || !UserSchemas.Include(place.Schema))
+                {
+                    break;
+                }
+
                 var name = index.Text("name");
-                if (name != key && (!parts.Contains(name) || parts[name].Any(p => p["DATA_TYPE"] is null || !p.Flag("IS_VISIBLE"))))
+                if (name != key && !IsReadable(parts[name]))
                 {
                     continue;
                 }
 
-                List<KeyField> own = name == key ? [] : [.. parts[name].Select(KeyField.Of)];
-                List<KeyField> fields =
-                    [.. own, .. primary.Where(p => !own.Exists(o => o.Column.Name == p.Column.Name && o.Prefix is null))];
-                // MySQL does not extend a unique index by the primary key.
-                fields = own.Count == 0 || parts[name].First().Flag("NON_UNIQUE") ? fields
-                    : [.. fields.Select((field, at) => at < own.Count ? field : field with { Literal = null })];
+                var fields = name == key ? primary : SecondaryFields([.. parts[name]], primary);
                 var ranges = Ranges(index, fields, cached, left);
                 left -= ranges.Length;
                 found.Add(place with
@@ -62,12 +67,35 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
         return [.. found.Where(index => !index.Ranges.IsEmpty)];
     }
 
-    private ImmutableArray<HotRange> Ranges(Row index, List<KeyField> fields, CachedPages cached, int most)
+    /// <summary>The index still exists, is visible, and has no expression in place of a column.</summary>
+    private static bool IsReadable(IEnumerable<Row> parts) =>
+        parts.Any() && parts.All(part => part["DATA_TYPE"] is not null && part.Flag("IS_VISIBLE"));
+
+    /// <summary>InnoDB stores the index's own columns, and then the rest of the primary key.</summary>
+    private static List<KeyField> SecondaryFields(List<Row> parts, List<KeyField> primary)
     {
-        var (space, root) = (index.Number("space"), (uint)index.Number("root"));
+        var own = parts.ConvertAll(KeyField.Of);
+        var wholeColumns = own.Where(f => f.Prefix is null).Select(f => f.Column.Name).ToList();
+        var appended = primary.Where(f => !wholeColumns.Contains(f.Column.Name));
+
+        // MySQL does not extend a unique index by the primary key.
+        if (!parts[0].Flag("NON_UNIQUE"))
+        {
+            appended = appended.Select(f => f with { Literal = null });
+        }
+
+        return [.. own, .. appended];
+    }
+
+    private ImmutableArray<HotRange> Ranges(
+        Row index, List<KeyField> fields, CachedPages cached, int most)
+    {
+        var space = index.Number("space");
+        var root = (uint)index.Number("root");
         try
         {
-            using var file = File.OpenHandle(Path.Combine(directory, index.Text("path")), share: FileShare.ReadWrite | FileShare.Delete);
+            var path = Path.Combine(directory, index.Text("path"));
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
             byte[] Read(uint number)
             {
                 var page = new byte[pageSize];
@@ -76,7 +104,8 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
             }
 
             var pointers = new NodePointers(NodePointers.IndexOf(Read(root)), fields);
-            return [.. new HotRanges(pointers, Read, page => cached.Has(space, page)).Below(root).Take(most)];
+            var ranges = new HotRanges(pointers, Read, page => cached.Has(space, page));
+            return [.. ranges.Below(root).Take(most)];
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -88,8 +117,10 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
     private async Task<(HotIndex Place, ILookup<string, Row> Parts)> DescribeAsync(string file)
     {
         var names = FileName().Match(file).Groups;
-        var place = new HotIndex(names[1].Value, names[2].Value, names[3].Success ? names[3].Value : null, null, [], []);
-        string Of(string view) => $"{view}.TABLE_SCHEMA = {Sql.Quoted(place.Schema)} AND {view}.TABLE_NAME = {Sql.Quoted(place.Table)}";
+        var partition = names[3].Success ? names[3].Value : null;
+        var place = new HotIndex(names[1].Value, names[2].Value, partition, null, [], []);
+        string Of(string view) =>
+            $"{view}.TABLE_SCHEMA = {Sql.Quoted(place.Schema)} AND {view}.TABLE_NAME = {Sql.Quoted(place.Table)}";
         var parts = await server.RunAsync(
             $"""
             SELECT s.INDEX_NAME, s.COLUMN_NAME, s.SUB_PART, s.COLLATION, s.IS_VISIBLE, s.NON_UNIQUE, c.IS_NULLABLE, c.DATA_TYPE,

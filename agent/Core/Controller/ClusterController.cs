@@ -51,7 +51,8 @@ internal sealed class ClusterController(NodeContext node)
         var raft = node.Raft!;
         if (raft.LeaderIsReady && Term != raft.Term)
         {
-            (Term, Since) = (raft.Term, node.Now);
+            Term = raft.Term;
+            Since = node.Now;
             node.Log.ForgetProposals();
             node.Leases.BecomeController();
             node.Observer.ForgetPlan();
@@ -61,8 +62,10 @@ internal sealed class ClusterController(NodeContext node)
         }
         else if (raft.Role != RaftRole.Leader && Term != 0)
         {
-            (Term, _handsOver) = (0, false);
-            (_decision, _observed) = (ControllerDecision.Wait(), null);
+            Term = 0;
+            _handsOver = false;
+            _decision = ControllerDecision.Wait();
+            _observed = null;
             ForgetRequests();
         }
     }

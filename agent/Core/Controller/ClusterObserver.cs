@@ -27,7 +27,10 @@ internal sealed class ClusterObserver(NodeContext node)
 
     public ControllerInput Observe(long wallClock)
     {
-        var (now, lease, raft, controller) = (node.Now, node.Timing.Lease, node.Raft!, node.Controller);
+        var now = node.Now;
+        var lease = node.Timing.Lease;
+        var raft = node.Raft!;
+        var controller = node.Controller;
         TimeSpan Since(Instant then) => now - Instant.Later(then, controller.Since);
         return new ControllerInput
         {

@@ -9,7 +9,8 @@ internal static class LogAnnouncements
     /// <param name="before">The state before the entry was applied.</param>
     public static void Publish(NodeContext node, ClusterState before, ClusterCommand command)
     {
-        var (state, epoch) = (node.State, node.CurrentEpoch);
+        var state = node.State;
+        var epoch = node.CurrentEpoch;
         void Agreed(string code, string text, NodeId? about = null, long of = 0) => node.Out.Agreed(code, text, about, of);
         switch (command)
         {

@@ -50,7 +50,7 @@ internal sealed class PhaseClock
         }
 
         var zero = change.Known is not null && change.SinceEnd is { } since ? first - since : first;
-        int? Since(Instant? at) => at is { } seen ? (int)Math.Round((seen - zero).TotalMilliseconds) : null;
+        int? Since(Instant? at) => at is { } instant ? (int)Math.Round((instant - zero).TotalMilliseconds) : null;
         return new EpochPhases
         {
             Zero = change.Known is null ? PhaseZero.Close

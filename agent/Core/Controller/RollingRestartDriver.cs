@@ -22,7 +22,8 @@ internal sealed class RollingRestartDriver(NodeContext node)
 
         if (_step.Term != node.Controller.Term || _step.Revision != rolling.Revision)
         {
-            (_step, _orderSentAt) = ((node.Controller.Term, rolling.Revision, node.Now), Instant.Zero);
+            _step = (node.Controller.Term, rolling.Revision, node.Now);
+            _orderSentAt = Instant.Zero;
         }
 
         var heard = node.Reports.All.TryGetValue(rolling.Driver, out var driver) && driver.At > node.Controller.Since;

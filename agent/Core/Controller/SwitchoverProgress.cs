@@ -125,7 +125,8 @@ internal sealed class SwitchoverProgress(NodeContext node)
 
     private void Begin(long index)
     {
-        (Since, Index) = (node.Now, index);
+        Since = node.Now;
+        Index = index;
         node.Clients.ProbeSoon();
     }
 }

@@ -80,7 +80,8 @@ internal sealed class EpochConfirmation(NodeContext node)
     {
         if (answer.AskId / 1_000_000 == Series / 1_000_000)
         {
-            (_confirmedStops, _confirmedIndex) = (node.Mysqld.Stops, answer.Index);
+            _confirmedStops = node.Mysqld.Stops;
+            _confirmedIndex = answer.Index;
         }
     }
 }

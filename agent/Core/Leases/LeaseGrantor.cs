@@ -46,7 +46,8 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
     /// </summary>
     public void Extend(Instant now, long epoch, TimeSpan length, long? life)
     {
-        (_restLife, IsBack) = (life, false);
+        _restLife = life;
+        IsBack = false;
         _restEpoch = Math.Max(epoch, _restEpoch);
         _restEnds = Instant.Later(_restEnds, now + (length * (1 + _configured.ClockDrift)));
     }
@@ -67,7 +68,8 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
     /// </summary>
     public void EpochOpened(Instant now, ClusterState state)
     {
-        var (epoch, afterEstablished) = (state.Current!.Number, state.Epochs is [.., { Established: true }, _]);
+        var epoch = state.Current!.Number;
+        var afterEstablished = state.Epochs is [.., { Established: true }, _];
         UpdateTiming(state);
         if (epoch > _epoch)
         {

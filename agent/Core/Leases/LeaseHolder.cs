@@ -38,7 +38,10 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
     /// </summary>
     public void Resume(long epoch, Instant until)
     {
-        (Epoch, Until, _extended, _tookOver) = (epoch, until, true, true);
+        Epoch = epoch;
+        Until = until;
+        _extended = true;
+        _tookOver = true;
         _shorter = configured with { Lease = Timing.ShortestLease };
     }
 
@@ -68,7 +71,8 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
     {
         if (epoch != Epoch)
         {
-            (Epoch, Until) = (epoch, Instant.Zero);
+            Epoch = epoch;
+            Until = Instant.Zero;
             _sent.Clear();
         }
 

@@ -80,7 +80,8 @@ internal sealed class ClusterJoin(NodeContext node)
     /// <summary>Handles the messages of a node that founds a cluster together with this one.</summary>
     public void HandleFounding(NodeId from, PeerMessage message)
     {
-        var (local, pledged) = (node.Local, node.Local.Pledge);
+        var local = node.Local;
+        var pledged = node.Local.Pledge;
         switch (message)
         {
             case FoundingRequest ask when node.Raft is null && node.Ring.KnownClusters.Count == 0:

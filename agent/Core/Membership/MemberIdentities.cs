@@ -109,7 +109,8 @@ internal sealed class MemberIdentities(Timing timing)
         {
             _ = Earlier.Add(Run);
             _ = Earlier.Remove(run);
-            (Run, Heard) = (run, now);
+            Run = run;
+            Heard = now;
             _earlier = (Instant.Zero, Instant.Zero);
         }
 

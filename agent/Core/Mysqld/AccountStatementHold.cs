@@ -9,24 +9,27 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class AccountStatementHold(NodeContext node)
 {
-    private long _life = -1; // identifies the current run of mysqld
+    private long _mysqldRun = -1; // identifies the current run of mysqld
     private long _underWay;
     private Instant _next = Instant.Zero;
     private AccountStatementMode? _mode; // null: unknown
 
     /// <summary>An account statement would have to wait now.</summary>
-    public bool IsOn => _mode is AccountStatementMode.Wait or AccountStatementMode.Fail && node.Mysqld.Stops == _life;
+    public bool IsOn => _mode is AccountStatementMode.Wait or AccountStatementMode.Fail && node.Mysqld.Stops == _mysqldRun;
 
     public void Advance()
     {
-        if (node.Mysqld.Stops != _life)
+        if (node.Mysqld.Stops != _mysqldRun)
         {
-            (_life, _underWay, _mode) = (node.Mysqld.Stops, 0, AccountStatementMode.Run);
+            _mysqldRun = node.Mysqld.Stops;
+            _underWay = 0;
+            _mode = AccountStatementMode.Run;
         }
 
         if (node.Mysqld.State == MysqldState.Running && _underWay == 0 && node.Now >= _next && Wanted() is var wanted && wanted != _mode)
         {
-            (_underWay, _mode) = (node.Mysqld.NextId(), wanted);
+            _underWay = node.Mysqld.NextId();
+            _mode = wanted;
             node.Out.Begin(new HoldAccountStatements(_underWay, wanted));
         }
     }
@@ -39,7 +42,13 @@ internal sealed class AccountStatementHold(NodeContext node)
             return false;
         }
 
-        (_underWay, _mode, _next) = done.Result.Ok ? (0, _mode, _next) : (0, null, node.Now + node.Timing.Probe);
+        _underWay = 0;
+        if (!done.Result.Ok)
+        {
+            _mode = null;
+            _next = node.Now + node.Timing.Probe;
+        }
+
         return true;
     }
 

@@ -53,7 +53,10 @@ internal sealed class ApplierStarts
     {
         if (Count > 0 && (status.AllApplied || !status.Executed.Equals(_appliedBefore)))
         {
-            (Count, After, _appliedBefore, _heldUntil) = (0, 0, null, Instant.Zero);
+            Count = 0;
+            After = 0;
+            _appliedBefore = null;
+            _heldUntil = Instant.Zero;
         }
     }
 }

@@ -19,7 +19,8 @@ internal sealed class ApplierUnblocker(NodeContext node)
     public void Watch()
     {
         var waitedFor = Readers.AreInTheWay(node.State, node.Self);
-        if (!node.Options.MysqldRules.EndBlockingReaders || node.Mysqld.State != MysqldState.Running)
+        if (!node.Options.MysqldRules.EndBlockingReaders
+            || node.Mysqld.State != MysqldState.Running)
         {
             return;
         }
@@ -29,9 +30,13 @@ internal sealed class ApplierUnblocker(NodeContext node)
             _killedInEpoch = node.CurrentEpoch; // at most once per epoch, in case the restart does not help
             _ = node.Mysql.Kill(new Reason(
                 "applier-stands",
-                "the applier waits for a lock that no client session holds, and a change of leader waits for the applier"));
+                "the applier waits for a lock that no client session holds,"
+                    + " and a change of leader waits for the applier"));
+            return;
         }
-        else if (_watch.Watch(node.Now, node.Mysqld.Status, waitedFor, node.Mysqld.NextId) is { } free)
+
+        var free = _watch.Watch(node.Now, node.Mysqld.Status, waitedFor, node.Mysqld.NextId);
+        if (free is not null)
         {
             node.Out.Begin(free);
         }
@@ -43,7 +48,8 @@ internal sealed class ApplierUnblocker(NodeContext node)
     public bool Ended(EffectDone done)
     {
         var before = _watch.Sessions;
-        if (_watch.Ended(node.Now, done.Id, done.Result) is not { } asked)
+        var asked = _watch.Ended(node.Now, done.Id, done.Result);
+        if (asked is null)
         {
             return false;
         }

@@ -32,7 +32,10 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
         _waitedForSince = waitedFor ? _waitedForSince ?? now : null;
         if (status is null or { AllApplied: true } || !status.Executed.Equals(_executed))
         {
-            (_executed, _stalledSince, _unknownSince, Sessions) = (status?.Executed, now, null, []);
+            _executed = status?.Executed;
+            _stalledSince = now;
+            _unknownSince = null;
+            Sessions = [];
             return null;
         }
 

@@ -31,14 +31,31 @@ internal sealed class BinlogPurger(NodeContext node)
     /// <summary>See <see cref="MemberReport.LastExecuted"/>.</summary>
     public GtidSet? LastExecuted => _stayedDown && !_executed.IsEmpty ? _executed : null;
 
-    public Instant NextDeadline => MayDelete ? _nextDeletion
-        : node.Mysqld.State == MysqldState.Running && _room != DiskRoom.Enough && _underWay == 0 ? _next : Instant.Never;
+    public Instant NextDeadline
+    {
+        get
+        {
+            if (MayDelete)
+            {
+                return _nextDeletion;
+            }
+
+            return MayPurge ? _next : Instant.Never;
+        }
+    }
+
+    private bool MayPurge =>
+        node.Mysqld.State == MysqldState.Running && _room != DiskRoom.Enough && _underWay == 0;
 
     private bool MayDelete =>
-        node.Host.IsDiskFull && node.Mysqld is { State: MysqldState.Stopped, Busy: false } && !DeletesFiles && OwnsFiles;
+        node.Host.IsDiskFull
+        && node.Mysqld is { State: MysqldState.Stopped, Busy: false }
+        && !DeletesFiles
+        && OwnsFiles;
 
     /// <summary>In maintenance an operator may work on the files, and the data of a removed node is left alone.</summary>
-    private bool OwnsFiles => node.Local.RemovedBecause.Length == 0 && !node.State.Maintenance.ContainsKey(node.Self);
+    private bool OwnsFiles =>
+        node.Local.RemovedBecause.Length == 0 && !node.State.Maintenance.ContainsKey(node.Self);
 
     /// <summary>The transactions whose logs may be deleted if the disk is full and mysqld is down.</summary>
     public GtidSet PurgeableWhenStopped()
@@ -58,7 +75,9 @@ internal sealed class BinlogPurger(NodeContext node)
         Disk = noted.Disk ?? Disk;
         if (noted.Room != _room || noted.Sentence != Problem)
         {
-            (_room, Problem, _next) = (noted.Room, noted.Sentence, Instant.Zero);
+            _room = noted.Room;
+            Problem = noted.Sentence;
+            _next = Instant.Zero;
             node.Reporter.ReportSoon();
         }
     }
@@ -66,35 +85,45 @@ internal sealed class BinlogPurger(NodeContext node)
     /// <summary>This also runs without a leader, because if all disks fill at the same time, perhaps no node can lead.</summary>
     public void Advance()
     {
-        _executed = node.Mysqld.State is MysqldState.Absent or MysqldState.Initialising or MysqldState.Cloning
-            ? GtidSet.Empty
-            : node.Mysqld.Status?.Executed ?? _executed;
+        var hasNoData = node.Mysqld.State
+            is MysqldState.Absent or MysqldState.Initialising or MysqldState.Cloning;
+        _executed = hasNoData ? GtidSet.Empty : node.Mysqld.Status?.Executed ?? _executed;
         _stayedDown = node.Mysqld.Status is null && (_stayedDown || node.Host.IsDiskFull);
         if (MayDelete && node.Now >= _nextDeletion)
         {
-            // This runs even if nothing can be purged: the result has this server's executed set, which other members may wait for.
-            var purge = new PurgeLogs(node.Mysqld.NextId(), PurgeableWhenStopped(), Rotate: false) { Stopped = true };
-            _deleting = purge.Id;
-            node.Out.Begin(purge);
+            DeleteFiles();
         }
 
-        if (node.Mysqld is not { State: MysqldState.Running, Status: { } status } || _room == DiskRoom.Enough
-            || _underWay != 0 || node.Now < _next)
+        if (MayPurge && node.Now >= _next && node.Mysqld.Status is { } status)
         {
-            return;
+            Purge(status);
         }
+    }
 
+    private void DeleteFiles()
+    {
+        // This runs even if nothing can be purged: the result has this server's executed set, which other members may wait for.
+        _deleting = node.Mysqld.NextId();
+        var purgeable = PurgeableWhenStopped();
+        node.Out.Begin(new PurgeLogs(_deleting, purgeable, Rotate: false) { Stopped = true });
+    }
+
+    private void Purge(MysqldStatus status)
+    {
         var reports = node.Reports.All.ToDictionary(r => r.Key, r => r.Value.Report);
-        if (LogKeeping.Purgeable(node.State, _room, reports, node.Reports.Fresh) is not { } had)
+        var purgeable = LogKeeping.Purgeable(node.State, _room, reports, node.Reports.Fresh);
+        if (purgeable is null)
         {
             _next = node.Now + Every;
             return;
         }
 
         // When a leader rotates its log, it waits for all commits under way, and its clients wait too.
-        var rotate = !status.Writable || (status.WaitingSessions == 0 && status.AttachedAckers >= (node.State.Current?.AcksNeeded ?? 0));
+        var acksNeeded = node.State.Current?.AcksNeeded ?? 0;
+        var commitsFlow = status.WaitingSessions == 0 && status.AttachedAckers >= acksNeeded;
+        var rotate = !status.Writable || commitsFlow;
         _underWay = node.Mysqld.NextId();
-        node.Out.Begin(new PurgeLogs(_underWay, had, rotate));
+        node.Out.Begin(new PurgeLogs(_underWay, purgeable, rotate));
     }
 
     /// <summary>An effect that was under way ended with mysqld.</summary>
@@ -122,7 +151,9 @@ internal sealed class BinlogPurger(NodeContext node)
         }
         else if (done.Result.Freed > 0)
         {
-            node.Out.Event("logs-purged", $"{Problem}: {done.Result.Freed >> 20} MiB of binary logs were purged early");
+            node.Out.Event(
+                "logs-purged",
+                $"{Problem}: {done.Result.Freed >> 20} MiB of binary logs were purged early");
         }
 
         return true;
@@ -136,10 +167,14 @@ internal sealed class BinlogPurger(NodeContext node)
         }
         else if (result.Freed > 0)
         {
-            node.Out.Event("logs-purged", $"the disk is full: {result.Freed >> 20} MiB of binary logs were purged while mysqld was down");
+            node.Out.Event(
+                "logs-purged",
+                $"the disk is full: {result.Freed >> 20} MiB of binary logs were purged while mysqld was down");
         }
 
-        (_deleting, _nextDeletion, _lastFailure) = (0, node.Now + EveryStopped, result.Failure);
+        _deleting = 0;
+        _nextDeletion = node.Now + EveryStopped;
+        _lastFailure = result.Failure;
         _executed = _executed.Union(result.Set);
     }
 }

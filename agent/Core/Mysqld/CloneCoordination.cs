@@ -16,23 +16,31 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
     /// True from the decision to clone this node until it follows or leads, even if epochs end or clones fail in between.
     /// </summary>
     public bool NeedsClone { get; private set; } =
-        found == MysqldState.Absent && (node.Local.Joined || node.Local.Attachment is { AckHistory: AckHistory.Discarded });
+        found == MysqldState.Absent
+            && (node.Local.Joined || node.Local.Attachment is { AckHistory: AckHistory.Discarded });
 
     /// <summary>For a long time this leader has had too few followers that can acknowledge.</summary>
-    public bool AckersMissing => _ackersMissingSince is { } since && node.Now - since >= node.Timing.AckersMissing;
+    public bool AckersMissing =>
+        _ackersMissingSince is { } since && node.Now - since >= node.Timing.AckersMissing;
 
     /// <summary>See <see cref="MysqldInput.DonorWaitsInVain"/>.</summary>
-    public bool DonorWaitsInVain => _donorWaitsSince is { } since && node.Now - since >= node.Timing.AckersMissing;
+    public bool DonorWaitsInVain =>
+        _donorWaitsSince is { } since && node.Now - since >= node.Timing.AckersMissing;
 
     public void Decided(MysqldAction act)
     {
         // If the effect came too early to end the clone, it is repeated after the same time.
-        _donorWaitsSince = act is MysqldAction.AbandonClone ? null : _donorWaitsSince;
+        if (act is MysqldAction.AbandonClone)
+        {
+            _donorWaitsSince = null;
+        }
+
         var needs = act switch
         {
-            MysqldAction.Reseed or MysqldAction.Discard or MysqldAction.Hold { Why.Code: "no-donor" or "donor-commits" } => true,
-            MysqldAction.Follow or MysqldAction.Promote
-                or MysqldAction.Hold { Why.Code: "paused" or "maintenance" or "not-cloneable" } => false,
+            MysqldAction.Reseed or MysqldAction.Discard => true,
+            MysqldAction.Hold { Why.Code: "no-donor" or "donor-commits" } => true,
+            MysqldAction.Follow or MysqldAction.Promote => false,
+            MysqldAction.Hold { Why.Code: "paused" or "maintenance" or "not-cloneable" } => false,
             _ => NeedsClone,
         };
         if (needs != NeedsClone)
@@ -49,20 +57,26 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
     public void WatchAckers()
     {
         var isDown = node.Mysqld.State != MysqldState.Running;
-        if (node.Mysqld.Role == MysqldRole.Following || (isDown && (!AckersMissing || !node.Options.Rules.RememberMissingAckers)))
+        var outlastsRestart = AckersMissing && node.Options.Rules.RememberMissingAckers;
+        if (node.Mysqld.Role == MysqldRole.Following || (isDown && !outlastsRestart))
         {
             _ackersMissingSince = null;
         }
-        else if (node.Mysqld is { Role: MysqldRole.Leading, Status: { } status } && node.State.Current is { } open)
+        else if (node.Mysqld is { Role: MysqldRole.Leading, Status: { } status }
+            && node.State.Current is { } open)
         {
-            _ackersMissingSince = status.AttachedAckers < open.AcksNeeded ? _ackersMissingSince ?? node.Now : null;
+            var areMissing = status.AttachedAckers < open.AcksNeeded;
+            _ackersMissingSince = areMissing ? _ackersMissingSince ?? node.Now : null;
         }
     }
 
     public void WatchDonor()
     {
-        var waits = node.Mysqld.Donor is { } donor && node.State.Current is { Closed: false } open && open.Leader == donor
-            && node.Reports.Of(donor)?.Status is { } leader && CloneDonors.WaitsInVain(leader, open);
+        var waits = node.Mysqld.Donor is { } donor
+            && node.State.Current is { Closed: false } open
+            && open.Leader == donor
+            && node.Reports.Of(donor)?.Status is { } leader
+            && CloneDonors.WaitsInVain(leader, open);
         _donorWaitsSince = waits ? _donorWaitsSince ?? node.Now : null;
     }
 }

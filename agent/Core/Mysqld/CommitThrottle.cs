@@ -12,33 +12,46 @@ internal sealed class CommitThrottle(NodeContext node)
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
 
     private Instant _next = Instant.Zero;
-    private long _life = -1; // identifies the current run of mysqld
+    private long _mysqldRun = -1; // identifies the current run of mysqld
     private long _underWay;
     private int? _delay; // in microseconds; null: unknown
     private (long Committed, long Applied)? _before; // transaction counts at the last adjustment
 
     /// <summary>The interval between adjustments: long enough for every member to report a new lag.</summary>
-    private TimeSpan Every => node.Timing.Heartbeat + node.Timing.Probe is var fresh && fresh > Shortest ? fresh : Shortest;
+    private TimeSpan Every
+    {
+        get
+        {
+            var untilReported = node.Timing.Heartbeat + node.Timing.Probe;
+            return untilReported > Shortest ? untilReported : Shortest;
+        }
+    }
 
     /// <summary>A planned switchover needs followers that are nearly up to date.</summary>
     private TimeSpan Bound =>
-        node.Switchover.Current is { Behind.IsEmpty: false } && node.Options.FlowControl > Shortest ? Shortest : node.Options.FlowControl;
+        node.Switchover.Current is { Behind.IsEmpty: false } && node.Options.FlowControl > Shortest
+            ? Shortest
+            : node.Options.FlowControl;
 
     public void Advance()
     {
-        if (node.Mysqld is not { State: MysqldState.Running, Status: not null, Busy: false } || _underWay != 0 || node.Now < _next)
+        var isIdle = node.Mysqld is { State: MysqldState.Running, Status: not null, Busy: false };
+        if (!isIdle || _underWay != 0 || node.Now < _next)
         {
             return;
         }
 
-        if (node.Mysqld.Stops != _life)
+        if (node.Mysqld.Stops != _mysqldRun)
         {
             // A mysqld that starts has no delay. One that ran before this agent started may have one.
-            (_life, _underWay, _delay) = (node.Mysqld.Stops, 0, node.Mysqld.Found ? null : 0);
+            _mysqldRun = node.Mysqld.Stops;
+            _underWay = 0;
+            _delay = node.Mysqld.Found ? null : 0;
         }
 
         var leads = node.Mysqld.Role == MysqldRole.Leading
-            && node.State.Current is { Closed: false } open && open.Number == node.Mysqld.RoleEpoch;
+            && node.State.Current is { Closed: false } open
+            && open.Number == node.Mysqld.RoleEpoch;
         var best = leads ? FlowControl.Best(node.State.Current!, node.Reports.Fresh) : null;
         var next = FlowControl.Next(_delay ?? 0, best?.LagSeconds, FallsBehind(best), Bound);
         _next = node.Now + Every;
@@ -56,7 +69,12 @@ internal sealed class CommitThrottle(NodeContext node)
             return false;
         }
 
-        (_underWay, _delay) = (0, done.Result.Ok ? _delay : null);
+        _underWay = 0;
+        if (!done.Result.Ok)
+        {
+            _delay = null;
+        }
+
         return true;
     }
 
@@ -68,8 +86,14 @@ internal sealed class CommitThrottle(NodeContext node)
     {
         var before = _before;
         _before = best is null ? null : (node.Mysqld.Status!.Executed.Count, best.Executed.Count);
-        return before is { } then && _before is { } now && now.Applied > then.Applied
-            && now.Committed - then.Committed > (now.Applied - then.Applied) * 0.9;
+        if (before is not { } then || _before is not { } now)
+        {
+            return false;
+        }
+
+        var committed = now.Committed - then.Committed;
+        var applied = now.Applied - then.Applied;
+        return applied > 0 && committed > applied * 0.9;
     }
 
     private void Delay(int microseconds)
@@ -82,8 +106,11 @@ internal sealed class CommitThrottle(NodeContext node)
                     + " commits are delayed until they keep up");
         }
 
-        var usual = int.TryParse(node.State.Settings.Values.GetValueOrDefault(Setting), out var set) ? set : 0;
-        (_underWay, _delay) = (node.Mysqld.NextId(), microseconds);
+        var usual = int.TryParse(node.State.Settings.Values.GetValueOrDefault(Setting), out var set)
+            ? set
+            : 0;
+        _underWay = node.Mysqld.NextId();
+        _delay = microseconds;
         node.Out.Begin(new DelayCommits(_underWay, microseconds, usual));
     }
 }

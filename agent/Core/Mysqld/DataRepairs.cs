@@ -17,13 +17,15 @@ internal sealed class DataRepairs(NodeContext node)
     public bool IsUnderWay => _underWay is not null && node.Mysqld.UnderWay is RepairTables;
 
     /// <summary>The wait doubles with each failure.</summary>
-    public bool IsAnnounced => _wantedSince is { } since && node.Now - since >= node.Timing.Heartbeat * (2 << Failures);
+    public bool IsAnnounced =>
+        _wantedSince is { } since && node.Now - since >= node.Timing.Heartbeat * (2 << Failures);
 
-    public void Observe(MysqldInput seen)
+    public void Observe(MysqldInput input)
     {
-        if (RepairPolicy.Wanted(seen) is not null != IsWanted)
+        var isWanted = RepairPolicy.Wanted(input) is not null;
+        if (isWanted != IsWanted)
         {
-            _wantedSince = IsWanted ? null : node.Now;
+            _wantedSince = isWanted ? node.Now : null;
             node.Reporter.ReportSoon();
         }
     }
@@ -32,8 +34,11 @@ internal sealed class DataRepairs(NodeContext node)
     public void Found(DataDefect found)
     {
         var defect = node.Local.Defect?.With(found) ?? found;
-        if (!ReferenceEquals(defect, node.Local.Defect) && !(found.Differs && node.State.Current?.Leader == node.Self)
-            && node.Mysqld.State is not (MysqldState.Absent or MysqldState.Initialising or MysqldState.Cloning))
+        var isNew = !ReferenceEquals(defect, node.Local.Defect);
+        var blamesLeadersRows = found.Differs && node.State.Current?.Leader == node.Self;
+        var hasNoData = node.Mysqld.State
+            is MysqldState.Absent or MysqldState.Initialising or MysqldState.Cloning;
+        if (isNew && !blamesLeadersRows && !hasNoData)
         {
             node.Out.Event("data-defect", found.What);
             Keep(node.Local with { Defect = defect });
@@ -53,12 +58,17 @@ internal sealed class DataRepairs(NodeContext node)
     {
         if (node.Local.ReinitAsked)
         {
-            node.Out.Event("effect-failed", "the requested clone is dropped, because this node has to lead; switch over and ask again");
+            node.Out.Event(
+                "effect-failed",
+                "the requested clone is dropped, because this node has to lead;"
+                    + " switch over and ask again");
         }
 
         if (node.Local is { Defect.Differs: true } or { ReinitAsked: true })
         {
-            var damage = node.Local.Defect is { Damaged: true } defect ? DataDefect.OfFile(defect.File, defect.What) : null;
+            var damage = node.Local.Defect is { Damaged: true } defect
+                ? DataDefect.OfFile(defect.File, defect.What)
+                : null;
             Keep(node.Local with { Defect = damage, Repairing = false, ReinitAsked = false });
         }
     }
@@ -78,11 +88,16 @@ internal sealed class DataRepairs(NodeContext node)
         }
         else
         {
-            Failures += result.Ok ? 0 : 1;
+            if (!result.Ok)
+            {
+                Failures++;
+            }
+
             Keep(node.Local with { Repairing = result.DataLost });
         }
 
-        (_underWay, _wantedSince) = (null, null);
+        _underWay = null;
+        _wantedSince = null;
     }
 
     /// <summary>The data that had the defect no longer exists.</summary>

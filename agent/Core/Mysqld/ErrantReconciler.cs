@@ -22,7 +22,9 @@ internal sealed class ErrantReconciler(NodeContext node)
 
     /// <summary>The transactions that this server wrote before its demotion; null: it was not just demoted.</summary>
     public GtidSet? WrittenAsLeader =>
-        node.Mysqld is { Role: MysqldRole.Demoted, Status: { } status } ? node.Mysqld.FinalSet.OnlyServer(status.ServerUuid) : null;
+        node.Mysqld is { Role: MysqldRole.Demoted, Status: { } status }
+            ? node.Mysqld.FinalSet.OnlyServer(status.ServerUuid)
+            : null;
 
     public void Hear(ErrantTransactions? errants) => _tracker.Hear(errants);
 
@@ -37,9 +39,12 @@ internal sealed class ErrantReconciler(NodeContext node)
         var leads = node.Mysqld.Role == MysqldRole.Leading && status.Writable;
         var leader = node.Reports.Leader;
         // A leader also checks transactions that its followers can no longer get, because their logs are purged.
-        var unsure = leads ? Known.OnlyServer(status.ServerUuid).Common(status.Purged)
+        var unsure = leads
+            ? Known.OnlyServer(status.ServerUuid).Common(status.Purged)
             : Pending(leader).Union(node.Mysql.Surplus.OnlyServer(status.ServerUuid));
-        if (leader is not null && _tracker.MayRead(node.Now) && _tracker.ToRead(unsure) is { IsEmpty: false } unread)
+        if (leader is not null
+            && _tracker.MayRead(node.Now)
+            && _tracker.ToRead(unsure) is { IsEmpty: false } unread)
         {
             Begin(new ReadErrants(node.Mysqld.NextId(), unread));
         }
@@ -49,10 +54,12 @@ internal sealed class ErrantReconciler(NodeContext node)
             Begin(new CommitErrants(node.Mysqld.NextId(), missing, leads));
         }
 
-        if (status is { ApplierErrorNumber: Errants.UnknownBranch, ApplierRunning: false } && _tracker.MayPass(node.Now)
-            && node.Options.Rules.PassKnownXaEnds)
+        var stoppedAtXaEnd =
+            status is { ApplierErrorNumber: Errants.UnknownBranch, ApplierRunning: false };
+        if (stoppedAtXaEnd && _tracker.MayPass(node.Now) && node.Options.Rules.PassKnownXaEnds)
         {
-            Begin(new PassKnownEnd(node.Mysqld.NextId(), Force: node.State.Current is not { Closed: false }));
+            var hasNoLeader = node.State.Current is not { Closed: false };
+            Begin(new PassKnownEnd(node.Mysqld.NextId(), Force: hasNoLeader));
         }
 
         void Begin(Effect effect)
@@ -65,7 +72,8 @@ internal sealed class ErrantReconciler(NodeContext node)
     /// <summary>Whether this result is that of an effect about errant transactions.</summary>
     public bool Ended(EffectDone done)
     {
-        if (!_tracker.Ended(done.Id, done.Result, node.Now + node.Timing.Lease))
+        var isOwnEffect = _tracker.Ended(done.Id, done.Result, node.Now + node.Timing.Lease);
+        if (!isOwnEffect)
         {
             return false;
         }
@@ -104,10 +112,13 @@ internal sealed class ErrantReconciler(NodeContext node)
         if (leads)
         {
             var others = node.Reports.Fresh.Values.Where(r => r.Node != node.Self);
-            return Errants.ToCommit(others, status.Executed, node.Options.Rules.TakeInOnlyDescribed);
+            return Errants.ToCommit(
+                others, status.Executed, node.Options.Rules.TakeInOnlyDescribed);
         }
 
-        var expired = leader is not null && node.Mysqld.Role != MysqldRole.Leading ? Errants.Expired(leader, status) : GtidSet.Empty;
+        var expired = leader is not null && node.Mysqld.Role != MysqldRole.Leading
+            ? Errants.Expired(leader, status)
+            : GtidSet.Empty;
         return expired.IsEmpty ? null : new ErrantTransactions(expired);
     }
 

@@ -10,7 +10,7 @@ namespace MySqlHa.Core;
 internal sealed class ErrantTracker
 {
     private readonly HashSet<long> _underWay = [];
-    private long _life = -1;
+    private long _mysqldRun = -1;
     private GtidSet _heard = GtidSet.Empty;
     private (MysqldStatus? Status, GtidSet? Written, GtidSet Errant, GtidSet Heard) _of;
     private GtidSet _known = GtidSet.Empty;
@@ -36,13 +36,20 @@ internal sealed class ErrantTracker
     public bool MayPass(Instant now) => _passing == 0 && now >= _heldUntil;
 
     /// <summary>After a restart of mysqld, earlier effects have ended, and the data may have been replaced.</summary>
-    /// <param name="life">A number that changes with each start of mysqld.</param>
-    public void ResetIfRestarted(long life)
+    /// <param name="mysqldRun">A number that changes with each start of mysqld.</param>
+    public void ResetIfRestarted(long mysqldRun)
     {
-        if (life != _life)
+        if (mysqldRun != _mysqldRun)
         {
-            (_life, _reading, _takingIn, _passing, _heldUntil) = (life, default, 0, 0, Instant.Zero);
-            (_read, _notFound, _ends, EndedOtherwise) = (GtidSet.Empty, GtidSet.Empty, [], "");
+            _mysqldRun = mysqldRun;
+            _reading = default;
+            _takingIn = 0;
+            _passing = 0;
+            _heldUntil = Instant.Zero;
+            _read = GtidSet.Empty;
+            _notFound = GtidSet.Empty;
+            _ends = [];
+            EndedOtherwise = "";
             _underWay.Clear();
         }
     }
@@ -66,7 +73,8 @@ internal sealed class ErrantTracker
             || !ReferenceEquals(_of.Errant, local.Errant)
             || !ReferenceEquals(_of.Heard, _heard))
         {
-            (_of, _known) = ((status, local.Written, local.Errant, _heard), Errants.Of(local, status).Union(_heard));
+            _of = (status, local.Written, local.Errant, _heard);
+            _known = Errants.Of(local, status).Union(_heard);
         }
 
         return _known;
@@ -125,7 +133,8 @@ internal sealed class ErrantTracker
                 Note(result);
             }
 
-            (_reading, _unreadable) = (default, !result.Ok);
+            _reading = default;
+            _unreadable = !result.Ok;
         }
         else if (id == _takingIn)
         {
@@ -149,7 +158,8 @@ internal sealed class ErrantTracker
     {
         _notFound = _notFound.Union(result.NotFound.WithoutServer(_reading.ServerUuid));
         var read = _reading.Set.Minus(_notFound);
-        (_read, _ends) = (_read.Union(read), [.. _ends, .. result.Ends]);
+        _read = _read.Union(read);
+        _ends = [.. _ends, .. result.Ends];
         _idle = _idle.Union(read.Minus(result.Set).Minus(XaEnd.Gtids(result.Ends)));
     }
 }

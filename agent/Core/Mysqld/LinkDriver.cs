@@ -17,11 +17,23 @@ internal sealed class LinkDriver(NodeContext node)
     private Call? _call;
     private LinkRecord? _prepared;
     private Instant _next = Instant.Zero;
-    private (long Epoch, LinkPhase Phase, Instant At, LinkProgress Seen)? _progress;
+    private (long Epoch, LinkPhase Phase, Instant At, LinkProgress Result)? _progress;
 
     /// <summary>Null: this node does not lead, or has no recent result of this phase.</summary>
-    public LinkProgress? Progress => _progress is var (epoch, phase, at, seen) && Leads && epoch == node.CurrentEpoch
-        && phase == Link?.Phase && node.Now - at < TimeSpan.FromSeconds(30) ? seen : null;
+    public LinkProgress? Progress
+    {
+        get
+        {
+            if (_progress is not { } last || !Leads)
+            {
+                return null;
+            }
+
+            var isOfThisPhase = last.Epoch == node.CurrentEpoch && last.Phase == Link?.Phase;
+            var isRecent = node.Now - last.At < TimeSpan.FromSeconds(30);
+            return isOfThisPhase && isRecent ? last.Result : null;
+        }
+    }
 
     public Instant NextDeadline => _next > node.Now ? _next : Instant.Never;
 
@@ -35,7 +47,15 @@ internal sealed class LinkDriver(NodeContext node)
 
     private long Revision => Link?.Revision ?? 0;
 
-    private bool Leads => node.Mysqld.Role == MysqldRole.Leading && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch);
+    private bool Leads =>
+        node.Mysqld.Role == MysqldRole.Leading
+        && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch);
+
+    private bool IsReady =>
+        Leads
+        && node.Leases.IsHeld
+        && node.State.Current!.Established
+        && node.Mysqld is { UnderWay: null, Status.Writable: true };
 
     /// <summary>Without acknowledgements a commit of the channel would wait, and the channel could not be stopped.</summary>
     private bool CanCommit => node.Mysqld.Status is { SourceHost: "" } status
@@ -43,15 +63,25 @@ internal sealed class LinkDriver(NodeContext node)
 
     public void Requested(NodeId from, ForwardedRequest ask, LinkRequest request)
     {
-        var older = node.State.Members.Keys.Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Links }).ToList();
+        var older = node.State.Members.Keys
+            .Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Links })
+            .ToList();
         if (request.Action == LinkAction.Start && older.Count > 0)
         {
-            node.Server.Answer(from, ask, OperatorRequestHandler.Refused("older-agent", "a link has to wait for members that are not"
-                + $" heard or have an older agent: {string.Join(", ", older.Select(node.NameOf))}; start or upgrade them"));
+            node.Server.Answer(
+                from,
+                ask,
+                OperatorRequestHandler.Refused(
+                    "older-agent", "a link has to wait for members that are not"
+                        + $" heard or have an older agent: {string.Join(", ", older.Select(node.NameOf))}; start or upgrade them"));
         }
         else if (_call is not null || node.State.Switchover is not null)
         {
-            node.Server.Answer(from, ask, Refused("another request about the link, or a switchover, is under way; try again"));
+            node.Server.Answer(
+                from,
+                ask,
+                Refused(
+                    "another request about the link, or a switchover, is under way; try again"));
         }
         else
         {
@@ -62,7 +92,9 @@ internal sealed class LinkDriver(NodeContext node)
     /// <summary>On the controller.</summary>
     public void Proposed(NodeId from, LinkRecord next)
     {
-        if (node.IsController && node.State.IsOpenFor(from, next.Epoch) && next.Revision == Revision + 1)
+        if (node.IsController
+            && node.State.IsOpenFor(from, next.Epoch)
+            && next.Revision == Revision + 1)
         {
             _ = node.Log.Propose(new SetLink(next));
         }
@@ -71,9 +103,11 @@ internal sealed class LinkDriver(NodeContext node)
     /// <summary>Returns whether it has proposed something.</summary>
     public bool Advance()
     {
-        if (_proposed is { } proposed && (Revision >= proposed.Revision || !node.State.IsOpenFor(node.Self, proposed.Epoch)))
+        if (_proposed is { } proposed
+            && (Revision >= proposed.Revision || !node.State.IsOpenFor(node.Self, proposed.Epoch)))
         {
-            (_proposed, _next) = (null, Instant.Zero);
+            _proposed = null;
+            _next = Instant.Zero;
         }
 
         if (Leads && Revision > node.Local.LinkRevision)
@@ -84,9 +118,8 @@ internal sealed class LinkDriver(NodeContext node)
         AwaitDrain();
         Settle();
         var isIdle = _proposed is null && _step is null && _prepared is null;
-        if (isIdle && (_call is not null || LinkPolicy.Next(Link) is not null) && Leads
-            && node.Leases.IsHeld && node.State.Current!.Established && node.Mysqld is { UnderWay: null, Status.Writable: true }
-            && !LinkPolicy.IsBehind(node.State, node.Local))
+        var hasWork = _call is not null || LinkPolicy.Next(Link) is not null;
+        if (isIdle && hasWork && IsReady && !LinkPolicy.IsBehind(node.State, node.Local))
         {
             Proceed();
         }
@@ -110,8 +143,14 @@ internal sealed class LinkDriver(NodeContext node)
         }
 
         // A request that is repeated quickly must not postpone the regular step that it waits for.
-        (_step, _next) = (null, step.Request is null ? node.Now + Every : _next);
-        var (result, changes) = (done.Result, step.Step is LinkStep.Close or LinkStep.DrainSource or LinkStep.DrainCluster);
+        if (step.Request is null)
+        {
+            _next = node.Now + Every;
+        }
+
+        _step = null;
+        var result = done.Result;
+        var changes = step.Step is LinkStep.Close or LinkStep.DrainSource or LinkStep.DrainCluster;
         if (!node.State.IsOpenFor(node.Self, step.Epoch) || (step.Link?.Revision ?? 0) != Revision)
         {
             Answer(Unknown());
@@ -122,73 +161,127 @@ internal sealed class LinkDriver(NodeContext node)
         }
         else if (result.Failure is { } failure && changes)
         {
-            _call = _call is { Begun: true } ? _call with { Result = Refused($"{failure.Text}. Writes stay where they were") } : _call;
-            Propose(LinkPolicy.Undone(Link!));
-            node.Mysqld.ProbeNow(); // the step may have switched read_only on
+            Undo(failure);
         }
         else
         {
-            Note(result.Failure is { Text: var why } ? new LinkProgress { Problem = why, WaitsFor = [why] } : result.LinkProgress);
-            _call = step.Request is null || _call is null ? _call : _call with { Since = node.Now, Findings = result.Answer?.Findings };
-            if (result is { Ok: true, Link: { } prepared } && step.Step is LinkStep.PrepareSwitch or LinkStep.PrepareBack)
-            {
-                // On the way back nobody can log in early, because the source's accounts are still locked.
-                var target = step.Step == LinkStep.PrepareSwitch ? node.Self : default(NodeId?);
-                Drain = new DrainOrder(step.Id, node.Now + LongestDrain, target, Switchover: null);
-                _prepared = LinkPolicy.After(step.Step, prepared);
-            }
-            else if (result is { Ok: true, Link: { } next })
-            {
-                Propose(LinkPolicy.After(step.Step, next));
-            }
+            Record(step, result);
         }
 
         return true;
     }
 
-    private static OperatorAnswer Refused(string why) => OperatorRequestHandler.Refused("link", why);
+    private void Undo(Reason failure)
+    {
+        if (_call is { Begun: true })
+        {
+            _call = _call with { Result = Refused($"{failure.Text}. Writes stay where they were") };
+        }
+
+        Propose(LinkPolicy.Undone(Link!));
+        node.Mysqld.ProbeNow(); // the step may have switched read_only on
+    }
+
+    private void Record(RunLinkStep step, EffectResult result)
+    {
+        var progress = result.Failure is { Text: var why }
+            ? new LinkProgress { Problem = why, WaitsFor = [why] }
+            : result.LinkProgress;
+        Note(progress);
+        if (step.Request is not null && _call is not null)
+        {
+            _call = _call with { Since = node.Now, Findings = result.Answer?.Findings };
+        }
+
+        if (result is not { Ok: true, Link: { } returned })
+        {
+            return;
+        }
+
+        var next = LinkPolicy.After(step.Step, returned);
+        if (step.Step is LinkStep.PrepareSwitch or LinkStep.PrepareBack)
+        {
+            // On the way back nobody can log in early, because the source's accounts are still locked.
+            var target = step.Step == LinkStep.PrepareSwitch ? node.Self : default(NodeId?);
+            Drain = new DrainOrder(step.Id, node.Now + LongestDrain, target, Switchover: null);
+            _prepared = next;
+        }
+        else
+        {
+            Propose(next);
+        }
+    }
+
+    private static OperatorAnswer Refused(string why) =>
+        OperatorRequestHandler.Refused("link", why);
 
     private static OperatorAnswer Unknown() => new(
         OperatorOutcome.Unknown,
-        new Reason("link", "the step has not ended yet, and will be finished or undone; see 'mysqlha link status'"));
+        new Reason(
+            "link",
+            "the step has not ended yet, and will be finished or undone; see 'mysqlha link status'"));
 
     private void Proceed()
     {
-        if (Link is { Phase: not LinkPhase.Ended } link && (link.Epoch, link.Life) != (node.CurrentEpoch, node.Local.Life)
-            && node.Options.Rules.ClaimLink)
+        if (Link is { } link && NeedsClaim(link))
         {
             var undone = LinkPolicy.Undone(link);
-            Propose(node.Options.Rules.CopyAgainAfterLoss ? LinkPolicy.AfterLoss(node.State, undone) : undone);
+            var checksLoss = node.Options.Rules.CopyAgainAfterLoss;
+            Propose(checksLoss ? LinkPolicy.AfterLoss(node.State, undone) : undone);
         }
         else if (_call is { Begun: false, Request: var request } && CanCommit)
         {
             _call = _call with { Begun = true };
-            if (LinkPolicy.Refusal(Link, request) is { } why)
-            {
-                Answer(Refused(why));
-            }
-            else if (LinkPolicy.FirstStep(request.Action) is { } first)
-            {
-                Begin(first, request);
-            }
-            else
-            {
-                Propose(Link! with { Phase = LinkPhase.Copying });
-            }
+            BeginRequest(request);
         }
-        else if (node.Now >= _next && LinkPolicy.Next(Link) is { } step && (CanCommit || LinkPolicy.IsChanging(Link))
-            && !(step == LinkStep.Lead && node.Mysqld.Status!.ReadOnlyToClients))
+        else if (node.Now >= _next && LinkPolicy.Next(Link) is { } step && MayRun(step))
         {
             Begin(step, null);
         }
     }
 
-    private void Begin(LinkStep step, LinkRequest? request) =>
-        node.Out.Begin(_step = new RunLinkStep(node.Mysqld.NextId(), node.CurrentEpoch, step, Link, request));
+    private bool NeedsClaim(LinkRecord link)
+    {
+        var isOwn = link.Epoch == node.CurrentEpoch && link.Life == node.Local.Life;
+        return link.Phase != LinkPhase.Ended && !isOwn && node.Options.Rules.ClaimLink;
+    }
+
+    private bool MayRun(LinkStep step)
+    {
+        var isNotOpenYet = step == LinkStep.Lead && node.Mysqld.Status!.ReadOnlyToClients;
+        return (CanCommit || LinkPolicy.IsChanging(Link)) && !isNotOpenYet;
+    }
+
+    private void BeginRequest(LinkRequest request)
+    {
+        if (LinkPolicy.Refusal(Link, request) is { } why)
+        {
+            Answer(Refused(why));
+        }
+        else if (LinkPolicy.FirstStep(request.Action) is { } first)
+        {
+            Begin(first, request);
+        }
+        else
+        {
+            Propose(Link! with { Phase = LinkPhase.Copying });
+        }
+    }
+
+    private void Begin(LinkStep step, LinkRequest? request)
+    {
+        _step = new RunLinkStep(node.Mysqld.NextId(), node.CurrentEpoch, step, Link, request);
+        node.Out.Begin(_step);
+    }
 
     private void Propose(LinkRecord next)
     {
-        next = next with { Revision = Revision + 1, Epoch = node.CurrentEpoch, Life = node.Local.Life };
+        next = next with
+        {
+            Revision = Revision + 1,
+            Epoch = node.CurrentEpoch,
+            Life = node.Local.Life,
+        };
         _proposed = next with { SideSince = LinkPolicy.SideSince(Link, next) };
         _next = Instant.Zero;
     }
@@ -200,9 +293,14 @@ internal sealed class LinkDriver(NodeContext node)
             _prepared = null;
             Answer(Refused("the leader is changing; try again"));
         }
-        else if (_prepared is not null && !(node.Drain.IsDraining && node.Options.Rules.DrainForLink))
+        else if (_prepared is not null
+            && !(node.Drain.IsDraining && node.Options.Rules.DrainForLink))
         {
-            _call = _call is null ? null : _call with { Since = Instant.Later(_call.Since, node.Drain.HeldSince) };
+            if (_call is not null)
+            {
+                _call = _call with { Since = Instant.Later(_call.Since, node.Drain.HeldSince) };
+            }
+
             Propose(_prepared);
             _prepared = null;
         }
@@ -213,14 +311,16 @@ internal sealed class LinkDriver(NodeContext node)
         }
     }
 
-    private void Note(LinkProgress? seen)
+    private void Note(LinkProgress? progress)
     {
-        if (seen is { Problem: { } problem } && problem != Progress?.Problem)
+        if (progress is { Problem: { } problem } && problem != Progress?.Problem)
         {
             node.Out.Event("link", problem);
         }
 
-        _progress = seen is null || Link is null ? null : (node.CurrentEpoch, Link.Phase, node.Now, seen);
+        _progress = progress is null || Link is null
+            ? null
+            : (node.CurrentEpoch, Link.Phase, node.Now, progress);
     }
 
     private void Settle()
@@ -232,16 +332,28 @@ internal sealed class LinkDriver(NodeContext node)
 
         if (!Leads || node.Now - call.Since > LongestQueueing)
         {
-            Answer(call.Begun ? Unknown() : Refused("the leader is changing, lacks followers or waits for the source; try again"));
+            Answer(
+                call.Begun
+                    ? Unknown()
+                    : Refused(
+                        "the leader is changing, lacks followers or waits for the source; try again"));
         }
-        else if (call.Begun && _proposed is null && Link is { } link && !LinkPolicy.IsChanging(link)
-            && (link.KeepsClusterReadOnly() || node.Mysqld.Status is { ReadOnlyToClients: false }))
+        else if (call.Begun && _proposed is null && Link is { } link && TakesWrites(link))
         {
             var paused = call.Request.Action is LinkAction.Switch or LinkAction.Back
-                ? FormattableString.Invariant($"; writes paused for {(node.Now - call.Since).TotalSeconds:0.00} s")
+                ? FormattableString.Invariant(
+                    $"; writes paused for {(node.Now - call.Since).TotalSeconds:0.00} s")
                 : "";
-            Answer(call.Result ?? OperatorRequestHandler.Done("link", LinkView.SummaryOf(link) + paused) with { Findings = call.Findings });
+            var done = OperatorRequestHandler.Done("link", LinkView.SummaryOf(link) + paused);
+            Answer(call.Result ?? done with { Findings = call.Findings });
         }
+    }
+
+    /// <summary>One side of the link is open to clients.</summary>
+    private bool TakesWrites(LinkRecord link)
+    {
+        var clusterIsOpen = node.Mysqld.Status is { ReadOnlyToClients: false };
+        return !LinkPolicy.IsChanging(link) && (link.KeepsClusterReadOnly() || clusterIsOpen);
     }
 
     private void Answer(OperatorAnswer answer)
@@ -254,7 +366,8 @@ internal sealed class LinkDriver(NodeContext node)
     }
 
     /// <param name="Since">When it arrived, when its first step ended, or when proxies began to hold their clients.</param>
-    private sealed record Call(NodeId From, ForwardedRequest Ask, LinkRequest Request, Instant Since)
+    private sealed record Call(
+        NodeId From, ForwardedRequest Ask, LinkRequest Request, Instant Since)
     {
         public bool Begun { get; init; }
 

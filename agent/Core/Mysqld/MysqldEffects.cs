@@ -246,7 +246,8 @@ internal sealed class MysqldEffects(NodeContext node)
     {
         if (node.Mysqld is not { Role: MysqldRole.Following, Status: { ReceiverRunning: true } status })
         {
-            (_owed, IsCatchingUp) = (null, true);
+            _owed = null;
+            IsCatchingUp = true;
             return;
         }
 

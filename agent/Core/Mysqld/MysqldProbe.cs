@@ -30,7 +30,8 @@ internal sealed class MysqldProbe(NodeContext node)
             : default;
         if (phase != _phase)
         {
-            (_phase, _fastUntil) = (phase, node.Now + (node.Timing.Lease * 2));
+            _phase = phase;
+            _fastUntil = node.Now + (node.Timing.Lease * 2);
         }
 
         return node.Now >= _fastUntil ? node.Timing.Probe

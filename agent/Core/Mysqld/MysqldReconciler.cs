@@ -34,7 +34,8 @@ internal sealed class MysqldReconciler(NodeContext node)
         var observed = Observe();
         if (observed != _decidedOn)
         {
-            (_decidedOn, _act) = (observed, MysqldPolicy.Decide(observed));
+            _decidedOn = observed;
+            _act = MysqldPolicy.Decide(observed);
             _surplusSince = _act.Why.Code == "surplus-seen" ? _surplusSince ?? node.Now : null;
             _ackersHoldSince = Fencing.AckersHoldWaitingCommits(observed) ? _ackersHoldSince ?? node.Now : null;
             node.Repairs.Observe(observed);
@@ -140,7 +141,8 @@ internal sealed class MysqldReconciler(NodeContext node)
 
     private bool Do(MysqldAction act)
     {
-        var (mysqld, local) = (node.Mysqld, node.Local);
+        var mysqld = node.Mysqld;
+        var local = node.Local;
         switch (act)
         {
             case MysqldAction.Hold:

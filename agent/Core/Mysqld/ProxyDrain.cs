@@ -107,8 +107,10 @@ internal sealed class ProxyDrain(NodeContext node)
 
         if (_order != order.Key && _proxies.Round is not null)
         {
-            (_order, _hold) = (order.Key, SessionRoute.ShortHold);
-            (_lastHolds, Next) = (0, order.Target);
+            _order = order.Key;
+            _hold = SessionRoute.ShortHold;
+            _lastHolds = 0;
+            Next = order.Target;
             Wait = order.Clients.WaitMilliseconds is null ? DrainWait.Usual : DrainWait.All;
             Enter(Phase.Preparing, order.GiveUp);
         }
@@ -151,7 +153,8 @@ internal sealed class ProxyDrain(NodeContext node)
 
     private void Proceed(DrainOrder order)
     {
-        var (due, late) = (node.Now >= _until, node.Now >= order.GiveUp);
+        var due = node.Now >= _until;
+        var late = node.Now >= order.GiveUp;
         switch (_phase)
         {
             case Phase.Preparing when IsStepDone || due:
@@ -198,6 +201,7 @@ internal sealed class ProxyDrain(NodeContext node)
         }
 
         Round += phase is Phase.Preparing or Phase.Holding or Phase.Released ? 1 : 0;
-        (_phase, _until) = (phase, until);
+        _phase = phase;
+        _until = until;
     }
 }

@@ -27,7 +27,8 @@ internal sealed class ReplicationReachability(NodeContext node)
     {
         if (!IsWanted())
         {
-            (Reached, _underWay) = (null, 0);
+            Reached = null;
+            _underWay = 0;
             return;
         }
 

@@ -95,7 +95,8 @@ internal sealed class SettingsReconciler(NodeContext node)
     public void Advance()
     {
         PinCollation();
-        var (wanted, local) = (Wanted, node.Local.Settings);
+        var wanted = Wanted;
+        var local = node.Local.Settings;
         _tracker.ResetIfRestarted(node.Mysqld.Stops);
         if (!MayBeSet() || (wanted.Version > 0 && wanted.Version == local.Refused) || !_tracker.IsDue(wanted, node.Now))
         {
@@ -144,7 +145,8 @@ internal sealed class SettingsReconciler(NodeContext node)
             return true;
         }
 
-        var (pending, problems) = (_tracker.PendingRestart, _tracker.Problems);
+        var pending = _tracker.PendingRestart;
+        var problems = _tracker.Problems;
         if (!_tracker.Ended(done.Id, done.Result, node.Local.Settings.Begun, node.Now + (node.Timing.Lease * 10)))
         {
             return false;

@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class SettingsTracker
 {
-    private long _life = -1;
+    private long _mysqldRun = -1;
     private long? _tried;
     private SettingsTaken? _done;
     private (long Id, SettingsTaken Wanted)? _underWay;
@@ -26,13 +26,18 @@ internal sealed class SettingsTracker
     public long? Version => _done?.Version;
 
     /// <summary>After a restart of mysqld, settings that were changed at runtime are gone, and so are pending ones.</summary>
-    /// <param name="life">A number that changes with each start of mysqld.</param>
-    public void ResetIfRestarted(long life)
+    /// <param name="mysqldRun">A number that changes with each start of mysqld.</param>
+    public void ResetIfRestarted(long mysqldRun)
     {
-        if (life != _life)
+        if (mysqldRun != _mysqldRun)
         {
-            (_life, _tried, _done, _underWay) = (life, null, null, null);
-            (PendingRestart, Problems, RetryAt) = ([], [], Instant.Never);
+            _mysqldRun = mysqldRun;
+            _tried = null;
+            _done = null;
+            _underWay = null;
+            PendingRestart = [];
+            Problems = [];
+            RetryAt = Instant.Never;
         }
     }
 
@@ -41,8 +46,11 @@ internal sealed class SettingsTracker
     /// <summary>There was nothing to change.</summary>
     public void Done(SettingsTaken wanted)
     {
-        (_done, _tried) = (wanted, wanted.Version);
-        (PendingRestart, Problems, RetryAt) = ([], [], Instant.Never);
+        _done = wanted;
+        _tried = wanted.Version;
+        PendingRestart = [];
+        Problems = [];
+        RetryAt = Instant.Never;
     }
 
     public void Began(long id, SettingsTaken wanted) => (_underWay, _tried) = ((id, wanted), wanted.Version);
@@ -58,7 +66,8 @@ internal sealed class SettingsTracker
         _underWay = null;
         if (result.Failure is { } failure)
         {
-            (Problems, RetryAt) = ([failure], retryAt);
+            Problems = [failure];
+            RetryAt = retryAt;
             return true;
         }
 
@@ -67,7 +76,8 @@ internal sealed class SettingsTracker
         PendingRestart =
             [.. result.AtStartOnly.Where(k => ended.Wanted.Values.GetValueOrDefault(k) != begun.Values.GetValueOrDefault(k))
                 .Order(StringComparer.Ordinal)];
-        (Problems, RetryAt) = (result.NotTaken, result.NotTaken.IsEmpty ? Instant.Never : retryAt);
+        Problems = result.NotTaken;
+        RetryAt = result.NotTaken.IsEmpty ? Instant.Never : retryAt;
         return true;
     }
 }

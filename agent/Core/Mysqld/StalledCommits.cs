@@ -18,7 +18,8 @@ internal sealed class StalledCommits(TimeSpan timeout)
         _same = _same.Minus(_same.Minus(underWay));
         if (_same.IsEmpty)
         {
-            (_same, _since) = (underWay, now);
+            _same = underWay;
+            _since = now;
         }
     }
 }

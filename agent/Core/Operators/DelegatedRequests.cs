@@ -36,7 +36,9 @@ internal sealed class DelegatedRequests(NodeContext node)
 
     public void Requested(NodeId from, ForwardedRequest ask, bool mayWait)
     {
-        var (observed, entry, epoch) = (node.Observer.Observe(), node.Audit.EntryOf(from, ask), node.CurrentEpoch);
+        var observed = node.Observer.Observe();
+        var entry = node.Audit.EntryOf(from, ask);
+        var epoch = node.CurrentEpoch;
         var wanted = (ask.Request as ConfigRequest)?.Set ?? SettingValues.Empty;
         var held = wanted.Where(s => node.Options.SettingHolds(s.Key, s.Value)).Select(s => s.Key).ToImmutableArray();
         ask = held.IsEmpty ? ask : ask with { Request = (ConfigRequest)ask.Request with { Set = wanted.RemoveRange(held) } };
@@ -67,8 +69,8 @@ internal sealed class DelegatedRequests(NodeContext node)
         }
 
         // The answer names everything that is wrong, so a server checks the rest of the change too.
-        var askable = ask.Request is ConfigRequest change && !against.IsEmpty ? SettingsPolicy.Askable(change, against) : null;
-        if (!against.IsEmpty && askable is null)
+        var checkable = ask.Request is ConfigRequest change && !against.IsEmpty ? SettingsPolicy.StillCheckable(change, against) : null;
+        if (!against.IsEmpty && checkable is null)
         {
             Refuse(call, against);
             return;
@@ -79,7 +81,7 @@ internal sealed class DelegatedRequests(NodeContext node)
         {
             case ConfigRequest config:
                 _open[token] = call with { Against = against };
-                var set = askable ?? SettingValues.Ordered(config.Set ?? SettingValues.Empty);
+                var set = checkable ?? SettingValues.Ordered(config.Set ?? SettingValues.Empty);
                 var all = node.State.Settings.Values.RemoveRange(config.Unset ?? []).SetItems(set);
                 node.Send(SettingsPolicy.TrialNode(observed)!.Value, new SettingsTrial(token, set, all));
                 break;
@@ -116,7 +118,8 @@ internal sealed class DelegatedRequests(NodeContext node)
             return;
         }
 
-        var (set, unset) = (SettingValues.Ordered(config.Set ?? SettingValues.Empty), (ImmutableArray<string>)[.. config.Unset ?? []]);
+        var set = SettingValues.Ordered(config.Set ?? SettingValues.Empty);
+        var unset = (ImmutableArray<string>)[.. config.Unset ?? []];
         var what = $"version {node.State.Settings.Version + 1} of the configuration: {SettingValues.Describe(set, unset)}"
             + (call.Held.IsEmpty ? "" : $"; already as requested: {string.Join(", ", call.Held)}")
             + (tried.AtStartOnly.IsEmpty
@@ -153,7 +156,8 @@ internal sealed class DelegatedRequests(NodeContext node)
             return;
         }
 
-        (Restarted, RestartedLeading) = (restart.Token, restart.Leading ? restart.Epoch : RestartedLeading);
+        Restarted = restart.Token;
+        RestartedLeading = restart.Leading ? restart.Epoch : RestartedLeading;
         if (node.Local.Settings.TriedAgain() is var again && again != node.Local.Settings)
         {
             node.KeepLocal(node.Local with { Settings = again });

@@ -6,25 +6,37 @@ namespace MySqlHa.Core;
 /// <summary>Refuses a requested failover that cannot be carried out.</summary>
 internal static class FailoverRequests
 {
-    public static Reason? Refusal(ControllerInput seen, FailoverRequest request)
+    public static Reason? Refusal(ControllerInput input, FailoverRequest request)
     {
         if (request.To is not { } to)
         {
             return request.AcceptDataLoss
-                ? new Reason("no-target", "data loss can be accepted only for a named node: name the node that should lead")
+                ? new Reason(
+                    "no-target",
+                    "data loss can be accepted only for a named node: name the node that should lead")
                 : null;
         }
 
-        var (name, report) = (seen.State.Members.GetValueOrDefault(to)?.Name ?? to.Short, seen.Reports.GetValueOrDefault(to));
-        return !seen.Voters.Contains(to) ? new Reason("not-a-voter", $"{name} is not a voter of this cluster; choose a voter")
-            : (request.AcceptDataLoss, report) switch
-            {
-                (true, null) => new Reason("not-heard", $"{name} is not heard; start it, or choose another node"),
-                (true, { CannotStart: true }) => new Reason("mysqld-down", $"the mysqld of {name} does not start; choose another node"),
-                (false, { Defect: { Differs: true } defect }) => new Reason(
-                    "differs-from-leader",
-                        $"data would be lost if {name} led ({defect.What}); choose another node, or add --accept-data-loss"),
-                _ => null,
-            };
+        var name = input.State.Members.GetValueOrDefault(to)?.Name ?? to.Short;
+        var report = input.Reports.GetValueOrDefault(to);
+        if (!input.Voters.Contains(to))
+        {
+            return new Reason(
+                "not-a-voter", $"{name} is not a voter of this cluster; choose a voter");
+        }
+
+        return (request.AcceptDataLoss, report) switch
+        {
+            (true, null) =>
+                new Reason("not-heard", $"{name} is not heard; start it, or choose another node"),
+            (true, { CannotStart: true }) =>
+                new Reason(
+                    "mysqld-down", $"the mysqld of {name} does not start; choose another node"),
+            (false, { Defect: { Differs: true } defect }) => new Reason(
+                "differs-from-leader",
+                $"data would be lost if {name} led ({defect.What}); choose another node,"
+                    + " or add --accept-data-loss"),
+            _ => null,
+        };
     }
 }

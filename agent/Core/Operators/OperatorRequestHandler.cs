@@ -24,15 +24,15 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
 
     /// <summary>Handles a request: returns an answer, or the command to propose (null: none), and then the answer follows later.</summary>
     public (OperatorAnswer? AtOnce, ClusterCommand? Command) Handle(
-        Instant now, NodeId origin, long callId, OperatorRequest request, ControllerInput seen, AuditEntry? entry)
+        Instant now, NodeId origin, long callId, OperatorRequest request, ControllerInput input, AuditEntry? entry)
     {
-        var epoch = seen.State.Current?.Number ?? 0;
+        var epoch = input.State.Current?.Number ?? 0;
         if (request.SeenEpoch != 0 && request.SeenEpoch != epoch && rules.CheckSeenEpoch)
         {
             return (Refused("other-epoch", $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}"), null);
         }
 
-        if (SingleVoterRules.Against(seen, request) is { } alone)
+        if (SingleVoterRules.Against(input, request) is { } alone)
         {
             return (Refused([alone]), null);
         }
@@ -41,34 +41,34 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         OperatorAnswer? whenDone = null;
         switch (request)
         {
-            case PlanSwitchoverRequest wish:
-                (whenDone, command) = HandlePlan(wish, seen);
+            case PlanSwitchoverRequest planRequest:
+                (whenDone, command) = HandlePlan(planRequest, input);
                 break;
             case CancelSwitchoverRequest:
-                (whenDone, command) = HandleCancel(seen);
+                (whenDone, command) = HandleCancel(input);
                 break;
             case DrillRequest drill:
-                var against = DrillPolicy.Refusals(seen);
+                var against = DrillPolicy.Refusals(input);
                 if (!against.IsEmpty || drill.DryRun)
                 {
-                    return (against.IsEmpty ? DrillPolicy.WhatWouldHappen(seen) : Refused(against), null);
+                    return (against.IsEmpty ? DrillPolicy.WhatWouldHappen(input) : Refused(against), null);
                 }
 
                 break;
             case SwitchoverRequest or StepDownRequest or SwitchoverCheckRequest:
                 var target = request switch
                 {
-                    SwitchoverRequest wish => wish.To,
-                    SwitchoverCheckRequest wish => wish.To,
+                    SwitchoverRequest switchover => switchover.To,
+                    SwitchoverCheckRequest check => check.To,
                     _ => null,
                 };
-                var refusals = ControllerPolicy.SwitchoverRefusals(seen, target);
+                var refusals = ControllerPolicy.SwitchoverRefusals(input, target);
                 if (!refusals.IsEmpty)
                 {
                     return (Refused(refusals), null);
                 }
 
-                var leading = seen.Reports.GetValueOrDefault(seen.State.Current!.Leader);
+                var leading = input.Reports.GetValueOrDefault(input.State.Current!.Leader);
                 var clients = leading?.Clients ?? [];
                 if (request is SwitchoverCheckRequest && clients.Any(c => c.KeepsWritable))
                 {
@@ -79,38 +79,39 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
 
                 if (request is SwitchoverCheckRequest)
                 {
-                    var able = ControllerPolicy.SwitchoverTargets(seen).Where(n => target is null || n == target);
-                    var names = string.Join(" or ", able.Select(n => Name(seen.State, n)));
+                    var able = ControllerPolicy.SwitchoverTargets(input).Where(n => target is null || n == target);
+                    var names = string.Join(" or ", able.Select(n => Name(input.State, n)));
                     var verdict = leading?.Pinned is null ? "nothing is in the way" : "possible, but clients would get errors";
                     return (Done("can-switch-over", $"{verdict}: {names} would lead epoch {epoch + 1}. Nothing was changed"
                         + Readers.DescribeImpact(clients) + (leading?.Pinned is { } pinned ? $". {pinned}" : "")), null);
                 }
 
                 var cause = request is StepDownRequest ? "an operator asked the leader to step down" : "an operator asked for a switchover";
-                var start = ControllerPolicy.SwitchoverTo(seen, seen.State.Current!, target, cause);
+                var start = ControllerPolicy.SwitchoverTo(input, input.State.Current!, target, cause);
                 command = start with { Clients = ClientGrace.Of(request) };
                 break;
             case PauseRequest pause:
                 command = new SetPaused(pause.Paused);
                 break;
             case MaintenanceRequest { ForMilliseconds: null } over:
-                if (!seen.State.Maintenance.TryGetValue(over.Node, out var ending))
+                if (!input.State.Maintenance.TryGetValue(over.Node, out var ending))
                 {
-                    return (Refused("not-in-maintenance", $"{Name(seen.State, over.Node)} is not in maintenance"), null);
+                    return (Refused("not-in-maintenance", $"{Name(input.State, over.Node)} is not in maintenance"), null);
                 }
 
                 command = new EndMaintenance(over.Node, ending.Until, "an operator ended it");
                 break;
-            case MaintenanceRequest { ForMilliseconds: { } time } wish:
-                var wrong = OperatorPreferences.Refusals(seen, wish.Node, time);
+            case MaintenanceRequest { ForMilliseconds: { } time } begin:
+                var wrong = OperatorPreferences.Refusals(input, begin.Node, time);
                 if (!wrong.IsEmpty)
                 {
                     return (Refused(wrong), null);
                 }
 
-                command = new BeginMaintenance(wish.Node, new Maintenance(seen.WallClock, seen.WallClock + time, wish.Reason ?? ""));
+                command = new BeginMaintenance(
+                    begin.Node, new Maintenance(input.WallClock, input.WallClock + time, begin.Reason ?? ""));
                 break;
-            case FailoverRequest failover when FailoverRequests.Refusal(seen, failover) is { } refusal:
+            case FailoverRequest failover when FailoverRequests.Refusal(input, failover) is { } refusal:
                 return (Refused([refusal]), null);
             case FailoverRequest failover:
                 Failover = (epoch, "an operator asked for a failover", failover.To, failover.AcceptDataLoss ? failover.To : null);
@@ -121,7 +122,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 command = new SetVotersTarget(voters.Count);
                 break;
             case RemoveRequest remove:
-                var needed = ControllerPolicy.RemoveRefusals(seen, remove.Node);
+                var needed = ControllerPolicy.RemoveRefusals(input, remove.Node);
                 if (!needed.IsEmpty)
                 {
                     return (Refused(needed), null);
@@ -129,19 +130,19 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
 
                 if (remove.DryRun)
                 {
-                    var first = seen.State.Current?.Leader != remove.Node ? ""
+                    var first = input.State.Current?.Leader != remove.Node ? ""
                         : "; it leads, and another node takes over first"
-                            + (seen.Reports.GetValueOrDefault(remove.Node)?.Clients.RemoveAll(c => c.IsPrepared())
+                            + (input.Reports.GetValueOrDefault(remove.Node)?.Clients.RemoveAll(c => c.IsPrepared())
                                 is { IsEmpty: false } busy
                             ? $" and waits for clients: {Readers.Named(busy)}" : "");
-                    return (Done("can-remove", $"nothing is in the way: {Name(seen.State, remove.Node)} would be removed{first}."
+                    return (Done("can-remove", $"nothing is in the way: {Name(input.State, remove.Node)} would be removed{first}."
                         + " Nothing was changed"), null);
                 }
 
                 command = new StartLeaving(new Departure(remove.Node, Stays: false, "an operator removed it"));
                 break;
             case AddRequest add:
-                var unwelcome = VotePreferences.AddRefusals(seen, add);
+                var unwelcome = VotePreferences.AddRefusals(input, add);
                 if (!unwelcome.IsEmpty)
                 {
                     return (Refused(unwelcome), null);
@@ -149,19 +150,19 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
 
                 break;
             case VotingRequest vote:
-                var impossible = VotePreferences.Refusals(seen, vote.Node, vote.Votes);
+                var impossible = VotePreferences.Refusals(input, vote.Node, vote.Votes);
                 if (!impossible.IsEmpty)
                 {
                     return (Refused(impossible), null);
                 }
 
-                command = new SetMember(seen.State.Members[vote.Node] with { Votes = vote.Votes });
+                command = new SetMember(input.State.Members[vote.Node] with { Votes = vote.Votes });
                 break;
             case RollingRequest or RebootRequest or StopRollingRequest:
-                (whenDone, command) = RollingRequests.Handle(request, seen, origin, callId, entry);
+                (whenDone, command) = RollingRequests.Handle(request, input, origin, callId, entry);
                 break;
             case UpgradeRequest upgrade:
-                (whenDone, command) = UpgradeRequests.Handle(upgrade, seen);
+                (whenDone, command) = UpgradeRequests.Handle(upgrade, input);
                 break;
             default:
                 return (Refused("unknown-verb", $"the controller does not know the request {request.GetType().Name}"), null);
@@ -181,20 +182,21 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
     public static TimeSpan WaitOf(OperatorRequest request) => IInterruptsClients.DelayOf(request)
         + (request is SwitchoverRequest { Force: true } or StepDownRequest { Force: true } ? TimeSpan.FromSeconds(60) : TimeSpan.Zero);
 
-    private static (OperatorAnswer Answer, PlanSwitchover? Command) HandlePlan(PlanSwitchoverRequest wish, ControllerInput seen)
+    private static (OperatorAnswer Answer, PlanSwitchover? Command) HandlePlan(PlanSwitchoverRequest request, ControllerInput input)
     {
         var furthest = (long)PlanPolicy.Furthest.TotalMilliseconds;
-        var at = wish.At?.ToUnixTimeMilliseconds() ?? (seen.WallClock + Math.Clamp(wish.InMilliseconds ?? 0, 0, furthest + 1));
-        var refusals = PlanPolicy.Refusals(seen, wish.To, at);
-        var now = refusals.Any(r => r.Code == "no-leader") ? [] : ControllerPolicy.SwitchoverRefusals(seen, wish.To);
-        if (!refusals.IsEmpty || (wish.DryRun && !now.IsEmpty))
+        var at = request.At?.ToUnixTimeMilliseconds()
+            ?? (input.WallClock + Math.Clamp(request.InMilliseconds ?? 0, 0, furthest + 1));
+        var refusals = PlanPolicy.Refusals(input, request.To, at);
+        var now = refusals.Any(r => r.Code == "no-leader") ? [] : ControllerPolicy.SwitchoverRefusals(input, request.To);
+        if (!refusals.IsEmpty || (request.DryRun && !now.IsEmpty))
         {
-            return (Refused(wish.DryRun ? [.. refusals.Concat(now).DistinctBy(r => r.Code)] : refusals), null);
+            return (Refused(request.DryRun ? [.. refusals.Concat(now).DistinctBy(r => r.Code)] : refusals), null);
         }
 
-        var plan = new PlannedSwitchover(seen.State.Current!.Leader, wish.To, at, seen.WallClock);
-        var what = PlanPolicy.Describe(seen.State, plan);
-        if (wish.DryRun)
+        var plan = new PlannedSwitchover(input.State.Current!.Leader, request.To, at, input.WallClock);
+        var what = PlanPolicy.Describe(input.State, plan);
+        if (request.DryRun)
         {
             return (Done("can-be-planned", $"nothing is in the way of {what} now. Nothing was changed"), null);
         }
@@ -203,31 +205,31 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         return (Done("planned", $"{what} is planned{hint}"), new PlanSwitchover(plan));
     }
 
-    private static (OperatorAnswer Answer, ClusterCommand? Command) HandleCancel(ControllerInput seen)
+    private static (OperatorAnswer Answer, ClusterCommand? Command) HandleCancel(ControllerInput input)
     {
         const string Why = "an operator cancelled it";
-        var current = seen.State.Current;
-        if (seen.State.Switchover is { } begun && begun.Epoch == current?.Number)
+        var current = input.State.Current;
+        if (input.State.Switchover is { } begun && begun.Epoch == current?.Number)
         {
-            if (current.Closed || seen.Reports.GetValueOrDefault(current.Leader)?.Released >= current.Number)
+            if (current.Closed || input.Reports.GetValueOrDefault(current.Leader)?.Released >= current.Number)
             {
                 return (TooLate(), null);
             }
 
             return begun.Target == current.Leader
                 ? (Refused("change-of-members", "the cluster only changes which followers' acknowledgements count; the leader stays"), null)
-                : (Done("cancelled", $"the switchover is cancelled; {Name(seen.State, current.Leader)} remains leader"),
-                    new DropSwitchover(begun.Epoch, Why) { When = seen.WallClock, Cancelled = true });
+                : (Done("cancelled", $"the switchover is cancelled; {Name(input.State, current.Leader)} remains leader"),
+                    new DropSwitchover(begun.Epoch, Why) { When = input.WallClock, Cancelled = true });
         }
 
-        if (seen.State.HandingOver() is not null)
+        if (input.State.HandingOver() is not null)
         {
             return (TooLate(), null);
         }
 
-        return seen.State.Plan is { } plan
-            ? (Done("cancelled", $"{PlanPolicy.Describe(seen.State, plan)} is cancelled"),
-                new DropPlan(plan, Why, seen.WallClock) { Cancelled = true })
+        return input.State.Plan is { } plan
+            ? (Done("cancelled", $"{PlanPolicy.Describe(input.State, plan)} is cancelled"),
+                new DropPlan(plan, Why, input.WallClock) { Cancelled = true })
             : (Refused("nothing-to-cancel", "no switchover is planned or under way"), null);
     }
 
@@ -314,7 +316,9 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
 
     private static OperatorAnswer? Outcome(Call call, ClusterState state, bool leaderLeadsOn)
     {
-        var (request, epoch, current) = (call.Request, call.Epoch, state.Current);
+        var request = call.Request;
+        var epoch = call.Epoch;
+        var current = state.Current;
         switch (request)
         {
             case PauseRequest pause when state.Paused == pause.Paused:
@@ -324,12 +328,14 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case MaintenanceRequest { ForMilliseconds: null } over:
                 return state.Maintenance.ContainsKey(over.Node) ? null
                     : Done("maintenance-over", $"the maintenance of {Name(state, over.Node)} is over");
-            case MaintenanceRequest wish when call.Command is BeginMaintenance { Maintenance: var maintenance }:
-                return state.Maintenance.GetValueOrDefault(wish.Node) != maintenance ? null
-                    : current is not { Closed: false } || current.Leader != wish.Node
-                        ? Done("maintenance", $"{Name(state, wish.Node)} is in maintenance until {PlanPolicy.Text(maintenance.Until)}")
+            case MaintenanceRequest begin when call.Command is BeginMaintenance { Maintenance: var maintenance }:
+                return state.Maintenance.GetValueOrDefault(begin.Node) != maintenance ? null
+                    : current is not { Closed: false } || current.Leader != begin.Node
+                        ? Done(
+                            "maintenance", $"{Name(state, begin.Node)} is in maintenance until {PlanPolicy.Text(maintenance.Until)}")
                     : state.SwitchoverDropped.Length > 0
-                        ? Refused("leads-on", $"{Name(state, wish.Node)} is in maintenance, but still leads: {state.SwitchoverDropped}")
+                        ? Refused(
+                            "leads-on", $"{Name(state, begin.Node)} is in maintenance, but still leads: {state.SwitchoverDropped}")
                     : null;
             case PlanSwitchoverRequest when call.Command is PlanSwitchover { Plan: var plan }:
                 return state.Plan == plan ? call.WhenDone

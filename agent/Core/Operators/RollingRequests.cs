@@ -10,25 +10,29 @@ internal static class RollingRequests
     /// The answer, and the command to propose; without a command the answer is due at once, otherwise when the command is applied.
     /// </summary>
     public static (OperatorAnswer Answer, SetRolling? Command) Handle(
-        OperatorRequest request, ControllerInput seen, NodeId origin, long callId, AuditEntry? entry)
+        OperatorRequest request,
+        ControllerInput input,
+        NodeId origin,
+        long callId,
+        AuditEntry? entry)
     {
         var grace = ClientGrace.Of(request);
         var begun = new RollingRestart
         {
-            Revision = (seen.State.Rolling?.Revision ?? 0) + 1,
-            At = seen.WallClock,
+            Revision = (input.State.Rolling?.Revision ?? 0) + 1,
+            At = input.WallClock,
             By = entry?.Caller.Name ?? "",
             All = request is RollingRequest { All: true } or RebootRequest { All: true },
             Clients = grace == ClientGrace.None ? null : grace,
-            Driver = seen.Self,
+            Driver = input.Self,
             Via = origin,
             Call = callId,
         };
         return request switch
         {
-            RollingRequest wish => Restart(wish, seen, begun),
-            RebootRequest wish => Reboot(wish, seen, begun),
-            _ => Cancel(seen.State.Rolling),
+            RollingRequest restart => Restart(restart, input, begun),
+            RebootRequest reboot => Reboot(reboot, input, begun),
+            _ => Cancel(input.State.Rolling),
         };
     }
 
@@ -47,50 +51,69 @@ internal static class RollingRequests
         }
 
         var endsNow = rolling.UnderWay is null or { Reboot.Stage: not RebootStage.Ordered };
-        var answer = OperatorRequestHandler.Done("cancelled", endsNow ? $"{it} ends" : $"{it} ends after the current step");
-        var stopping = rolling with { Revision = rolling.Revision + 1, Stopping = new Reason("cancelled", "an operator cancelled it") };
+        var answer = OperatorRequestHandler.Done(
+            "cancelled", endsNow ? $"{it} ends" : $"{it} ends after the current step");
+        var stopping = rolling with
+        {
+            Revision = rolling.Revision + 1,
+            Stopping = new Reason("cancelled", "an operator cancelled it"),
+        };
         return (answer, new SetRolling(stopping, $"an operator cancelled {it}: it ends after the current step"));
     }
 
-    private static (OperatorAnswer, SetRolling?) Reboot(RebootRequest wish, ControllerInput seen, RollingRestart begun)
+    private static (OperatorAnswer, SetRolling?) Reboot(
+        RebootRequest request, ControllerInput input, RollingRestart begun)
     {
-        var timeout = wish.TimeoutMilliseconds ?? (long)RebootRequest.UsualTimeout.TotalMilliseconds;
-        var rolling = begun with { Reboot = new RebootRun(timeout, wish.InterruptWrites, InWindow: false) };
-        var refusals = RebootConditions.AgainstBeginning(seen, rolling);
+        var timeout = request.TimeoutMilliseconds
+            ?? (long)RebootRequest.UsualTimeout.TotalMilliseconds;
+        var rolling = begun with
+        {
+            Reboot = new RebootRun(timeout, request.InterruptWrites, InWindow: false),
+        };
+        var refusals = RebootConditions.AgainstBeginning(input, rolling);
         if (!refusals.IsEmpty)
         {
             return (OperatorRequestHandler.Refused(refusals), null);
         }
 
-        var order = RebootConditions.Order(seen, rolling);
+        var order = RebootConditions.Order(input, rolling);
         if (order.IsEmpty)
         {
             return (OperatorRequestHandler.Done("nothing-waits", "no machine needs a reboot; --all reboots them anyway"), null);
         }
 
-        var names = $"in this order: {RollingPolicy.Names(seen, all: true, order)}";
-        return wish.DryRun ? (OperatorRequestHandler.Done("can-roll", $"would be rebooted, {names}"), null) : Begin(rolling, names);
+        var names = $"in this order: {RollingPolicy.Names(input, all: true, order)}";
+        return request.DryRun
+            ? (OperatorRequestHandler.Done("can-roll", $"would be rebooted, {names}"), null)
+            : Begin(rolling, names);
     }
 
-    private static (OperatorAnswer, SetRolling?) Restart(RollingRequest wish, ControllerInput seen, RollingRestart begun)
+    private static (OperatorAnswer, SetRolling?) Restart(
+        RollingRequest request, ControllerInput input, RollingRestart begun)
     {
-        var refusals = RollingPolicy.Refusals(seen, wish.All);
+        var refusals = RollingPolicy.Refusals(input, request.All);
         if (!refusals.IsEmpty)
         {
             return (OperatorRequestHandler.Refused(refusals), null);
         }
 
-        var order = RollingPolicy.Order(seen, wish.All, []);
-        var known = RollingPolicy.AsFarAsKnown(seen, wish.All);
-        if (order.IsEmpty && (wish.DryRun || !RollingPolicy.AwaitsReports(seen, wish.All)))
+        var order = RollingPolicy.Order(input, request.All, []);
+        var known = RollingPolicy.AsFarAsKnown(input, request.All);
+        if (order.IsEmpty && (request.DryRun || !RollingPolicy.AwaitsReports(input, request.All)))
         {
             return (OperatorRequestHandler.Done("nothing-waits", $"nothing waits for a restart{known}"), null);
         }
 
-        var names = order.IsEmpty ? $"those that wait{known}" : $"in this order: {RollingPolicy.Names(seen, wish.All, order)}";
+        var names = order.IsEmpty
+            ? $"those that wait{known}"
+            : $"in this order: {RollingPolicy.Names(input, request.All, order)}";
         var busy = string.Concat(order.Select(m =>
-            seen.Reports.GetValueOrDefault(m)?.AtWork is { } atWork ? $". Busy on {seen.State.NameOf(m)}: {atWork}" : ""));
-        return wish.DryRun ? (OperatorRequestHandler.Done("can-roll", $"would be restarted, {names}{busy}"), null) : Begin(begun, names);
+            input.Reports.GetValueOrDefault(m)?.AtWork is { } atWork
+                ? $". Busy on {input.State.NameOf(m)}: {atWork}"
+                : ""));
+        return request.DryRun
+            ? (OperatorRequestHandler.Done("can-roll", $"would be restarted, {names}{busy}"), null)
+            : Begin(begun, names);
     }
 
     private static (OperatorAnswer, SetRolling?) Begin(RollingRestart rolling, string names)

@@ -15,7 +15,9 @@ internal sealed class AuditViews(NodeContext node)
     {
         if (node.State.Audit != _shown || node.State.Removed.Count != _removed)
         {
-            (_shown, _removed, _views) = (node.State.Audit, node.State.Removed.Count, [.. node.State.Audit.Select(ViewOf)]);
+            _shown = node.State.Audit;
+            _removed = node.State.Removed.Count;
+            _views = [.. node.State.Audit.Select(ViewOf)];
         }
 
         return _views;

@@ -17,7 +17,9 @@ internal sealed class ClientRouting(NodeContext node)
     public ClientRoutes Routes { get; private set; } = ClientRoutes.None;
 
     /// <summary>There has been no leader for so long that data on followers is older than the limit allows.</summary>
-    private bool LeaderlessForLong => Routes is { Writer: null, Readers.Length: > 0 } && node.Now - _writerSeen > node.Options.MostLag;
+    private bool LeaderlessForLong =>
+        Routes is { Writer: null, Readers.Length: > 0 }
+        && node.Now - _writerSeen > node.Options.MostLag;
 
     private bool IsLinked => node.State.Link?.KeepsClusterReadOnly() == true;
 
@@ -32,12 +34,15 @@ internal sealed class ClientRouting(NodeContext node)
             _writerSeen = node.Now;
         }
 
-        if (ReferenceEquals(_basis.State, node.State) && ReferenceEquals(_basis.Reports, reports) && !_membersChanged && !LeaderlessForLong)
+        var sameBasis = ReferenceEquals(_basis.State, node.State)
+            && ReferenceEquals(_basis.Reports, reports);
+        if (sameBasis && !_membersChanged && !LeaderlessForLong)
         {
             return;
         }
 
-        (_basis, _membersChanged) = ((node.State, reports), false);
+        _basis = (node.State, reports);
+        _membersChanged = false;
         node.Switchover.ChooseSuccessor(reports);
         var routes = IsLinked ? RoutesOf(node.State.Link!) : RoutesBy(reports);
         if (!routes.Equals(Routes))
@@ -49,7 +54,12 @@ internal sealed class ClientRouting(NodeContext node)
 
     public SessionRoute ForSessions() => node.State.Current is not { } epoch
         ? SessionRoute.None
-        : new SessionRoute(node.State.ClusterId, epoch.Number, epoch.Closed, epoch.Established, IsLinked ? null : Routes.Writer)
+        : new SessionRoute(
+            node.State.ClusterId,
+            epoch.Number,
+            epoch.Closed,
+            epoch.Established,
+            IsLinked ? null : Routes.Writer)
         {
             Step = node.Drain.Step,
             Wait = node.Drain.Wait,
@@ -60,58 +70,98 @@ internal sealed class ClientRouting(NodeContext node)
         };
 
     /// <summary>R21: clients use the source, whatever happens to the cluster's epochs, and wait while the direction changes.</summary>
-    private static ClientRoutes RoutesOf(LinkRecord link) => LinkPolicy.IsChanging(link) ? ClientRoutes.None
-        : new ClientRoutes(long.MaxValue, link.Source.AsTarget(), [], [default]);
+    private static ClientRoutes RoutesOf(LinkRecord link) =>
+        LinkPolicy.IsChanging(link)
+            ? ClientRoutes.None
+            : new ClientRoutes(long.MaxValue, link.Source.AsTarget(), [], [default]);
 
     private ClientRoutes RoutesBy(ImmutableSortedDictionary<NodeId, MemberReport> reports)
     {
         var open = node.State.Current is { Closed: false } current ? current : null;
         var leader = open is null ? null : reports.GetValueOrDefault(open.Leader);
         var stopped = leader is { Demoted: true };
-        var writable = leader is { Leading: true, Status.Writable: true } && leader.RoleEpoch == open!.Number && Serves(leader)
-            && !(node.State.Link is not null && leader.Status.ReadOnlyToClients);
-        var writer = writable ? Target(leader!.Node) : node.Options.Rules.RouteOnlyToLeader ? null : Routes.Writer;
+        var formerWriter = node.Options.Rules.RouteOnlyToLeader ? null : Routes.Writer;
+        var takesWrites = leader is not null && TakesWrites(leader, open!);
+        var writer = takesWrites ? Target(leader!.Node) : formerWriter;
+        var opensSoon = writer is null && !stopped && leader is not null && Serves(leader);
+        var keepsReaders = !node.Options.Rules.UpdateReaders && Routes.Readers.Length > 0;
         return new ClientRoutes(
             stopped ? 0 : open?.Number ?? 0,
             writer,
-            !node.Options.Rules.UpdateReaders && Routes.Readers.Length > 0 ? Routes.Readers : Readers(reports, open, writer),
+            keepsReaders ? Routes.Readers : Readers(reports, open, writer),
             [.. node.Reports.All.Keys.Where(KeepsItsReaders).Order()])
         {
-            Next = writer is null && !stopped && leader is not null && Serves(leader) ? Target(leader.Node) : null,
+            Next = opensSoon ? Target(leader!.Node) : null,
             Successor = node.Switchover.Successor is { } successor ? Target(successor.Node) : null,
             SuccessorEpoch = node.Switchover.Successor?.Epoch + 1 ?? 0,
         };
     }
 
+    private bool TakesWrites(MemberReport leader, EpochRecord open)
+    {
+        var isClosedByLink = node.State.Link is not null
+            && leader is { Status.ReadOnlyToClients: true };
+        return HandOverPolicy.Leads(leader, open) && Serves(leader) && !isClosedByLink;
+    }
+
     private ImmutableArray<RouteTarget> Readers(
-        ImmutableSortedDictionary<NodeId, MemberReport> reports, EpochRecord? open, RouteTarget? writer)
+        ImmutableSortedDictionary<NodeId, MemberReport> reports,
+        EpochRecord? open,
+        RouteTarget? writer)
     {
         var unbounded = writer is null && node.Now - _writerSeen <= node.Options.MostLag;
-        var readers = reports.Values.Where(r => node.IsMember(r.Node) && Serves(r) && MayBeRead(r, unbounded))
-            .Select(r => Target(r.Node)).OfType<RouteTarget>().ToImmutableArray();
+        var readers = reports.Values
+            .Where(r => node.IsMember(r.Node) && Serves(r) && MayBeRead(r, unbounded))
+            .Select(r => Target(r.Node))
+            .OfType<RouteTarget>()
+            .ToImmutableArray();
         // A single node, or one that others have only just joined, has no other copy yet, so clients read from the leader.
-        return readers.IsEmpty && writer is not null && open is { AcksNeeded: 0 } ? [writer] : readers;
+        return readers.IsEmpty && writer is not null && open is { AcksNeeded: 0 }
+            ? [writer]
+            : readers;
     }
 
     /// <summary>
     /// Whether clients may keep reading from a member whose agent is silent. The agent may come back soon, and its mysqld serves meanwhile.
     /// If gossip considers the member dead, they may not.
     /// </summary>
-    private bool KeepsItsReaders(NodeId member) => node.IsMember(member) && !node.State.Maintenance.ContainsKey(member)
-        && node.Reports.Of(member) is ({ Defect: null } or { Leading: true }) and var report && Serves(report)
-        && node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
+    private bool KeepsItsReaders(NodeId member)
+    {
+        if (!node.IsMember(member) || node.State.Maintenance.ContainsKey(member))
+        {
+            return false;
+        }
 
-    private static bool Serves(MemberReport report) => report is { Mysqld: MysqldState.Running, Status.OfflineMode: false };
+        if (node.Reports.Of(member) is not { } report || !Serves(report))
+        {
+            return false;
+        }
+
+        var hasValidRows = report.Defect is null || report.Leading;
+        return hasValidRows
+            && node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
+    }
+
+    private static bool Serves(MemberReport report) =>
+        report is { Mysqld: MysqldState.Running, Status.OfflineMode: false };
 
     /// <param name="report">The report of a running server.</param>
     /// <param name="unbounded">The leader is changing, so receivers wait, and no server has newer data.</param>
-    private bool MayBeRead(MemberReport report, bool unbounded) =>
-        report is { CatchingUp: false, Leading: false, Status.Writable: false, Tags.NoLoad: false, Defect: null, CannotReceive: null }
-        && report.Settings?.AreRefused() != true && node.State.Rolling?.RebootOf(report.Node) is null
-        && !node.State.Maintenance.ContainsKey(report.Node) && (unbounded
-            || (report.Status is { ReceiverRunning: true, ApplierRunning: true, LagSeconds: { } lag }
-                && lag <= node.Options.MostLag.TotalSeconds));
+    private bool MayBeRead(MemberReport report, bool unbounded)
+    {
+        var follows = report is { CatchingUp: false, Leading: false, Status.Writable: false };
+        var isSound = report is { Defect: null, CannotReceive: null }
+            && report.Settings?.AreRefused() != true;
+        var isWithdrawn = report.Tags.NoLoad
+            || node.State.Rolling?.RebootOf(report.Node) is not null
+            || node.State.Maintenance.ContainsKey(report.Node);
+        var isCurrent = report.Status is { ReceiverRunning: true, ApplierRunning: true }
+            && report.Status.LagSeconds <= node.Options.MostLag.TotalSeconds;
+        return follows && isSound && !isWithdrawn && (unbounded || isCurrent);
+    }
 
     private RouteTarget? Target(NodeId member) =>
-        node.AddressOf(member) is { } address ? new RouteTarget(member, node.NameOf(member), address.Host, address.MysqlPort) : null;
+        node.AddressOf(member) is { } address
+            ? new RouteTarget(member, node.NameOf(member), address.Host, address.MysqlPort)
+            : null;
 }

@@ -16,11 +16,13 @@ internal sealed class ClusterViewBuilder(NodeContext node)
 
     public ClusterView Build(Instant now)
     {
-        var (state, raft) = (node.State, node.Raft);
+        var state = node.State;
+        var raft = node.Raft;
         var current = state.Current;
         var open = current is { Closed: false };
         var observed = raft is null ? null : node.Observer.Observe();
-        var (members, upgrade) = (_members.Build(now), Upgrade(observed));
+        var members = _members.Build(now);
+        var upgrade = Upgrade(observed);
         return new ClusterView
         {
             ServiceGroup = node.Options.Group,

@@ -79,7 +79,10 @@ internal sealed class StatusReporter(NodeContext node)
 
     private MemberReport Report()
     {
-        var (mysqld, local, effects, host) = (node.Mysqld, node.Local, node.Effects, node.Host);
+        var mysqld = node.Mysqld;
+        var local = node.Local;
+        var effects = node.Effects;
+        var host = node.Host;
         return new MemberReport
         {
             Node = node.Self,

@@ -99,4 +99,12 @@ public sealed record ControllerInput
     /// <summary>Wall clock, Unix milliseconds: for the history, and for planned times.</summary>
     public long WallClock { get; init; }
     public ControllerRules Rules { get; init; } = ControllerRules.All;
+
+    /// <summary>Null: the member is not heard.</summary>
+    internal MemberReport? ReportOf(NodeId node) => Reports.GetValueOrDefault(node);
+
+    /// <summary>The member is heard, and its mysqld runs.</summary>
+    internal bool IsRunning(NodeId node) => ReportOf(node) is { Mysqld: MysqldState.Running };
+
+    internal string NameOf(NodeId node) => State.NameOf(node);
 }

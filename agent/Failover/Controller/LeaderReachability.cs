@@ -15,92 +15,114 @@ public static class LeaderReachability
     /// measured.
     /// </summary>
     public static bool IsParted(MemberReport report, NodeId leader) =>
-        report is { Mysqld: MysqldState.Running, Status.ReceiverRunning: false, Reaches: { } reached }
-        && report.Node != leader && !reached.Contains(leader);
+        report.Node != leader
+        && report is { Mysqld: MysqldState.Running, Status.ReceiverRunning: false }
+        && report.Reaches?.Contains(leader) == false;
 
     /// <summary>The node whose commits would be acknowledged, if those of the current leader cannot be; null: there is none.</summary>
-    public static NodeId? Better(ControllerInput seen) =>
-        seen.State.Current is { Closed: false } open && IsCutOff(seen, open) ? Better(seen, open) : null;
-
-    /// <summary>Why the epoch should be closed; null: no reason.</summary>
-    internal static string? Failed(ControllerInput seen, EpochRecord open) =>
-        seen.LeaderCutOffForLong && seen.Rules.ReplaceCutOffLeader && seen.State.HandingOver() is null
-        && seen.State.Switchover?.Epoch != open.Number && Better(seen) is not null
-            ? "the leader's mysqld is cut off from its followers"
+    public static NodeId? Better(ControllerInput input) =>
+        input.State.Current is { Closed: false } open && IsCutOff(input, open)
+            ? Better(input, open)
             : null;
 
-    internal static IEnumerable<Reason> Reasons(ControllerInput seen, EpochRecord open)
+    /// <summary>Why the epoch should be closed; null: no reason.</summary>
+    internal static string? Failed(ControllerInput input, EpochRecord open)
     {
-        if (!IsCutOff(seen, open))
+        if (!input.LeaderCutOffForLong || !input.Rules.ReplaceCutOffLeader)
+        {
+            return null;
+        }
+
+        var changesAnyway = input.State.HandingOver() is not null
+            || input.State.Switchover?.Epoch == open.Number;
+        return !changesAnyway && Better(input) is not null
+            ? "the leader's mysqld is cut off from its followers"
+            : null;
+    }
+
+    internal static IEnumerable<Reason> Reasons(ControllerInput input, EpochRecord open)
+    {
+        if (!IsCutOff(input, open))
         {
             yield break;
         }
 
-        var parted = Names(seen, open.Ackers.Where(a => IsParted(seen, a, open)));
-        var what = Better(seen, open) is { } better
-            ? $"{seen.State.NameOf(better)} can take over"
-            : $"no other node would be better: {string.Join("; ", open.Ackers.Select(a => WhyNot(seen, open, a)).OfType<string>())}";
+        var parted = Names(input, open.Ackers.Where(a => IsParted(input, a, open)));
+        var obstacles = open.Ackers.Select(a => WhyNot(input, open, a)).OfType<string>();
+        var what = Better(input, open) is { } better
+            ? $"{input.NameOf(better)} can take over"
+            : $"no other node would be better: {string.Join("; ", obstacles)}";
         yield return new Reason(
-            "data-plane-cut", $"writes wait: the mysqld of {seen.State.NameOf(open.Leader)} cannot be reached from {parted}; {what}");
+            "data-plane-cut",
+            $"writes wait: the mysqld of {input.NameOf(open.Leader)} cannot be reached from {parted}; {what}");
     }
 
     /// <summary>
     /// Too few of the node's future ackers can reach it to acknowledge a commit. A follower that has not measured counts as able.
     /// </summary>
-    internal static bool IsOutOfReach(ControllerInput seen, NodeId node)
+    internal static bool IsOutOfReach(ControllerInput input, NodeId node)
     {
-        var ackers = ControllerPolicy.Ackers(seen, node);
-        var able = ackers.Count(a => seen.Reports.GetValueOrDefault(a)?.Reaches?.Contains(node) != false);
-        return able < ControllerPolicy.AcksNeeded(seen, ackers);
+        var ackers = ControllerPolicy.Ackers(input, node);
+        var able = ackers.Count(a => input.ReportOf(a)?.Reaches?.Contains(node) != false);
+        return able < ControllerPolicy.AcksNeeded(input, ackers);
     }
 
     /// <summary>
     /// Fewer than W ackers can acknowledge. An acker that is not heard counts as able, unless the leader reports that too few are attached.
     /// </summary>
-    private static bool IsCutOff(ControllerInput seen, EpochRecord open)
+    private static bool IsCutOff(ControllerInput input, EpochRecord open)
     {
-        if (seen.Reports.GetValueOrDefault(open.Leader) is not { Mysqld: MysqldState.Running, Status: { Writable: true } status })
+        var leader = input.ReportOf(open.Leader);
+        if (leader is not { Mysqld: MysqldState.Running, Status: { Writable: true } status })
         {
             return false;
         }
 
-        var able = open.Ackers.Count(a => seen.Reports.GetValueOrDefault(a) is { } report
+        var able = open.Ackers.Count(a => input.ReportOf(a) is { } report
             ? report.Mysqld == MysqldState.Running && !IsParted(report, open.Leader)
             : status.AttachedAckers >= open.AcksNeeded);
-        return able < (seen.Rules.OneIsNotCutOff ? open.AcksNeeded : open.Ackers.Count) && open.Ackers.Any(a => IsParted(seen, a, open));
+        var needed = input.Rules.OneIsNotCutOff ? open.AcksNeeded : open.Ackers.Count;
+        return able < needed && open.Ackers.Any(a => IsParted(input, a, open));
     }
 
-    private static NodeId? Better(ControllerInput seen, EpochRecord open) =>
-        open.Ackers.Where(a => WhyNot(seen, open, a) is null).Select(a => (NodeId?)a).FirstOrDefault();
+    private static NodeId? Better(ControllerInput input, EpochRecord open) =>
+        open.Ackers.Where(a => WhyNot(input, open, a) is null)
+            .Select(a => (NodeId?)a)
+            .FirstOrDefault();
 
     /// <summary>Why commits would not be acknowledged if this acker led; null: they would.</summary>
-    private static string? WhyNot(ControllerInput seen, EpochRecord open, NodeId node)
+    private static string? WhyNot(ControllerInput input, EpochRecord open, NodeId node)
     {
-        var name = seen.State.NameOf(node);
-        if (seen.Reports.GetValueOrDefault(node) is not
-            { Mysqld: MysqldState.Running, AckHistoryInDoubt: false, DiskFull: false, Unguarded: false, Status: { } status }
-            || seen.State.Leaving?.Node == node)
+        var name = input.NameOf(node);
+        var report = input.ReportOf(node);
+        var isFit = report is { DiskFull: false, Unguarded: false } && report.MayPromise();
+        if (!isFit || report?.Status is not { } status || input.State.Leaving?.Node == node)
         {
             return $"{name} cannot lead now";
         }
 
-        var ackers = ControllerPolicy.Ackers(seen, node);
-        var reaching = ackers.Count(a => a != open.Leader
-            && seen.Reports.GetValueOrDefault(a) is { Mysqld: MysqldState.Running, Reaches: { } reached } && reached.Contains(node));
-        if (reaching < ControllerPolicy.AcksNeeded(seen, ackers) && seen.Rules.ReplaceOnlyForBetter)
+        var ackers = ControllerPolicy.Ackers(input, node);
+        var needed = ControllerPolicy.AcksNeeded(input, ackers);
+        var reaching = ackers
+            .Where(a => a != open.Leader && input.IsRunning(a))
+            .Count(a => input.Reports[a].Reaches?.Contains(node) == true);
+        if (reaching < needed && input.Rules.ReplaceOnlyForBetter)
         {
-            return $"{name} can be reached from {reaching} followers, and needs {ControllerPolicy.AcksNeeded(seen, ackers)}";
+            return $"{name} can be reached from {reaching} followers, and needs {needed}";
         }
 
-        var errant = Errants.Known(seen.Reports.Values);
-        var covered = open.Ackers.Count(a => seen.Reports.GetValueOrDefault(a) is
-        { Mysqld: MysqldState.Running, AckHistoryInDoubt: false, Status: { } other } && status.Holds.Contains(other.Holds.Minus(errant)));
-        return covered < open.PromisesNeeded ? $"{name} does not hold everything that others received" : null;
+        var errant = Errants.Known(input.Reports.Values);
+        var covered = open.Ackers.Select(input.ReportOf)
+            .Where(r => r?.MayPromise() == true)
+            .Count(r => r?.Status is { } other && status.Holds.Contains(other.Holds.Minus(errant)));
+        return covered < open.PromisesNeeded
+            ? $"{name} does not hold everything that others received"
+            : null;
     }
 
-    private static bool IsParted(ControllerInput seen, NodeId node, EpochRecord open) =>
-        seen.Reports.GetValueOrDefault(node) is { } report && IsParted(report, open.Leader);
+    private static bool IsParted(ControllerInput input, NodeId node, EpochRecord open) =>
+        input.ReportOf(node) is { } report && IsParted(report, open.Leader);
 
-    private static string Names(ControllerInput seen, IEnumerable<NodeId> nodes) =>
-        string.Join(", ", nodes.Select(n => seen.State.NameOf(n)));
+    private static string Names(ControllerInput input, IEnumerable<NodeId> nodes) =>
+        string.Join(", ", nodes.Select(input.NameOf));
 }

@@ -10,82 +10,101 @@ namespace MySqlHa.Failover;
 /// </summary>
 internal static class LeaderSelection
 {
-    /// <summary>The beginning of the reason of an epoch that may lack acknowledged commits. All versions store it so.</summary>
-    public const string AcceptedLoss = "an operator accepted the loss";
-
     /// <summary>The decision, with the promises and candidates that it is based on.</summary>
-    public static SelectionResult Evaluate(ControllerInput seen, EpochRecord closed)
+    public static SelectionResult Evaluate(ControllerInput input, EpochRecord closed)
     {
-        seen = StoppedLeader.Seen(seen);
-        var promises = Promises(seen, closed);
-        var candidates = Candidates(seen, promises);
-        var applied = FullyApplied(seen, promises, candidates);
+        input = StoppedLeader.AsIfStarted(input);
+        var promises = Promises(input, closed);
+        var candidates = Candidates(input, promises);
+        var applied = FullyApplied(input, promises, candidates);
+        var applying = candidates.Except(applied);
+        var inOrder = Rank(input, closed, applied).Concat(Rank(input, closed, applying));
         return new SelectionResult(
-            Decide(seen, closed),
+            Decide(input, closed),
             promises.ToImmutableSortedDictionary(p => p.Key, p => p.Value.History),
-            [.. Rank(seen, closed, applied).Concat(Rank(seen, closed, [.. candidates.Except(applied)])).Select(r => r.Node)]);
+            [.. inOrder.Select(r => r.Node)]);
     }
 
-    public static ControllerDecision Decide(ControllerInput seen, EpochRecord closed)
+    public static ControllerDecision Decide(ControllerInput input, EpochRecord closed)
     {
-        seen = StoppedLeader.Seen(seen);
-        var promises = Promises(seen, closed);
-        var safe = Choose(seen, closed, promises);
-        if (seen.LossAccepted is not { } chosen)
+        input = StoppedLeader.AsIfStarted(input);
+        var promises = Promises(input, closed);
+        var safe = Choose(input, closed, promises);
+        if (input.LossAccepted is not { } chosen)
         {
             return safe;
         }
 
-        var lossy = OpenWithLoss(seen, closed, chosen);
-        return lossy.Proposal is null && safe.Proposal is not null && seen.SuccessorTimedOut && seen.Rules.LimitAcceptedLoss ? safe : lossy;
+        // A request for a node that cannot lead must not keep the cluster from a leader that loses nothing.
+        var lossy = OpenWithLoss(input, closed, chosen);
+        var chosenIsLate = lossy.Proposal is null && input.SuccessorTimedOut;
+        var anotherCanLead = safe.Proposal is not null;
+        return chosenIsLate && anotherCanLead && input.Rules.LimitAcceptedLoss ? safe : lossy;
     }
 
-    private static ControllerDecision Choose(ControllerInput seen, EpochRecord closed, ImmutableSortedDictionary<NodeId, Counted> promises)
+    private static ControllerDecision Choose(
+        ControllerInput input,
+        EpochRecord closed,
+        ImmutableSortedDictionary<NodeId, Counted> promises)
     {
-        var candidates = Candidates(seen, promises);
+        var candidates = Candidates(input, promises);
         if (candidates.Count == 0)
         {
-            return ControllerDecision.Wait(MissingPromises(seen, promises));
+            return ControllerDecision.Wait(MissingPromises(input, promises));
         }
 
-        var applied = FullyApplied(seen, promises, candidates);
+        var applied = FullyApplied(input, promises, candidates);
         if (applied.Count == 0)
         {
-            var behind = candidates.Select(r => $"{seen.State.NameOf(r.Node)} has"
+            var behind = candidates.Select(r => $"{input.NameOf(r.Node)} has"
                 + $" {promises[r.Node].Set.Minus(r.Status!.Executed).Count} transactions to apply{ApplierTrouble(r)}");
             return ControllerDecision.Wait(
-                new Reason("applying", $"the next leader applies what it received: {string.Join("; ", behind)}"));
+                new Reason(
+                    "applying",
+                    $"the next leader applies what it received: {string.Join("; ", behind)}"));
         }
 
-        var best = Rank(seen, closed, applied).First();
-        if ((StoppedLeader.WaitsForOthers(seen, best, candidates) ?? WaitForPromise(seen, closed, promises, best)
-            ?? WaitForApply(seen, closed, candidates, best)) is { } awaited)
+        var best = Rank(input, closed, applied).First();
+        var awaited = StoppedLeader.WaitsForOthers(input, best, candidates)
+            ?? WaitForPromise(input, closed, promises, best)
+            ?? WaitForApply(input, closed, candidates, best);
+        if (awaited is not null)
         {
             return ControllerDecision.Wait(awaited);
         }
 
-        return ControllerDecision.Propose(new OpenEpoch(ControllerPolicy.NewEpoch(seen, closed.Number + 1, best, closed.CloseReason)));
+        var next = ControllerPolicy.NewEpoch(input, closed.Number + 1, best, closed.CloseReason);
+        return ControllerDecision.Propose(new OpenEpoch(next));
     }
 
-    private static List<MemberReport> Candidates(ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises) =>
-        [.. promises.Values.Where(p => Covers(seen, promises, p)).Select(p => seen.Reports[p.Node]).Where(
-            r => !Soundness.Differs(seen, r))];
+    private static List<MemberReport> Candidates(
+        ControllerInput input, ImmutableSortedDictionary<NodeId, Counted> promises) =>
+    [
+        .. promises.Values
+            .Where(promise => Covers(input, promises, promise))
+            .Select(promise => input.Reports[promise.Node])
+            .Where(report => !Soundness.Differs(input, report)),
+    ];
 
     private static List<MemberReport> FullyApplied(
-        ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises, List<MemberReport> candidates) =>
-        [.. candidates.Where(r => r.Status!.Executed.Contains(promises[r.Node].Set) || !seen.Rules.ApplyBeforeOpening)];
+        ControllerInput input,
+        ImmutableSortedDictionary<NodeId, Counted> promises,
+        List<MemberReport> candidates) =>
+        candidates.FindAll(r =>
+            r.Status!.Executed.Contains(promises[r.Node].Set) || !input.Rules.ApplyBeforeOpening);
 
     /// <summary>Ranks candidates, best first. All of them are safe, so the keys are only preferences. False sorts before true.</summary>
-    private static IEnumerable<MemberReport> Rank(ControllerInput seen, EpochRecord closed, IEnumerable<MemberReport> reports) =>
+    private static IEnumerable<MemberReport> Rank(
+        ControllerInput input, EpochRecord closed, IEnumerable<MemberReport> reports) =>
         reports.OrderBy(StoppedLeader.Is) // a running mysqld before one that has to be started
-            .ThenByDescending(r => r.Node == Wanted(seen, closed)) // the target of a switchover or of a requested failover
-            .ThenBy(r => r.Node == seen.State.Leaving?.Node) // a node that stays a voter
-            .ThenBy(r => OperatorPreferences.Rank(seen, r.Node)) // a node that is neither tagged nofailover nor in maintenance
+            .ThenByDescending(r => r.Node == Wanted(input, closed)) // the target of a switchover or of a requested failover
+            .ThenBy(r => r.Node == input.State.Leaving?.Node) // a node that stays a voter
+            .ThenBy(r => OperatorPreferences.Rank(input, r.Node)) // a node that is neither tagged nofailover nor in maintenance
             .ThenBy(r => r.DiskFull || r.Unguarded) // a node with disk space and a guard
-            .ThenBy(r => LeaderReachability.IsOutOfReach(seen, r.Node)) // a node that enough ackers can reach
-            .ThenBy(r => OperatorPreferences.Order(seen, r.Node)) // the last leader's series, then the highest priority
-            .ThenBy(r => PurgedForOthers(seen, r)) // the fewest voters that would have to be cloned
-            .ThenByDescending(r => ErrantsHeld(seen, r)) // the most errant transactions, which may include XA outcomes
+            .ThenBy(r => LeaderReachability.IsOutOfReach(input, r.Node)) // a node that enough ackers can reach
+            .ThenBy(r => OperatorPreferences.Order(input, r.Node)) // the last leader's series, then the highest priority
+            .ThenBy(r => PurgedForOthers(input, r)) // the fewest voters that would have to be cloned
+            .ThenByDescending(r => ErrantsHeld(input, r)) // the most errant transactions, which may include XA outcomes
             .ThenBy(r => (r.Status!.LagSeconds ?? 0) + (r.Status.LoadsCache ? 1 : 0)) // the least lag; a cold cache counts as a second
             .ThenBy(r => r.Node == closed.Leader) // any other node before the old leader
             .ThenBy(r => r.Node); // the lowest id, so that the choice is deterministic
@@ -97,18 +116,36 @@ internal static class LeaderSelection
     /// </param>
     private sealed record Counted(NodeId Node, GtidSet Set, GtidSet History, bool Whole);
 
-    private static ImmutableSortedDictionary<NodeId, Counted> Promises(ControllerInput seen, EpochRecord closed)
+    private static ImmutableSortedDictionary<NodeId, Counted> Promises(
+        ControllerInput input, EpochRecord closed)
     {
-        var errant = ErrantOf(seen);
-        return seen.Reports.Values
-            .Where(r => seen.Voters.Contains(r.Node) && r.Status is not null && (r.Mysqld == MysqldState.Running || StoppedLeader.Is(r)))
-            .Where(HasReleasedItsEpochs)
-            .Select(r => (r.Node, Promise: r.StandingPromise(closed.Number)))
-            .Where(p => p.Promise is { } promise && Counts(seen, closed, p.Node, promise))
-            .ToImmutableSortedDictionary(p => p.Node, p => new Counted(
-                p.Node, p.Promise!.Set, p.Promise.Set.Minus(errant),
-                p.Promise.AckHistory == AckHistory.Complete || !seen.Rules.RequireCompleteAckHistory));
+        var errant = ErrantOf(input);
+        var counted = ImmutableSortedDictionary.CreateBuilder<NodeId, Counted>();
+        foreach (var report in input.Reports.Values.Where(r => MayCount(input, r)))
+        {
+            var promise = report.StandingPromise(closed.Number);
+            if (promise is null || !Counts(input, closed, report.Node, promise))
+            {
+                continue;
+            }
+
+            var history = promise.Set.Minus(errant);
+            var isWhole = IsWhole(input, promise);
+            counted.Add(report.Node, new Counted(report.Node, promise.Set, history, isWhole));
+        }
+
+        return counted.ToImmutable();
     }
+
+    private static bool MayCount(ControllerInput input, MemberReport report)
+    {
+        var hasServer = report.Mysqld == MysqldState.Running || StoppedLeader.Is(report);
+        var dataIsKnown = hasServer && report.Status is not null;
+        return input.Voters.Contains(report.Node) && dataIsKnown && HasReleasedItsEpochs(report);
+    }
+
+    private static bool IsWhole(ControllerInput input, Promise promise) =>
+        promise.AckHistory == AckHistory.Complete || !input.Rules.RequireCompleteAckHistory;
 
     /// <summary>
     /// Safety condition: the node never led, or the mysqld that led its last epoch is dead or read-only for good. Otherwise that mysqld
@@ -116,36 +153,43 @@ internal static class LeaderSelection
     /// </summary>
     private static bool HasReleasedItsEpochs(MemberReport report) => report.Led <= report.Released;
 
-    private static GtidSet ErrantOf(ControllerInput seen) => seen.Rules.IgnoreErrants ? Errants.Known(seen.Reports.Values) : GtidSet.Empty;
+    private static GtidSet ErrantOf(ControllerInput input) =>
+        input.Rules.IgnoreErrants ? Errants.Known(input.Reports.Values) : GtidSet.Empty;
 
     /// <summary>
     /// Whether a promise counts. After a reboot a former leader's promise still proves its own commits, because they are in its binary log,
     /// which is synced.
     /// </summary>
-    private static bool Counts(ControllerInput seen, EpochRecord closed, NodeId node, Promise promise) =>
-        promise.AckHistory == AckHistory.Complete
-        || (promise.AckHistory == AckHistory.InDoubt && seen.Rules.TrustLeadersLog && Witnesses(seen, closed).Contains(node))
-        || !seen.Rules.RequireCompleteAckHistory;
+    private static bool Counts(
+        ControllerInput input, EpochRecord closed, NodeId node, Promise promise)
+    {
+        var keptItsLog = promise.AckHistory == AckHistory.InDoubt && input.Rules.TrustLeadersLog;
+        return IsWhole(input, promise) || (keptItsLog && Witnesses(input, closed).Contains(node));
+    }
 
     /// <summary>
     /// The nodes whose own binary log proves what was acknowledged: the leader and, after a hand-over that was never completed, also the
     /// leaders before it.
     /// </summary>
-    private static IEnumerable<NodeId> Witnesses(ControllerInput seen, EpochRecord closed) =>
-        closed.FirstSetUnknown && seen.Rules.TrustOlderLeadersLog
-        ? seen.State.EpochsToCover().Select(e => e.Leader)
+    private static IEnumerable<NodeId> Witnesses(ControllerInput input, EpochRecord closed) =>
+        closed.FirstSetUnknown && input.Rules.TrustOlderLeadersLog
+        ? input.State.EpochsToCover().Select(e => e.Leader)
         : [closed.Leader];
 
-    private static bool Covers(ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises, Counted candidate)
+    private static bool Covers(
+        ControllerInput input,
+        ImmutableSortedDictionary<NodeId, Counted> promises,
+        Counted candidate)
     {
-        var held = promises.Values.Where(p => candidate.Set.Contains(p.History)).ToImmutableSortedDictionary(p => p.Node, p => p.Whole);
-        foreach (var epoch in seen.State.EpochsToCover())
+        var held = promises.Values.Where(p => candidate.Set.Contains(p.History))
+            .ToImmutableSortedDictionary(p => p.Node, p => p.Whole);
+        foreach (var epoch in input.State.EpochsToCover())
         {
             // When its epoch began, the leader had applied every commit acknowledged before, and its own commits are in its synced binary
             // log.
             if (held.ContainsKey(epoch.Leader))
             {
-                if (!epoch.FirstSetUnknown || !seen.Rules.ProveHandOver)
+                if (!epoch.FirstSetUnknown || !input.Rules.ProveHandOver)
                 {
                     return true;
                 }
@@ -155,17 +199,19 @@ internal static class LeaderSelection
             }
 
             // The data that the first leader brought was committed before there was a cluster, so no acker had acknowledged it.
-            if (epoch.Number == 1 && !candidate.Set.Contains(epoch.FirstSet) && seen.Rules.CoverAdoptedData)
+            var lacksAdoptedData = epoch.Number == 1 && !candidate.Set.Contains(epoch.FirstSet);
+            if (lacksAdoptedData && input.Rules.CoverAdoptedData)
             {
                 return false;
             }
 
-            if (epoch.Ackers.Count(a => held.GetValueOrDefault(a)) < epoch.PromisesNeeded - (seen.Rules.RequireAllPromises ? 0 : 1))
+            var needed = epoch.PromisesNeeded - (input.Rules.RequireAllPromises ? 0 : 1);
+            if (epoch.Ackers.Count(a => held.GetValueOrDefault(a)) < needed)
             {
                 return false;
             }
 
-            if (!seen.Rules.CoverUnestablishedEpochs)
+            if (!input.Rules.CoverUnestablishedEpochs)
             {
                 return true;
             }
@@ -174,102 +220,170 @@ internal static class LeaderSelection
         return true;
     }
 
-    private static IEnumerable<Reason> MissingPromises(ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises)
+    private static IEnumerable<Reason> MissingPromises(
+        ControllerInput input, ImmutableSortedDictionary<NodeId, Counted> promises)
     {
-        foreach (var holder in promises.Values.Where(p => Covers(seen, promises, p)))
+        foreach (var holder in promises.Values.Where(p => Covers(input, promises, p)))
         {
-            yield return new Reason("only-differing", $"{seen.State.NameOf(holder.Node)} has received every commit, but data would be"
-                + $" lost if it led: {seen.Reports[holder.Node].Defect?.What}");
+            yield return new Reason(
+                "only-differing",
+                $"{input.NameOf(holder.Node)} has received every commit, but data would be"
+                    + $" lost if it led: {input.Reports[holder.Node].Defect?.What}");
         }
 
-        foreach (var epoch in seen.State.EpochsToCover())
+        foreach (var epoch in input.State.EpochsToCover())
         {
-            var have = epoch.Ackers.Count(a => promises.TryGetValue(a, out var promise) && promise.Whole);
+            var have = epoch.Ackers.Count(a => promises.GetValueOrDefault(a) is { Whole: true });
             if (have >= epoch.PromisesNeeded || promises.ContainsKey(epoch.Leader))
             {
                 continue;
             }
 
-            yield return Missing.NoLeader(seen, epoch, epoch.PromisesNeeded - have, [.. epoch.Ackers.Where(a => !promises.ContainsKey(a))]);
+            var missing = epoch.Ackers.Where(a => !promises.ContainsKey(a)).ToList();
+            yield return Missing.NoLeader(input, epoch, epoch.PromisesNeeded - have, missing);
         }
     }
 
-    private static string WhyNotReady(ControllerInput seen, NodeId node) => seen.Reports.GetValueOrDefault(node) switch
-    {
-        null => "it is not heard",
-        { Mysqld: not MysqldState.Running } down => $"its mysqld is {down.Mysqld.ToString().ToLowerInvariant()}",
-        { Status.AllApplied: false } => "it still applies what it received",
-        var r when !HasReleasedItsEpochs(r) => "the mysqld with which it led may still run",
-        _ => "it has not promised yet",
-    };
+    private static string WhyNotReady(ControllerInput input, NodeId node) =>
+        input.ReportOf(node) switch
+        {
+            null => "it is not heard",
+            { Mysqld: not MysqldState.Running } down =>
+                $"its mysqld is {down.Mysqld.ToString().ToLowerInvariant()}",
+            { Status.AllApplied: false } => "it still applies what it received",
+            var r when !HasReleasedItsEpochs(r) => "the mysqld with which it led may still run",
+            _ => "it has not promised yet",
+        };
 
     /// <summary>
     /// Waits for the promise of the node that should lead next. Without this, the old leader of a switchover would often lead again,
     /// because it promises as early as any other node.
     /// </summary>
     private static Reason? WaitForPromise(
-        ControllerInput seen, EpochRecord closed, ImmutableSortedDictionary<NodeId, Counted> promises, MemberReport best)
+        ControllerInput input,
+        EpochRecord closed,
+        ImmutableSortedDictionary<NodeId, Counted> promises,
+        MemberReport best)
     {
-        var wanted = Wanted(seen, closed);
-        var unwanted = wanted is null && Unwanted(seen, best.Node) is not null;
-        var inPlace = wanted is null ? best.Node != closed.Leader || seen.State.Switchover?.Epoch != closed.Number : best.Node == wanted;
-        if ((inPlace && !unwanted) || seen.PreferredTimedOut)
+        if (input.PreferredTimedOut)
         {
             return null;
         }
 
-        var late = closed.Ackers.Add(closed.Leader)
-            .Where(n => unwanted ? Unwanted(seen, n) is null : wanted is null ? n != closed.Leader : n == wanted)
-            .Where(n => !promises.ContainsKey(n) && seen.Reports.GetValueOrDefault(n) is { Mysqld: MysqldState.Running })
-            .Select(n => (NodeId?)n).FirstOrDefault();
+        var late = PreferredTo(input, closed, best.Node)
+            .Where(n => !promises.ContainsKey(n) && input.IsRunning(n))
+            .Select(n => (NodeId?)n)
+            .FirstOrDefault();
         return late is { } node
-            ? new Reason("waiting-for-wanted", $"{seen.State.NameOf(node)} should lead, but has not promised yet")
+            ? new Reason(
+                "waiting-for-wanted", $"{input.NameOf(node)} should lead, but has not promised yet")
             : null;
+    }
+
+    /// <summary>The nodes of the closed epoch that should lead rather than the best candidate so far.</summary>
+    private static IEnumerable<NodeId> PreferredTo(
+        ControllerInput input, EpochRecord closed, NodeId best)
+    {
+        var others = closed.Ackers.Add(closed.Leader).Remove(best);
+        if (Wanted(input, closed) is { } wanted)
+        {
+            return others.Where(n => n == wanted);
+        }
+
+        if (Unwanted(input, best) is not null)
+        {
+            return others.Where(n => Unwanted(input, n) is null);
+        }
+
+        var isSwitchover = input.State.Switchover?.Epoch == closed.Number;
+        return isSwitchover && best == closed.Leader ? others : [];
     }
 
     /// <summary>
     /// R13: a node that operators do not want could lead at once, and another one can as soon as it has applied what it holds.
     /// </summary>
-    private static Reason? WaitForApply(ControllerInput seen, EpochRecord closed, List<MemberReport> candidates, MemberReport best) =>
-        !seen.PreferredTimedOut && Wanted(seen, closed) is null && Unwanted(seen, best.Node) is { } why
-        && candidates.Find(c => Unwanted(seen, c.Node) is null && c.Status!.ApplierRunning) is { } better
-            ? new Reason("applying", $"{seen.State.NameOf(better.Node)} should lead, but still applies what it received; {why.Text}")
+    private static Reason? WaitForApply(
+        ControllerInput input, EpochRecord closed, List<MemberReport> candidates, MemberReport best)
+    {
+        var mayWait = !input.PreferredTimedOut && Wanted(input, closed) is null;
+        if (!mayWait || Unwanted(input, best.Node) is not { } why)
+        {
+            return null;
+        }
+
+        var better =
+            candidates.Find(c => Unwanted(input, c.Node) is null && c.Status!.ApplierRunning);
+        return better is not null
+            ? new Reason(
+                "applying",
+                $"{input.NameOf(better.Node)} should lead,"
+                    + $" but still applies what it received; {why.Text}")
             : null;
+    }
 
-    private static Reason? Unwanted(ControllerInput seen, NodeId node) =>
-        OperatorPreferences.AgainstLeading(seen, node) ?? MixedSeries.OtherThanLeader(seen, node);
+    private static Reason? Unwanted(ControllerInput input, NodeId node) =>
+        OperatorPreferences.AgainstLeading(input, node) ?? MixedSeries.OtherThanLeader(input, node);
 
-    private static string ApplierTrouble(MemberReport report) =>
-        Readers.InTheWayOf(report) is { Length: > 0 } blocking ? $", blocked by {blocking}"
-        : report.Status is { Applying: { } statement } ? $", among them {statement}"
-        : report.Status is not { ApplierRunning: false } s ? ""
-        : " and its applier does not run" + (s.ApplierError.Length > 0 ? $": {s.ApplierError}" : "");
+    private static string ApplierTrouble(MemberReport report) => report.Status switch
+    {
+        _ when Readers.InTheWayOf(report) is { Length: > 0 } blocking => $", blocked by {blocking}",
+        { Applying: { } statement } => $", among them {statement}",
+        null or { ApplierRunning: true } => "",
+        { ApplierError: "" } => " and its applier does not run",
+        { ApplierError: var error } => $" and its applier does not run: {error}",
+    };
 
-    private static NodeId? Wanted(ControllerInput seen, EpochRecord closed) =>
-        seen.State.Switchover is { } s && s.Epoch == closed.Number ? s.Target ?? seen.Preferred ?? Announced(seen, closed) : seen.Preferred;
+    private static NodeId? Wanted(ControllerInput input, EpochRecord closed) =>
+        input.State.Switchover is { } switchover && switchover.Epoch == closed.Number
+            ? switchover.Target ?? input.Preferred ?? Announced(input, closed)
+            : input.Preferred;
 
-    private static NodeId? Announced(ControllerInput seen, EpochRecord closed) =>
-        seen.Reports.GetValueOrDefault(closed.Leader)?.Announced is { } next && Unwanted(seen, next) is null ? next : null;
+    private static NodeId? Announced(ControllerInput input, EpochRecord closed) =>
+        input.ReportOf(closed.Leader)?.Announced is { } next && Unwanted(input, next) is null
+            ? next
+            : null;
 
     /// <summary>
     /// How many of the other members would have to be cloned, because the candidate has purged binary logs that they need (R2).
     /// </summary>
-    private static int PurgedForOthers(ControllerInput seen, MemberReport candidate) =>
-        seen.Reports.Values.Count(r => r.Node != candidate.Node && seen.Voters.Contains(r.Node)
-            && r.Status is { } s && !s.Holds.Contains(candidate.Status!.Purged));
+    private static int PurgedForOthers(ControllerInput input, MemberReport candidate) =>
+        input.Reports.Values
+            .Where(r => r.Node != candidate.Node && input.Voters.Contains(r.Node))
+            .Count(r => r.Status is { } s && !s.Holds.Contains(candidate.Status!.Purged));
 
     /// <summary>A leader that lacks the end of an XA transaction shows it as prepared again, until it has committed that end.</summary>
-    private static long ErrantsHeld(ControllerInput seen, MemberReport candidate) =>
-        seen.Rules.PreferHolderOfErrants ? candidate.Status!.Holds.Common(ErrantOf(seen)).Count : 0;
+    private static long ErrantsHeld(ControllerInput input, MemberReport candidate) =>
+        input.Rules.PreferHolderOfErrants
+            ? candidate.Status!.Holds.Common(ErrantOf(input)).Count
+            : 0;
 
-    private static ControllerDecision OpenWithLoss(ControllerInput seen, EpochRecord closed, NodeId chosen)
+    private static ControllerDecision OpenWithLoss(
+        ControllerInput input, EpochRecord closed, NodeId chosen)
     {
-        var report = seen.Reports.GetValueOrDefault(chosen);
-        return report is { Mysqld: MysqldState.Running, Status: { } status } && (status.AllApplied || ApplierPolicy.HasFailed(status))
-            && report.StandingPromise(closed.Number) is not null && HasReleasedItsEpochs(report)
-            ? ControllerDecision.Propose(new OpenEpoch(ControllerPolicy.NewEpoch(
-                seen, closed.Number + 1, report, $"{AcceptedLoss} of what {seen.State.NameOf(chosen)} does not hold")))
-            : ControllerDecision.Wait(new Reason(
-                "waiting-for-chosen", $"{seen.State.NameOf(chosen)}, chosen by an operator, cannot lead yet: {WhyNotReady(seen, chosen)}"));
+        var report = input.ReportOf(chosen);
+        if (report is null || !CanLeadWithLoss(report, closed))
+        {
+            return ControllerDecision.Wait(new Reason(
+                "waiting-for-chosen",
+                $"{input.NameOf(chosen)}, chosen by an operator, cannot lead yet:"
+                    + $" {WhyNotReady(input, chosen)}"));
+        }
+
+        var why = $"{EpochCause.AcceptedLoss.Phrase} of what {input.NameOf(chosen)} does not hold";
+        var next = ControllerPolicy.NewEpoch(input, closed.Number + 1, report, why);
+        return ControllerDecision.Propose(new OpenEpoch(next));
+    }
+
+    /// <summary>The operator gives up only what the node lacks or cannot apply. It still has to leave the old epoch.</summary>
+    private static bool CanLeadWithLoss(MemberReport report, EpochRecord closed)
+    {
+        if (report is not { Mysqld: MysqldState.Running, Status: { } status })
+        {
+            return false;
+        }
+
+        var appliedWhatItCan = status.AllApplied || ApplierPolicy.HasFailed(status);
+        var hasPromised = report.StandingPromise(closed.Number) is not null;
+        return appliedWhatItCan && hasPromised && HasReleasedItsEpochs(report);
     }
 }

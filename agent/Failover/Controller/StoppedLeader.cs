@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
@@ -11,48 +10,81 @@ internal static class StoppedLeader
     // In seconds: about as long as a start of mysqld takes.
     private const double FarBehind = 10;
 
-    public static bool Is(MemberReport report) => report is { Mysqld: not MysqldState.Running, AtRest: not null };
+    public static bool Is(MemberReport report) =>
+        report is { Mysqld: not MysqldState.Running, AtRest: not null };
 
     /// <summary>Treats the transactions in the stopped server's binary log as executed, because its start commits all of them.</summary>
-    public static ControllerInput Seen(ControllerInput seen) => seen.Reports.Values.Any(Is)
-        ? seen with
+    public static ControllerInput AsIfStarted(ControllerInput input)
+    {
+        if (!input.Reports.Values.Any(Is))
         {
-            Reports = seen.Reports.SetItems(
-                seen.Reports.Where(r => Is(r.Value)).Select(r => KeyValuePair.Create(r.Key, AsIfStarted(r.Value)))),
+            return input;
         }
-        : seen;
+
+        var started = input.Reports.Where(r => Is(r.Value))
+            .Select(r => KeyValuePair.Create(r.Key, AsIfStarted(r.Value)));
+        return input with { Reports = input.Reports.SetItems(started) };
+    }
 
     /// <summary>
     /// Waits if another node may be able to lead soon, without a start of mysqld. Null: none can, or they had their time, or they lag so
     /// much that the old leader is back sooner.
     /// </summary>
-    public static Reason? WaitsForOthers(ControllerInput seen, MemberReport best, IEnumerable<MemberReport> candidates) =>
-        !Is(best) || seen.SuccessorTimedOut ? null
-        : candidates.Any(c => !Is(c)) ? candidates.All(c => Is(c) || c.Status!.LagSeconds > FarBehind) ? null
-            : new Reason("applying", "other nodes apply what they received; if that takes too long,"
-                + $" {seen.State.NameOf(best.Node)} is started and leads again")
-        : seen.State.EpochsToCover().All(e => e.Ackers.Count(a => MayPromise(seen, a)) >= e.PromisesNeeded)
-            ? new Reason("waiting-for-promises", "other nodes are about to promise; if that takes too long,"
-                + $" {seen.State.NameOf(best.Node)} is started and leads again")
-        : null;
+    public static Reason? WaitsForOthers(
+        ControllerInput input, MemberReport best, IEnumerable<MemberReport> candidates)
+    {
+        if (!Is(best) || input.SuccessorTimedOut)
+        {
+            return null;
+        }
+
+        var otherwise =
+            $"if that takes too long, {input.NameOf(best.Node)} is started and leads again";
+        var running = candidates.Where(c => !Is(c)).ToList();
+        if (running.Count > 0)
+        {
+            return running.TrueForAll(c => c.Status!.LagSeconds > FarBehind)
+                ? null
+                : new Reason("applying", $"other nodes apply what they received; {otherwise}");
+        }
+
+        return input.State.EpochsToCover().All(epoch => AckersMayCover(input, epoch))
+            ? new Reason("waiting-for-promises", $"other nodes are about to promise; {otherwise}")
+            : null;
+    }
 
     /// <summary>
     /// The leader was chosen for the transactions in its binary log, but its mysqld takes long to start, and other nodes can lead by now.
     /// If they do, the old leader has to be cloned, so it gets some time first.
     /// </summary>
-    public static string? StartsTooLong(ControllerInput seen, EpochRecord open) =>
-        seen.StartTimedOut && !open.Established && seen.Rules.ReplaceSlowStarters
-            && seen.Reports.GetValueOrDefault(open.Leader) is { Mysqld: MysqldState.Starting or MysqldState.Stopped }
-            && seen.State.EpochsToCover()
-                .All(e => e.Ackers.Count(a => MayPromise(seen, a)) >= e.PromisesNeeded || MayPromise(seen, e.Leader))
+    public static string? StartsTooLong(ControllerInput input, EpochRecord open)
+    {
+        if (!input.StartTimedOut || open.Established || !input.Rules.ReplaceSlowStarters)
+        {
+            return null;
+        }
+
+        var leader = input.ReportOf(open.Leader);
+        var isDown = leader?.Mysqld is MysqldState.Starting or MysqldState.Stopped;
+        var othersCanLead = input.State.EpochsToCover()
+            .All(epoch => AckersMayCover(input, epoch) || MayPromise(input, epoch.Leader));
+        return isDown && othersCanLead
             ? "the leader's mysqld takes too long to start, and other nodes can lead"
             : null;
+    }
 
-    private static bool MayPromise(ControllerInput seen, NodeId node) =>
-        seen.Reports.GetValueOrDefault(node)?.MayPromise() == true;
+    private static bool AckersMayCover(ControllerInput input, EpochRecord epoch) =>
+        epoch.Ackers.Count(acker => MayPromise(input, acker)) >= epoch.PromisesNeeded;
+
+    private static bool MayPromise(ControllerInput input, NodeId node) =>
+        input.ReportOf(node)?.MayPromise() == true;
 
     private static MemberReport AsIfStarted(MemberReport report) => report with
     {
-        Status = new MysqldStatus { ServerUuid = report.AtRest!.ServerUuid, Executed = report.AtRest.Holds },
+        Status = new MysqldStatus
+        {
+            ServerUuid = report.AtRest!.ServerUuid,
+            Executed = report.AtRest.Holds,
+        },
     };
 }

@@ -14,14 +14,14 @@ internal static class CloneDonors
     /// Possible donors: followers first, by least lag, then the leader. A node that has to be cloned itself is excluded, and so is a
     /// follower whose applier failed, because its data may differ from the leader's.
     /// </summary>
-    public static List<MemberReport> For(NodeId recipient, MysqldInput seen, EpochRecord open) =>
+    public static List<MemberReport> For(NodeId recipient, MysqldInput input, EpochRecord open) =>
     [
-        .. seen.Reports.Values
-            .Where(r => r.Node != recipient && r is { Mysqld: MysqldState.Running, Status: not null } && r.RoleEpoch == open.Number
-                && seen.State.Members.ContainsKey(r.Node) && !MustBeCloned(seen, open, r)
-                && (r.Node == open.Leader || r.Status!.ApplierErrorNumber == 0) && MayDonate(recipient, seen, open, r))
-            .OrderBy(r => r.Node == open.Leader).ThenByDescending(r => OperatorPreferences.Tags(seen.State, r.Node).CloneFrom)
-            .ThenBy(r => r.Status!.LagSeconds ?? double.MaxValue).ThenBy(r => r.Node),
+        .. input.Reports.Values
+            .Where(r => IsPossibleDonor(recipient, input, open, r))
+            .OrderBy(r => r.Node == open.Leader)
+            .ThenByDescending(r => OperatorPreferences.Tags(input.State, r.Node).CloneFrom)
+            .ThenBy(r => r.Status!.LagSeconds ?? double.MaxValue)
+            .ThenBy(r => r.Node),
     ];
 
     /// <summary>The leader's commits wait, and too few followers are attached to acknowledge them.</summary>
@@ -31,42 +31,93 @@ internal static class CloneDonors
     /// <summary>
     /// For the leader: too few followers are attached to acknowledge a commit, and a member has to be cloned before it can be.
     /// </summary>
-    public static bool ClonesComeFirst(MysqldInput seen, EpochRecord open, MysqldStatus status) =>
-        status.AttachedAckers < open.AcksNeeded && seen.Rules.CloneBeforeCommits && ToBeCloned(seen, open).Any();
+    public static bool ClonesComeFirst(MysqldInput input, EpochRecord open, MysqldStatus status) =>
+        status.AttachedAckers < open.AcksNeeded
+        && input.Rules.CloneBeforeCommits
+        && ToBeCloned(input, open).Any();
 
     /// <summary>For the leader: it is the only possible donor of a member.</summary>
-    public static bool LeaderIsNeeded(MysqldInput seen, EpochRecord open) =>
-        ToBeCloned(seen, open).Any(r =>
-            For(r.Node, seen, open).FindAll(d => d.Node == seen.Self || Against(seen, r.Node, r.Status, d).IsEmpty) is [var only]
-            && only.Node == seen.Self);
+    public static bool LeaderIsNeeded(MysqldInput input, EpochRecord open) =>
+        ToBeCloned(input, open).Any(recipient => IsOnlyDonor(input, open, recipient));
 
     /// <summary>Why MySQL would refuse this clone; empty: nothing is known against it.</summary>
     /// <param name="status">The recipient's status; null: unknown.</param>
-    public static ImmutableArray<string> Against(MysqldInput seen, NodeId recipient, MysqldStatus? status, MemberReport donor)
+    public static ImmutableArray<string> Against(
+        MysqldInput input, NodeId recipient, MysqldStatus? status, MemberReport donor)
     {
-        if (!seen.Rules.CheckBeforeClone || status is null)
+        if (!input.Rules.CheckBeforeClone || status is null)
         {
             return [];
         }
 
-        var (own, donors) = (seen.State.NameOf(recipient), seen.State.NameOf(donor.Node));
-        var refused = CloneRules.Against(status, own, donor.Status!, donors);
-        return CloneRules.Against(seen.Reports.GetValueOrDefault(recipient)?.Size, own, donor.Size, donors) is { } tooSmall
-            ? refused.Add(tooSmall)
-            : refused;
+        var recipientName = input.NameOf(recipient);
+        var donorName = input.NameOf(donor.Node);
+        var refused = CloneRules.Against(status, recipientName, donor.Status!, donorName);
+        var recipientSize = input.ReportOf(recipient)?.Size;
+        var tooSmall = CloneRules.Against(recipientSize, recipientName, donor.Size, donorName);
+        return tooSmall is null ? refused : refused.Add(tooSmall);
     }
 
-    private static IEnumerable<MemberReport> ToBeCloned(MysqldInput seen, EpochRecord open) =>
-        seen.Reports.Values.Where(r => seen.State.Members.ContainsKey(r.Node) && MustBeCloned(seen, open, r));
+    private static bool IsPossibleDonor(
+        NodeId recipient, MysqldInput input, EpochRecord open, MemberReport donor)
+    {
+        if (donor is not { Mysqld: MysqldState.Running, Status: { } status })
+        {
+            return false;
+        }
+
+        var isOtherMember = donor.Node != recipient && input.State.Members.ContainsKey(donor.Node);
+        if (!isOtherMember || donor.RoleEpoch != open.Number || MustBeCloned(input, open, donor))
+        {
+            return false;
+        }
+
+        var applierFailed = donor.Node != open.Leader && status.ApplierErrorNumber != 0;
+        return !applierFailed && MayDonate(recipient, input, open, donor);
+    }
+
+    private static bool IsOnlyDonor(MysqldInput input, EpochRecord open, MemberReport recipient)
+    {
+        var donors = For(recipient.Node, input, open).FindAll(donor =>
+            donor.Node == input.Self
+            || Against(input, recipient.Node, recipient.Status, donor).IsEmpty);
+        return donors is [var only] && only.Node == input.Self;
+    }
+
+    private static IEnumerable<MemberReport> ToBeCloned(MysqldInput input, EpochRecord open) =>
+        input.Reports.Values.Where(r =>
+            input.State.Members.ContainsKey(r.Node) && MustBeCloned(input, open, r));
 
     /// <summary>The member says so, or it lacks transactions that the leader has purged (older agents do not say so).</summary>
-    private static bool MustBeCloned(MysqldInput seen, EpochRecord open, MemberReport report) => report.Node != open.Leader
-        && (report.NeedsClone || (report.Status is { } status && seen.Reports.GetValueOrDefault(open.Leader) is { Status: { } leader }
-            && !status.Holds.Contains(leader.Purged)));
+    private static bool MustBeCloned(MysqldInput input, EpochRecord open, MemberReport report)
+    {
+        if (report.Node == open.Leader)
+        {
+            return false;
+        }
+
+        if (report.NeedsClone)
+        {
+            return true;
+        }
+
+        return report.Status is { } status
+            && input.ReportOf(open.Leader)?.Status is { } leader
+            && !status.Holds.Contains(leader.Purged);
+    }
 
     /// <summary>R17: a damaged leader is copied only on an operator's request, and only if no sound follower is connected.</summary>
-    private static bool MayDonate(NodeId recipient, MysqldInput seen, EpochRecord open, MemberReport donor) =>
-        donor.Defect?.SpoilsTables() != true || !seen.Rules.OnlySoundDonors
-        || (donor.Node == open.Leader && seen.Reports.GetValueOrDefault(recipient) is { ReinitAsked: true }
-            && !seen.Reports.Values.Any(r => r.Node != recipient && r is { Defect: null, NeedsClone: false } && r.Receives(open)));
+    private static bool MayDonate(
+        NodeId recipient, MysqldInput input, EpochRecord open, MemberReport donor)
+    {
+        if (donor.Defect?.SpoilsTables() != true || !input.Rules.OnlySoundDonors)
+        {
+            return true;
+        }
+
+        var isRequested = input.ReportOf(recipient) is { ReinitAsked: true };
+        var hasSoundFollower = input.Reports.Values.Any(r =>
+            r.Node != recipient && r is { Defect: null, NeedsClone: false } && r.Receives(open));
+        return donor.Node == open.Leader && isRequested && !hasSoundFollower;
+    }
 }

@@ -6,7 +6,12 @@ namespace MySqlHa.Failover;
 
 /// <summary>Settings that must be equal on two servers, or large enough, before one can be cloned from the other.</summary>
 public sealed record CloneFacts(
-    string CharacterSet, string Collation, string PageSize, string DataFilePath, string LowerCase, long MaxAllowedPacket);
+    string CharacterSet,
+    string Collation,
+    string PageSize,
+    string DataFilePath,
+    string LowerCase,
+    long MaxAllowedPacket);
 
 /// <summary>How many bytes a clone of this server's data needs, and how many this server's disk has for a clone.</summary>
 public sealed record DataSize(long Data, long Room);
@@ -27,7 +32,9 @@ public static class CloneRules
         var found = ImmutableArray.CreateBuilder<string>();
         if (MysqlVersions.CompareSeries(own.Version, donor.Version) != 0)
         {
-            found.Add($"{ownName} runs MySQL {own.Version} and {donorName} {donor.Version}: the series must be the same");
+            found.Add(
+                $"{ownName} runs MySQL {own.Version} and {donorName} {donor.Version}:"
+                    + " the series must be the same");
         }
 
         if (own.ForClone is not { } mine || donor.ForClone is not { } theirs)
@@ -35,7 +42,7 @@ public static class CloneRules
             return found.ToImmutable();
         }
 
-        (string Name, string Own, string CloneDonors)[] alike =
+        (string Name, string Own, string Donor)[] alike =
         [
             ("character_set_server", mine.CharacterSet, theirs.CharacterSet),
             ("collation_server", mine.Collation, theirs.Collation),
@@ -43,9 +50,11 @@ public static class CloneRules
             ("innodb_data_file_path", mine.DataFilePath, theirs.DataFilePath),
             ("lower_case_table_names", mine.LowerCase, theirs.LowerCase),
         ];
-        found.AddRange(alike.Where(s => s.Own != s.CloneDonors).Select(s =>
-            $"{s.Name} is {s.Own} on {ownName} and {s.CloneDonors} on {donorName}: it must be the same"));
-        found.AddRange(new[] { (Name: ownName, mine.MaxAllowedPacket), (Name: donorName, theirs.MaxAllowedPacket) }
+        found.AddRange(alike.Where(s => s.Own != s.Donor).Select(s =>
+            $"{s.Name} is {s.Own} on {ownName} and {s.Donor} on {donorName}: it must be the same"));
+        (string Name, long MaxAllowedPacket)[] packets =
+            [(ownName, mine.MaxAllowedPacket), (donorName, theirs.MaxAllowedPacket)];
+        found.AddRange(packets
             .Where(s => s.MaxAllowedPacket < MinPacket)
             .Select(s => string.Create(
                 CultureInfo.InvariantCulture,
@@ -57,7 +66,8 @@ public static class CloneRules
     /// Why the data does not fit; null: it does, as far as is known. MySQL would notice only when the disk is full, and by then the old
     /// data is deleted.
     /// </summary>
-    public static string? Against(DataSize? own, string ownName, DataSize? donor, string donorName) =>
+    public static string? Against(
+        DataSize? own, string ownName, DataSize? donor, string donorName) =>
         own is not null && donor is not null && donor.Data > own.Room
             ? string.Create(
                 CultureInfo.InvariantCulture,
@@ -78,9 +88,20 @@ public static class CloneRules
     private static long? BytesOf(string value)
     {
         var text = value.Trim();
-        var power = text.Length == 0 ? -1 : "KMGT".IndexOf(char.ToUpperInvariant(text[^1]), StringComparison.Ordinal);
-        return long.TryParse(power < 0 ? text : text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? power < 0 ? number : number > long.MaxValue >> (10 * (power + 1)) ? long.MaxValue : number << (10 * (power + 1))
-            : null;
+        if (text.Length == 0)
+        {
+            return null;
+        }
+
+        var power = "KMGT".IndexOf(char.ToUpperInvariant(text[^1]), StringComparison.Ordinal) + 1;
+        var digits = power == 0 ? text : text[..^1];
+        if (!long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        {
+            return null;
+        }
+
+        var shift = 10 * power;
+        var overflows = number > long.MaxValue >> shift;
+        return overflows ? long.MaxValue : number << shift;
     }
 }

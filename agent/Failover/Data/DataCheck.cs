@@ -9,34 +9,56 @@ namespace MySqlHa.Failover;
 internal static class DataCheck
 {
     /// <summary>Confirms that the data matches the leader's. Null: no check is pending, or there is no result yet.</summary>
-    public static MysqldAction? Decide(MysqldInput seen, EpochRecord open, MysqldStatus status, MemberReport? leader)
+    public static MysqldAction? Decide(
+        MysqldInput input, EpochRecord open, MysqldStatus status, MemberReport? leader)
     {
-        if (seen.Local.Unchecked.Length == 0 || LeaderOf(open, leader) is not { Markers.Length: > 0 } theirs)
+        if (input.Local.Unchecked.Length == 0
+            || LeaderOf(open, leader) is not { Markers.Length: > 0 } theirs)
         {
             return null;
         }
 
         // Transactions of the leader's own server, and those of a link, may arrive here before the report that names them.
-        var more = seen.State.Link?.Phase == LinkPhase.Following ? GtidSet.Empty
+        var surplus = input.State.Link?.Phase == LinkPhase.Following
+            ? GtidSet.Empty
             : status.Executed.Minus(theirs.Executed).WithoutServer(open.ServerUuid);
-        return status.Markers == theirs.Markers && status.Executed.Contains(theirs.Executed) && more.IsEmpty
-            ? new MysqldAction.NoteChecked(new Reason(
-                "checked", $"this node was {seen.Local.Unchecked}: gtid_executed and the markers match the leader's"))
-            : null;
+        var sameTransactions = surplus.IsEmpty && status.Executed.Contains(theirs.Executed);
+        if (!sameTransactions || status.Markers != theirs.Markers)
+        {
+            return null;
+        }
+
+        return new MysqldAction.NoteChecked(new Reason(
+            "checked",
+            $"this node was {input.Local.Unchecked}:"
+                + " gtid_executed and the markers match the leader's"));
     }
 
     /// <summary>
     /// Describes the difference if two servers have the same transactions but different markers; null: none was found. The sets are read a
     /// moment after the markers, so a single reading proves nothing.
     /// </summary>
-    public static string? DifferenceOf(LocalRecord local, ClusterState state, MysqldStatus? status, MemberReport? leader) =>
-        local.Unchecked.Length > 0 && state.Current is { Closed: false } open && status is not null
-        && LeaderOf(open, leader) is { Markers.Length: > 0 } theirs
-        && status.Markers != theirs.Markers && status.Executed.Equals(theirs.Executed)
-            ? $"{local.Unchecked}: its markers are {status.Markers}, but the leader's are {theirs.Markers},"
+    public static string? DifferenceOf(
+        LocalRecord local, ClusterState state, MysqldStatus? status, MemberReport? leader)
+    {
+        if (local.Unchecked.Length == 0 || state.Current is not { Closed: false } open)
+        {
+            return null;
+        }
+
+        if (status is null || LeaderOf(open, leader) is not { Markers.Length: > 0 } theirs)
+        {
+            return null;
+        }
+
+        var differs = status.Markers != theirs.Markers && status.Executed.Equals(theirs.Executed);
+        return differs
+            ? $"{local.Unchecked}: its markers are {status.Markers},"
+                + $" but the leader's are {theirs.Markers},"
                 + $" with the same gtid_executed {status.Executed}"
             : null;
+    }
 
     private static MysqldStatus? LeaderOf(EpochRecord open, MemberReport? leader) =>
-        leader is { Leading: true, Status: { } status } && leader.RoleEpoch == open.Number ? status : null;
+        leader is { Leading: true } && leader.RoleEpoch == open.Number ? leader.Status : null;
 }

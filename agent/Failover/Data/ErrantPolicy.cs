@@ -6,33 +6,60 @@ namespace MySqlHa.Failover;
 /// <summary>What a follower does about errant transactions (<see cref="Errants"/>).</summary>
 internal static class ErrantPolicy
 {
-    internal static MysqldAction? Decide(MysqldInput seen, EpochRecord open)
+    internal static MysqldAction? Decide(MysqldInput input, EpochRecord open)
     {
-        var (leader, status) = (seen.Reports.GetValueOrDefault(open.Leader), seen.Mysqld.Status!);
-        if (leader is { Leading: true } && leader.RoleEpoch == open.Number)
+        var leader = input.ReportOf(open.Leader);
+        var status = input.Mysqld.Status!;
+        var isLeading = leader is { Leading: true } && leader.RoleEpoch == open.Number;
+        if (isLeading && CloneIfDiverged(input, open, leader) is { } clone)
         {
-            if (seen.EndedOtherwise.Length > 0)
-            {
-                return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("xa-ended-otherwise", seen.EndedOtherwise));
-            }
-
-            if (seen.Mysqld.Role == MysqldRole.Following && seen.Mysqld.RoleEpoch == open.Number && seen.Rules.RemoveSurplus
-                && Errants.ByHand(seen, leader) is { IsEmpty: false } extra)
-            {
-                return ClonePolicy.Reseed(
-                    seen, open, extra, new Reason("surplus", $"this node holds transactions that the leader never had: {extra}"));
-            }
+            return clone;
         }
 
-        if (seen.Mysqld.Role != MysqldRole.Following
-            && status is { ApplierErrorNumber: Errants.UnknownBranch, ApplierRunning: false, AllApplied: false })
+        var stoppedAtXaEnd = status is { ApplierRunning: false, AllApplied: false }
+            && status.ApplierErrorNumber == Errants.UnknownBranch;
+        if (stoppedAtXaEnd && input.Mysqld.Role != MysqldRole.Following)
         {
             return Hold(
-                "errant", "the applier stopped at the end of an XA transaction that has already ended here: this event is skipped first");
+                "errant",
+                "the applier stopped at the end of an XA transaction that has already ended here:"
+                    + " this event is skipped first");
         }
 
-        return Errants.Expired(leader, status).IsEmpty || !seen.Rules.IgnoreErrants ? null
-            : Hold("errant", $"{seen.State.NameOf(open.Leader)} has purged the logs of errant transactions that changed nothing:"
+        if (Errants.Expired(leader, status).IsEmpty || !input.Rules.IgnoreErrants)
+        {
+            return null;
+        }
+
+        return Hold(
+            "errant",
+            $"{input.NameOf(open.Leader)} has purged the logs of errant transactions that changed nothing:"
                 + " this node commits them as empty ones first");
+    }
+
+    /// <summary>The leader cannot commit an opposite XA outcome or a change by hand, so only a clone makes the data equal.</summary>
+    private static MysqldAction? CloneIfDiverged(
+        MysqldInput input, EpochRecord open, MemberReport? leader)
+    {
+        if (input.EndedOtherwise.Length > 0)
+        {
+            var conflict = new Reason("xa-ended-otherwise", input.EndedOtherwise);
+            return ClonePolicy.Reseed(input, open, GtidSet.Empty, conflict);
+        }
+
+        if (!input.Mysqld.Follows(open) || !input.Rules.RemoveSurplus)
+        {
+            return null;
+        }
+
+        var extra = Errants.ByHand(input, leader);
+        if (extra.IsEmpty)
+        {
+            return null;
+        }
+
+        var why = new Reason(
+            "surplus", $"this node holds transactions that the leader never had: {extra}");
+        return ClonePolicy.Reseed(input, open, extra, why);
     }
 }

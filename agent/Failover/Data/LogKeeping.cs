@@ -30,11 +30,14 @@ public static class LogKeeping
     /// <param name="fresh">The reports of members that are heard now.</param>
     public static GtidSet? Purgeable(
         ClusterState state, DiskRoom room,
-        IReadOnlyDictionary<NodeId, MemberReport> reports, IReadOnlyDictionary<NodeId, MemberReport> fresh)
+        IReadOnlyDictionary<NodeId, MemberReport> reports,
+        IReadOnlyDictionary<NodeId, MemberReport> fresh)
     {
         var members = state.Members.Keys.ToList();
-        var sets = members.Select(m => (room == DiskRoom.Scarce ? fresh : reports).GetValueOrDefault(m)?.Status?.Executed)
-            .OfType<GtidSet>().ToList();
+        var counted = room == DiskRoom.Scarce ? fresh : reports;
+        var sets = members.Select(m => counted.GetValueOrDefault(m)?.Status?.Executed)
+            .OfType<GtidSet>()
+            .ToList();
         if (room == DiskRoom.Scarce && sets.Count <= members.Count / 2)
         {
             // Stopped servers count only now, because one that stays down would keep the others from purging.
@@ -48,6 +51,12 @@ public static class LogKeeping
             DiskRoom.Scarce => sets.Count > members.Count / 2,
             _ => false,
         };
-        return enough && sets.Aggregate((all, set) => all.Minus(all.Minus(set))) is { IsEmpty: false } had ? had : null;
+        if (!enough)
+        {
+            return null;
+        }
+
+        var executedByAll = sets.Aggregate((all, set) => all.Minus(all.Minus(set)));
+        return executedByAll.IsEmpty ? null : executedByAll;
     }
 }

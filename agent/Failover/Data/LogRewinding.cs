@@ -1,4 +1,5 @@
 using MySqlHa.Model;
+using static MySqlHa.Failover.Decisions;
 
 namespace MySqlHa.Failover;
 
@@ -10,18 +11,23 @@ namespace MySqlHa.Failover;
 internal static class LogRewinding
 {
     /// <summary>For a mysqld that is down and may be started. Null: start it without a cut.</summary>
-    public static MysqldAction? Decide(MysqldInput seen)
+    public static MysqldAction? Decide(MysqldInput input)
     {
-        var epoch = seen.Local.Rewindable;
-        if (epoch == 0 || epoch != seen.Local.Led
-            || seen.State.Epochs.FirstOrDefault(e => e.Number == epoch) is not { FirstSetUnknown: false } own)
+        var epoch = input.Local.Rewindable;
+        if (epoch == 0 || epoch != input.Local.Led)
         {
             return null;
         }
 
-        // What such an epoch lacks may be committed in the engine, which a cut would not undo.
-        if (seen.State.Epochs.Any(e => e.Number > epoch && e.OpenReason.StartsWith(LeaderSelection.AcceptedLoss, StringComparison.Ordinal))
-            && seen.Rules.NoRewindAfterLoss)
+        var own = input.State.Epochs.FirstOrDefault(e => e.Number == epoch);
+        if (own is null || own.FirstSetUnknown)
+        {
+            return null;
+        }
+
+        // What an epoch lacks after an accepted loss may be committed in the engine, which a cut would not undo.
+        if (EpochCause.AcceptedLoss.OpenedEpochAfter(input.State, epoch)
+            && input.Rules.NoRewindAfterLoss)
         {
             return null;
         }
@@ -29,73 +35,134 @@ internal static class LogRewinding
         // Without required acknowledgements, every transaction in the log is part of the data.
         if (own.AcksNeeded == 0)
         {
-            return !seen.Rules.KeepTailOfSingleNode
-                ? new MysqldAction.Rewind(
-                    epoch, own.ServerUuid, own.FirstSet, own.FirstSet,
-                    new Reason("rewind", "unacknowledged transactions are removed from the binary log"))
-                : null;
+            var why =
+                new Reason("rewind", "unacknowledged transactions are removed from the binary log");
+            return input.Rules.KeepTailOfSingleNode ? null : Rewind(own, keep: own.FirstSet, why);
         }
 
-        if (seen.State.Current is { Closed: false } mine && mine.Leader == seen.Self && mine.Number > epoch)
+        if (input.State.Current is { Closed: false } mine
+            && mine.Leader == input.Self
+            && mine.Number > epoch)
         {
             return null; // the epoch was opened for this node's whole binary log, so the tail is part of the data
         }
 
         // An epoch that was handed over may never have begun. What was acknowledged before it is in the epoch after it too.
-        if (seen.State.Epochs.FirstOrDefault(e => e.Number > epoch && (!e.FirstSetUnknown || !seen.Rules.RewindToKnownSets)) is { } next)
+        var next = input.State.Epochs.FirstOrDefault(e =>
+            e.Number > epoch && (!e.FirstSetUnknown || !input.Rules.RewindToKnownSets));
+        if (next is null)
         {
-            var why = new Reason("rewind", $"transactions that are not part of epoch {next.Number} are removed from the binary log");
-            return YieldToFirstCommit(seen, next)
-                ?? new MysqldAction.Rewind(epoch, own.ServerUuid, own.FirstSet, next.FirstSet.Union(seen.Local.Errant), why);
+            return AtRest(input, own) ?? WaitForSuccessor(input, epoch);
         }
 
-        if (AtRest(seen, own) is { } rests)
+        return YieldToFirstCommit(input, next) ?? RewindTo(input, own, next);
+    }
+
+    /// <summary>The next epoch began with every acknowledged commit. Errant transactions stay, because they are committed.</summary>
+    private static MysqldAction.Rewind RewindTo(
+        MysqldInput input, EpochRecord own, EpochRecord next)
+    {
+        var why = new Reason(
+            "rewind",
+            $"transactions that are not part of epoch {next.Number} are removed from the binary log");
+        return Rewind(own, keep: next.FirstSet.Union(input.Local.Errant), why);
+    }
+
+    private static MysqldAction.Rewind Rewind(EpochRecord own, GtidSet keep, Reason why) =>
+        new(own.Number, own.ServerUuid, own.FirstSet, keep, why);
+
+    private static MysqldAction.Hold? WaitForSuccessor(MysqldInput input, long epoch)
+    {
+        var isExpected = input.SuccessorMayCome && !input.State.Paused && OthersSuffice(input);
+        if (!isExpected || !input.Rules.WaitForSuccessor)
         {
-            return rests;
+            return null;
         }
 
-        return seen.SuccessorMayCome && !seen.State.Paused && OthersSuffice(seen) && seen.Rules.WaitForSuccessor
-            ? new MysqldAction.Hold(new Reason("waiting-for-successor", $"mysqld is started when the successor of epoch {epoch} is known"))
-            : null;
+        return Hold(
+            "waiting-for-successor",
+            $"mysqld is started when the successor of epoch {epoch} is known");
     }
 
     /// <summary>
     /// Clients wait for the first commit of the next leader. If nodes share cores or a disk, a rewind and a start would delay it.
     /// </summary>
-    private static MysqldAction? YieldToFirstCommit(MysqldInput seen, EpochRecord next) =>
-        next is { Established: false, Closed: false } && seen.StoppedLately && seen.Rules.StartAfterFirstCommit
-        && next.Ackers.Count(a => a != seen.Self && seen.Reports.GetValueOrDefault(a)?.Mysqld == MysqldState.Running) >= next.AcksNeeded
-            ? Decisions.Hold("waiting-for-first-commit", $"mysqld is started after the first commit of epoch {next.Number}")
-            : null;
+    private static MysqldAction? YieldToFirstCommit(MysqldInput input, EpochRecord next)
+    {
+        var commitIsDue = next is { Established: false, Closed: false } && input.StoppedLately;
+        if (!commitIsDue || !input.Rules.StartAfterFirstCommit)
+        {
+            return null;
+        }
+
+        var otherAckers = next.Ackers.Count(a =>
+            a != input.Self && input.ReportOf(a)?.Mysqld == MysqldState.Running);
+        if (otherAckers < next.AcksNeeded)
+        {
+            return null;
+        }
+
+        return Hold(
+            "waiting-for-first-commit",
+            $"mysqld is started after the first commit of epoch {next.Number}");
+    }
 
     /// <summary>
     /// A start would commit the tail, and only the next epoch decides whether the tail is part of the data. So the node reads what it holds
     /// from its binary log, and promises while mysqld is down. Null: that is not possible here, or some agent is too old to count such a
     /// promise.
     /// </summary>
-    private static MysqldAction? AtRest(MysqldInput seen, EpochRecord own) =>
-        seen.State is not { Paused: false, Current: { } current } || seen.AtRest < 0
-        || !seen.Rules.PromiseAtRest || !seen.Rules.WaitForSuccessor
-            || seen.Reports.Values.Any(r => r.Node != seen.Self && !r.CountsAtRest) ? null
-        : !current.Closed
-            ? seen.SuccessorMayCome
-                ? new MysqldAction.Hold(new Reason("waiting-for-successor", $"epoch {current.Number} is about to be closed"))
-                : null
-        : seen.AtRest >= current.Number
-            ? new MysqldAction.Hold(new Reason("waiting-for-successor", "this node has promised while mysqld is stopped;"
-                + $" mysqld is started when the successor of epoch {current.Number} is known"))
-        : new MysqldAction.PromiseAtRest(
-            current.Number, AckHistoryPolicy.HistoryNow(seen), own.FirstSet,
+    private static MysqldAction? AtRest(MysqldInput input, EpochRecord own)
+    {
+        var isAllowed = input.Rules.PromiseAtRest && input.Rules.WaitForSuccessor;
+        if (!isAllowed || input.State is not { Paused: false, Current: { } current })
+        {
+            return null;
+        }
+
+        var logIsInconclusive = input.AtRest < 0;
+        var hasOlderAgent = input.Reports.Values.Any(r => r.Node != input.Self && !r.CountsAtRest);
+        if (logIsInconclusive || hasOlderAgent)
+        {
+            return null;
+        }
+
+        if (!current.Closed)
+        {
+            return input.SuccessorMayCome
+                ? Hold("waiting-for-successor", $"epoch {current.Number} is about to be closed")
+                : null;
+        }
+
+        if (input.AtRest >= current.Number)
+        {
+            return Hold("waiting-for-successor", "this node has promised while mysqld is stopped;"
+                + $" mysqld is started when the successor of epoch {current.Number} is known");
+        }
+
+        return new MysqldAction.PromiseAtRest(
+            current.Number, AckHistoryPolicy.HistoryNow(input), own.FirstSet,
             new Reason("promise", $"epoch {current.Number} is closed: {current.CloseReason}"));
+    }
 
     /// <summary>Semi-synchronous replication is off on this leader, so commits complete without an acknowledgement.</summary>
-    public static bool IsOver(MysqldInput seen, MysqldStatus status) =>
-        seen.Local.Rewindable > 0 && !status.SemiSyncSource && seen.Rules.NoRewindWithoutSemiSync && seen.Rules.KeepTailOfSingleNode;
+    public static bool IsOver(MysqldInput input, MysqldStatus status) =>
+        input.Local.Rewindable > 0
+        && !status.SemiSyncSource
+        && input.Rules.NoRewindWithoutSemiSync
+        && input.Rules.KeepTailOfSingleNode;
 
-    private static bool OthersSuffice(MysqldInput seen) => seen.State.EpochsToCover().All(epoch =>
-        epoch.Ackers.Count(a => IsAble(seen, a)) >= epoch.PromisesNeeded || IsAble(seen, epoch.Leader));
+    private static bool OthersSuffice(MysqldInput input) => input.State.EpochsToCover().All(epoch =>
+        epoch.Ackers.Count(a => IsAble(input, a)) >= epoch.PromisesNeeded
+        || IsAble(input, epoch.Leader));
 
-    private static bool IsAble(MysqldInput seen, NodeId node) => node != seen.Self && (seen.Reports.TryGetValue(node, out var report)
-        ? report.MayPromise()
-        : seen.ReportsMayCome);
+    private static bool IsAble(MysqldInput input, NodeId node)
+    {
+        if (node == input.Self)
+        {
+            return false;
+        }
+
+        return input.ReportOf(node)?.MayPromise() ?? input.ReportsMayCome;
+    }
 }

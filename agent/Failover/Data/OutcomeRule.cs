@@ -17,27 +17,58 @@ public sealed record OutcomeRule
     /// <param name="serverAge">The time since this node's mysqld was started.</param>
     /// <param name="connectionOf">The connection that committed the questioned server's transaction of this number; null: unknown.</param>
     public CommitOutcome? Answer(
-        ClusterState state, NodeId self, Timing timing, TimeSpan serverAge, OutcomeQuestion question, Func<long, uint?> connectionOf)
+        ClusterState state,
+        NodeId self,
+        Timing timing,
+        TimeSpan serverAge,
+        OutcomeQuestion question,
+        Func<long, uint?> connectionOf)
     {
-        if (state.Current is not { Established: true } current || current.Leader != self || current.Number <= question.Epoch)
+        if (state.Current is not { Established: true } current
+            || current.Leader != self
+            || current.Number <= question.Epoch)
         {
             return null;
         }
 
-        // If the server has led in between, it may have been restarted, and have given the connection's id to another client.
-        var between = state.Epochs.Where(e => e.Number > question.Epoch && e.Number < current.Number).ToList();
-        var idIsAmbiguous = between.Count < current.Number - question.Epoch - 1 || between.Any(e => e.ServerUuid == question.ServerUuid);
         // A restart after the epoch was closed proves nothing: the command may have been committed in this very epoch.
         var restarted = !current.Closed && serverAge < question.Age * (1 - (2 * timing.ClockDrift));
         var mayStillRun = current.ServerUuid == question.ServerUuid && !restarted;
-        var last = current.FirstSet.UnbrokenEnd(question.ServerUuid);
-        if (idIsAmbiguous || (mayStillRun && RequireRestart) || current.FirstSetUnknown || !current.FirstSet.Contains(question.Executed)
-            || question.Executed.UnbrokenEnd(question.ServerUuid) is null || !(question.Mark <= last))
+        if (IsIdAmbiguous(state, current, question) || (mayStillRun && RequireRestart))
         {
             return CommitOutcome.Unknown;
         }
 
-        for (var number = last.Value; number > question.Mark; number--)
+        if (current.FirstSetUnknown || !current.FirstSet.Contains(question.Executed))
+        {
+            return CommitOutcome.Unknown;
+        }
+
+        var last = current.FirstSet.UnbrokenEnd(question.ServerUuid);
+        var hadGaps = question.Executed.UnbrokenEnd(question.ServerUuid) is null;
+        if (hadGaps || !(question.Mark <= last))
+        {
+            return CommitOutcome.Unknown;
+        }
+
+        return Search(question, last.Value, connectionOf);
+    }
+
+    /// <summary>A server that has led in between may have been restarted, and have given the connection's id to another client.</summary>
+    private static bool IsIdAmbiguous(
+        ClusterState state, EpochRecord current, OutcomeQuestion question)
+    {
+        var between = state.Epochs
+            .Where(e => e.Number > question.Epoch && e.Number < current.Number)
+            .ToList();
+        var historyHasGaps = between.Count < current.Number - question.Epoch - 1;
+        return historyHasGaps || between.Any(e => e.ServerUuid == question.ServerUuid);
+    }
+
+    private CommitOutcome Search(
+        OutcomeQuestion question, long last, Func<long, uint?> connectionOf)
+    {
+        for (var number = last; number > question.Mark; number--)
         {
             var connection = connectionOf(number);
             if (connection == question.Connection)

@@ -12,81 +12,179 @@ internal static class RepairPolicy
     private const int MaxFailures = 5;
 
     /// <summary>An applier that stops at a table again after a restart shows that the table differs.</summary>
-    public static MysqldAction.NoteDefect? OfApplier(MysqldInput seen) =>
-        seen is { Local.Defect: not { Differs: true }, Mysqld: { ApplierStarts: > 0, Status: { ApplierTable: { } table } status } }
-        && ApplierPolicy.HasFailed(status) && CanCopyTables(seen)
-            ? new MysqldAction.NoteDefect(DataDefect.OfTable(table, $"table {table} differs from the leader's: {status.ApplierError}"))
-            : null;
-
-    /// <summary>A repair of tables will let the applier continue, so the receiver need not stop.</summary>
-    public static bool RepairsApplier(MysqldInput seen) =>
-        (seen.Mysqld.Status?.ApplierTable is not null || seen.Local.Defect is { Differs: true }) && CanCopyTables(seen);
-
-    /// <summary>The repair that could begin now if it were this node's turn; null: none.</summary>
-    public static MysqldAction? Wanted(MysqldInput seen) => Plan(seen) is { } plan and not MysqldAction.Hold ? plan : null;
-
-    /// <summary>For a follower that receives: the repair, or what it waits for. Null: there is no defect.</summary>
-    public static MysqldAction? Decide(MysqldInput seen) => Plan(seen) switch
+    public static MysqldAction.NoteDefect? OfApplier(MysqldInput input)
     {
-        null => null,
-        MysqldAction.Hold hold => Waits(hold.Why.Text), // with another code, the leader would stop its commits for the clone
-        var repair => !seen.Rules.RepairInTurn ? repair
-            : seen.Reports.Values.FirstOrDefault(r => ComesFirst(seen, r)) is { } other
-                ? Waits($"the repair waits for that of {seen.State.NameOf(other.Node)}")
-            : seen.RepairAnnounced ? repair : Waits("the repair is about to begin"),
-    };
-
-    /// <summary>For a mysqld that is down and cannot run on its data. Null: it is started.</summary>
-    public static MysqldAction.Discard? Discard(MysqldInput seen)
-    {
-        var isDamaged = seen.Local.Defect is { Damaged: true };
-        var isUseless = seen.Mysqld.CannotStart || (isDamaged && seen.Mysqld.CrashesRepeatedly) || (seen.ReinitAsked && seen.DiskFull);
-        return isUseless && (seen.ReinitAsked || (isDamaged && IsAutomatic(seen))) && seen.Rules.DiscardUnstartable
-            && seen.Local is { Archived: null } && seen.State.Current is { Closed: false } open && open.Leader != seen.Self
-            && seen.Reports.GetValueOrDefault(open.Leader) is { Status: { } status } leader && HandOverPolicy.Leads(leader, open)
-            && CloneDonors.For(seen.Self, seen, open).Count > 0
-                ? new MysqldAction.Discard(status.Executed, new Reason("discard", "mysqld cannot run on this data, so it is replaced"))
-                : null;
-    }
-
-    private static MysqldAction? Plan(MysqldInput seen)
-    {
-        if (seen.Local.Defect is not { } defect || !seen.Rules.RepairDefects)
+        if (input.Mysqld is not { ApplierStarts: > 0, Status: { ApplierTable: { } table } status })
         {
             return null;
         }
 
-        if (seen.State is not { Current: { Closed: false, Established: true } open, Switchover: null }
-            || seen.Mysqld is not { Role: MysqldRole.Following, Status.ReceiverRunning: true } || seen.Mysqld.RoleEpoch != open.Number)
+        var isKnown = input.Local.Defect is { Differs: true };
+        if (isKnown || !ApplierPolicy.HasFailed(status) || !CanCopyTables(input))
+        {
+            return null;
+        }
+
+        var what = $"table {table} differs from the leader's: {status.ApplierError}";
+        return new MysqldAction.NoteDefect(DataDefect.OfTable(table, what));
+    }
+
+    /// <summary>A repair of tables will let the applier continue, so the receiver need not stop.</summary>
+    public static bool RepairsApplier(MysqldInput input) =>
+        (input.Mysqld.Status?.ApplierTable is not null || input.Local.Defect is { Differs: true })
+        && CanCopyTables(input);
+
+    /// <summary>The repair that could begin now if it were this node's turn; null: none.</summary>
+    public static MysqldAction? Wanted(MysqldInput input) =>
+        Plan(input) is { } plan and not MysqldAction.Hold ? plan : null;
+
+    /// <summary>For a follower that receives: the repair, or what it waits for. Null: there is no defect.</summary>
+    public static MysqldAction? Decide(MysqldInput input) => Plan(input) switch
+    {
+        null => null,
+
+        // With another code, the leader would stop its commits for the clone.
+        MysqldAction.Hold hold => Waits(hold.Why.Text),
+        var repair => WaitForTurn(input) ?? repair,
+    };
+
+    /// <summary>For a mysqld that is down and cannot run on its data. Null: it is started.</summary>
+    public static MysqldAction.Discard? Discard(MysqldInput input)
+    {
+        if (!DataIsUnusable(input) || !ReplacementIsAllowed(input))
+        {
+            return null;
+        }
+
+        // A node records one archive at a time, until the cluster's history names it.
+        if (input.Local.Archived is not null)
+        {
+            return null;
+        }
+
+        // The last copy is never deleted: another node leads, and a donor is ready.
+        if (input.State.Current is not { Closed: false } open || open.Leader == input.Self)
+        {
+            return null;
+        }
+
+        var leader = input.ReportOf(open.Leader);
+        var hasDonor = CloneDonors.For(input.Self, input, open).Count > 0;
+        if (leader?.Status is not { } status || !HandOverPolicy.Leads(leader, open) || !hasDonor)
+        {
+            return null;
+        }
+
+        var why = new Reason("discard", "mysqld cannot run on this data, so it is replaced");
+        return new MysqldAction.Discard(Keep: status.Executed, why);
+    }
+
+    private static bool DataIsUnusable(MysqldInput input)
+    {
+        var crashesAtDamage = IsDamaged(input) && input.Mysqld.CrashesRepeatedly;
+        var hasNoRoomForReinit = input.ReinitAsked && input.DiskFull;
+        return input.Mysqld.CannotStart || crashesAtDamage || hasNoRoomForReinit;
+    }
+
+    /// <summary>A start can fail for other causes than the data, so only known damage is replaced without an operator.</summary>
+    private static bool ReplacementIsAllowed(MysqldInput input)
+    {
+        var repairsItself = IsDamaged(input) && IsAutomatic(input);
+        return (input.ReinitAsked || repairsItself) && input.Rules.DiscardUnstartable;
+    }
+
+    private static bool IsDamaged(MysqldInput input) => input.Local.Defect is { Damaged: true };
+
+    private static MysqldAction.Hold? WaitForTurn(MysqldInput input)
+    {
+        if (!input.Rules.RepairInTurn)
+        {
+            return null;
+        }
+
+        if (input.Reports.Values.FirstOrDefault(r => ComesFirst(input, r)) is { } other)
+        {
+            return Waits($"the repair waits for that of {input.NameOf(other.Node)}");
+        }
+
+        return input.RepairAnnounced ? null : Waits("the repair is about to begin");
+    }
+
+    private static MysqldAction? Plan(MysqldInput input)
+    {
+        if (input.Local.Defect is not { } defect || !input.Rules.RepairDefects)
+        {
+            return null;
+        }
+
+        if (input.State.Current is not { } open || !FollowsStableLeader(input, open))
         {
             return Waits("the repair waits until this node follows an established leader");
         }
 
-        if (CanCopyTables(seen))
+        if (CanCopyTables(input))
         {
             return new MysqldAction.RepairTables(new Reason("repair", defect.Tables.IsEmpty
                 ? "the binary logs are purged"
                 : $"tables are repaired from the leader: {string.Join(", ", defect.Tables.Take(5))}"));
         }
 
-        var others = open.Ackers.Count(a => a != seen.Self && seen.Reports.GetValueOrDefault(a) is { } report && report.Receives(open));
-        return (others >= open.AcksNeeded && seen.Reports.ContainsKey(open.Leader)) || !seen.Rules.RepairInTurn
-            ? ClonePolicy.Reseed(seen, open, GtidSet.Empty,
-                new Reason("repair", seen.State.Paused ? "this node needs a repair" : "this node has to be cloned"))
-            : Waits("this node is cloned when other nodes can acknowledge commits meanwhile");
+        // A node acknowledges nothing while it is cloned.
+        if (!OthersAcknowledge(input, open) && input.Rules.RepairInTurn)
+        {
+            return Waits("this node is cloned when other nodes can acknowledge commits meanwhile");
+        }
+
+        var why = input.State.Paused ? "this node needs a repair" : "this node has to be cloned";
+        return ClonePolicy.Reseed(input, open, GtidSet.Empty, new Reason("repair", why));
     }
 
-    private static bool IsAutomatic(MysqldInput seen) =>
-        !seen.State.Paused && !seen.State.Maintenance.ContainsKey(seen.Self) && seen.Rules.RepairDefects;
+    private static bool FollowsStableLeader(MysqldInput input, EpochRecord open)
+    {
+        var isStable = open.Established && !open.Closed && input.State.Switchover is null;
+        var receives = input.Mysqld.Status is { ReceiverRunning: true };
+        return isStable && input.Mysqld.Follows(open) && receives;
+    }
 
-    private static bool CanCopyTables(MysqldInput seen) => IsAutomatic(seen) && seen.Rules.RepairTablesInPlace
-        && seen is { Local: { Repairing: false, Defect: not { NeedsClone: true } }, RepairsFailed: < MaxFailures, State.Current: { } open }
-        && seen.Reports.GetValueOrDefault(open.Leader) is { Understands: >= MemberReport.Repairs, Defect: not { Damaged: true } };
+    private static bool OthersAcknowledge(MysqldInput input, EpochRecord open)
+    {
+        var others =
+            open.Ackers.Count(a => a != input.Self && input.ReportOf(a)?.Receives(open) == true);
+        return others >= open.AcksNeeded && input.Reports.ContainsKey(open.Leader);
+    }
 
-    private static bool ComesFirst(MysqldInput seen, MemberReport other) => other.Node != seen.Self
-        && (other is { Repairing: true } or { Mysqld: MysqldState.Cloning }
-                or { Mysqld: MysqldState.Running, Checks.ChecksClone: true, Defect: null }
-            || (other.WantsRepair && other.Node.CompareTo(seen.Self) < 0));
+    private static bool IsAutomatic(MysqldInput input) =>
+        !input.State.Paused
+        && !input.State.Maintenance.ContainsKey(input.Self)
+        && input.Rules.RepairDefects;
+
+    private static bool CanCopyTables(MysqldInput input)
+    {
+        if (!IsAutomatic(input) || !input.Rules.RepairTablesInPlace)
+        {
+            return false;
+        }
+
+        // A repair that has not ended may have left tables incomplete.
+        var needsClone = input.Local.Repairing || input.Local.Defect is { NeedsClone: true };
+        if (needsClone || input.RepairsFailed >= MaxFailures)
+        {
+            return false;
+        }
+
+        // The leader's rows overwrite this node's, so they have to be intact.
+        var leader = input.State.Current is { } open ? input.ReportOf(open.Leader) : null;
+        return leader is { Understands: >= MemberReport.Repairs, Defect: not { Damaged: true } };
+    }
+
+    private static bool ComesFirst(MysqldInput input, MemberReport other)
+    {
+        var isRepairing = other.Repairing || other.Mysqld == MysqldState.Cloning;
+        var checksClone =
+            other is { Mysqld: MysqldState.Running, Checks.ChecksClone: true, Defect: null };
+        var isEarlierInLine = other.WantsRepair && other.Node.CompareTo(input.Self) < 0;
+        return other.Node != input.Self && (isRepairing || checksClone || isEarlierInLine);
+    }
 
     private static MysqldAction.Hold Waits(string why) => Decisions.Hold("repair-waits", why);
 }

@@ -1,4 +1,5 @@
 using MySqlHa.Model;
+using static MySqlHa.Failover.Decisions;
 
 namespace MySqlHa.Failover;
 
@@ -8,23 +9,33 @@ namespace MySqlHa.Failover;
 /// </summary>
 internal static class Removal
 {
-    public static MysqldAction Decide(MysqldInput seen)
+    public static MysqldAction Decide(MysqldInput input)
     {
-        var why = seen.Local.RemovedBecause;
-        var runs = seen.Mysqld.State is MysqldState.Running or MysqldState.Hung;
-        if (seen.Local.Disbelieved is { Length: > 0 } code)
+        var why = input.Local.RemovedBecause;
+        var runs = input.Mysqld.State is MysqldState.Running or MysqldState.Hung;
+        if (input.Local.Disbelieved is { Length: > 0 } code)
         {
-            return runs
-                ? new MysqldAction.Kill(new Reason(code, $"the other members no longer accept this node: {why}"))
-                : new MysqldAction.Hold(new Reason(code, $"this node is no longer accepted: {why}. mysqld stays down, and its data is kept."
-                    + " Stop the agent, empty its data directory, including node-id, and start it: it joins as a new node"));
+            if (runs)
+            {
+                return Fencing.Kill(code, $"the other members no longer accept this node: {why}");
+            }
+
+            return Hold(
+                code,
+                $"this node is no longer accepted: {why}. mysqld stays down, and its data is kept."
+                    + " Stop the agent, empty its data directory, including node-id, and start it:"
+                    + " it joins as a new node");
         }
 
-        return runs
-            ? new MysqldAction.Kill(new Reason("removed", $"this node was removed from the cluster: {why}"))
-            : new MysqldAction.Hold(new Reason("removed", $"this node was removed from the cluster ({why});"
-                + " mysqld stays down, and its data is kept. "
-                + "With an empty data directory the machine can join as a new node"
-                + (seen.Host.Length > 0 ? $" (mysqlha add {seen.Host})" : "")));
+        if (runs)
+        {
+            return Fencing.Kill("removed", $"this node was removed from the cluster: {why}");
+        }
+
+        var command = input.Host.Length > 0 ? $" (mysqlha add {input.Host})" : "";
+        return Hold("removed", $"this node was removed from the cluster ({why});"
+            + " mysqld stays down, and its data is kept. "
+            + "With an empty data directory the machine can join as a new node"
+            + command);
     }
 }

@@ -5,82 +5,166 @@ namespace MySqlHa.Failover;
 /// <summary>When a node kills its own mysqld, without waiting for anything else.</summary>
 internal static class Fencing
 {
-    public static MysqldAction.Kill? Decide(MysqldInput seen)
+    public static MysqldAction.Kill? Decide(MysqldInput input)
     {
-        var mysqld = seen.Mysqld;
-        if (mysqld.State is not (MysqldState.Running or MysqldState.Hung or MysqldState.Starting or MysqldState.Cloning))
+        var hasProcess = input.Mysqld.State
+            is MysqldState.Running or MysqldState.Hung or MysqldState.Starting or MysqldState.Cloning;
+        if (!hasProcess)
         {
             return null;
         }
 
-        // A server that became read-only for a switchover is safe: its commits are complete, and it accepts no more.
-        if ((mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted || mysqld.Status is { Writable: true })
-            && seen.Rules.FenceBeforePromise)
-        {
-            var epoch = mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted ? mysqld.RoleEpoch : seen.Local.Led;
-            if (mysqld.Role != MysqldRole.Demoted && !seen.LeaseHeld)
-            {
-                return Kill("lease-lapsed", $"the lease for epoch {epoch} ran out");
-            }
+        // The first two keep a second writer out. The others only end a wait.
+        return LostRightToWrite(input)
+            ?? DemotionIsUnproven(input)
+            ?? UnfitToLead(input)
+            ?? WaitsForRoom(input)
+            ?? LoginsWait(input)
+            ?? AcksAreLost(input)
+            ?? DelaysReinit(input)
+            ?? Hangs(input);
+    }
 
-            if (mysqld.Role != MysqldRole.Demoted && seen.State.Current is { } current
-                && !(seen.State.HandingOver() is { } own && own.Number == epoch && own.Leader == seen.Self)
-                && (current.Number > epoch || (current.Number == epoch && (current.Closed || current.Leader != seen.Self))))
-            {
-                return Kill(
-                    "epoch-over",
-                    $"epoch {epoch} is over: {(current.Number > epoch ? $"epoch {current.Number} was opened" : current.CloseReason)}");
-            }
+    private static MysqldAction.Kill? LostRightToWrite(MysqldInput input)
+    {
+        // A server that became read-only for a switchover is safe: its commits are complete, and it accepts no more.
+        var mysqld = input.Mysqld;
+        var leads = mysqld.Role == MysqldRole.Leading;
+        var mayWrite = leads || mysqld is { Role: not MysqldRole.Demoted, Status.Writable: true };
+        if (!mayWrite || !input.Rules.FenceBeforePromise)
+        {
+            return null;
         }
 
+        var epoch = leads ? mysqld.RoleEpoch : input.Local.Led;
+        if (!input.LeaseHeld)
+        {
+            return Kill("lease-lapsed", $"the lease for epoch {epoch} ran out");
+        }
+
+        // In a hand-over, the next leader waits until this one is read-only.
+        var handsOver = input.State.HandingOver() is { } own
+            && own.Number == epoch
+            && own.Leader == input.Self;
+        if (handsOver || input.State.Current is not { } current)
+        {
+            return null;
+        }
+
+        if (current.Number > epoch)
+        {
+            return Kill("epoch-over", $"epoch {epoch} is over: epoch {current.Number} was opened");
+        }
+
+        var isOver = current.Number == epoch && (current.Closed || current.Leader != input.Self);
+        return isOver ? Kill("epoch-over", $"epoch {epoch} is over: {current.CloseReason}") : null;
+    }
+
+    private static MysqldAction.Kill? DemotionIsUnproven(MysqldInput input)
+    {
         // The server is read-only, but that may be the work of an earlier run of this agent, which ended before its statement returned. The
         // variable is set early, and clients may still be told OK. Only an agent that saw the statement return may release the epoch (R8).
-        if (seen.Local.Led > seen.Local.Released && mysqld is { Role: MysqldRole.None, Status.Writable: false }
-            && seen.Rules.ProveDemotion)
+        var holdsEpoch = input.Local.Led > input.Local.Released;
+        var wasFoundReadOnly = input.Mysqld is { Role: MysqldRole.None, Status.Writable: false };
+        if (!holdsEpoch || !wasFoundReadOnly || !input.Rules.ProveDemotion)
         {
-            return Kill("demotion-unproven", $"mysqld led epoch {seen.Local.Led} and is read-only,"
-                + " but this agent did not see the change to read-only complete");
+            return null;
         }
 
-        if ((seen.DiskFull || seen.Unguarded) && !seen.State.Paused
-            && mysqld is { Role: MysqldRole.Leading, State: MysqldState.Running or MysqldState.Hung }
-            && AnotherCanLead(seen, mysqld.RoleEpoch))
+        return Kill("demotion-unproven", $"mysqld led epoch {input.Local.Led} and is read-only,"
+            + " but this agent did not see the change to read-only complete");
+    }
+
+    private static MysqldAction.Kill? UnfitToLead(MysqldInput input)
+    {
+        var mysqld = input.Mysqld;
+        var isUnfit = input.DiskFull || input.Unguarded;
+        var leads = mysqld.Role == MysqldRole.Leading
+            && mysqld.State is MysqldState.Running or MysqldState.Hung;
+        if (!isUnfit || !leads || input.State.Paused || !AnotherCanLead(input, mysqld.RoleEpoch))
         {
-            return seen.DiskFull
-                ? Kill("disk-full", "the disk is full, and a follower with free space can lead")
-                : Kill("unguarded", "this node's guard is missing, and a follower that has one can lead");
+            return null;
         }
 
+        return input.DiskFull
+            ? Kill("disk-full", "the disk is full, and a follower with free space can lead")
+            : Kill(
+                "unguarded", "this node's guard is missing, and a follower that has one can lead");
+    }
+
+    private static MysqldAction.Kill? WaitsForRoom(MysqldInput input)
+    {
         // mysqld checks the disk only once a minute, and until then its receiver and applier wait. After a restart it continues at once,
         // with everything that it acknowledged.
-        if (seen.WaitsForRoom && mysqld is { Role: MysqldRole.None or MysqldRole.Following or MysqldRole.Promised })
+        if (!input.WaitsForRoom || input.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted)
         {
-            return Kill("waits-for-room", "the disk has room again; mysqld is restarted, because it could take a minute to notice");
+            return null;
         }
 
+        return Kill(
+            "waits-for-room",
+            "the disk has room again; mysqld is restarted, because it could take a minute to notice");
+    }
+
+    private static MysqldAction.Kill? LoginsWait(MysqldInput input)
+    {
         // The status query usually shows that logins wait, but it may wait for the same lock. A new leader that is only busy with logins
         // answers late too, while its followers are not connected yet.
-        if ((mysqld.Role == MysqldRole.Leading || LeadsUnseen(seen)) && (mysqld.UnansweredForLong || mysqld.LoginsWait)
-            && seen.State.Current is { } led && ShutsAckersOut(seen, led) && seen.Rules.FreeLogins)
+        var leads = input.Mysqld.Role == MysqldRole.Leading || LeadsUnseen(input);
+        var mayBeLocked = input.Mysqld.UnansweredForLong || input.Mysqld.LoginsWait;
+        if (!leads || !mayBeLocked || !input.Rules.FreeLogins)
         {
-            return Kill("logins-wait", "a statement like CREATE USER waits for an acknowledgement,"
-                + " and holds a lock that followers need to log in and acknowledge it");
+            return null;
         }
 
-        if (mysqld.Role == MysqldRole.Leading && !seen.State.Paused && AckersHoldWaitingCommits(seen)
-            && (seen.AcksAreOverdue || !seen.Rules.LetAcksArrive) && seen.Rules.ReplaceStuckLeader)
+        if (input.State.Current is not { } led || !ShutsAckersOut(input, led))
         {
-            return Kill("acknowledgements-lost", "commits wait for acknowledgements that were lost, and new ones do not arrive."
+            return null;
+        }
+
+        return Kill("logins-wait", "a statement like CREATE USER waits for an acknowledgement,"
+            + " and holds a lock that followers need to log in and acknowledge it");
+    }
+
+    private static MysqldAction.Kill? AcksAreLost(MysqldInput input)
+    {
+        var mayReplace = !input.State.Paused && input.Rules.ReplaceStuckLeader;
+        if (input.Mysqld.Role != MysqldRole.Leading || !mayReplace)
+        {
+            return null;
+        }
+
+        var acksMayArrive = !input.AcksAreOverdue && input.Rules.LetAcksArrive;
+        if (acksMayArrive || !AckersHoldWaitingCommits(input))
+        {
+            return null;
+        }
+
+        return Kill(
+            "acknowledgements-lost",
+            "commits wait for acknowledgements that were lost, and new ones do not arrive."
                 + " Enough followers hold these commits, so one of them takes over");
-        }
+    }
 
-        if (seen.ReinitAsked && (mysqld.StartsForLong || mysqld.UnansweredForLong) && seen.State.Current?.Leader != seen.Self)
+    private static MysqldAction.Kill? DelaysReinit(MysqldInput input)
+    {
+        var isSilent = input.Mysqld.StartsForLong || input.Mysqld.UnansweredForLong;
+        if (!input.ReinitAsked || !isSilent || input.State.Current?.Leader == input.Self)
         {
-            return Kill("reinit", "mysqld does not answer, and an operator asked to clone this node's data again");
+            return null;
         }
 
-        var slowIsDead = !seen.Rules.SpareSlowServers && (mysqld.Hung || mysqld.Unanswered);
-        return slowIsDead || (mysqld.Hung && (mysqld.HungForLong || IsWaitedFor(seen)))
+        return Kill(
+            "reinit",
+            "mysqld does not answer, and an operator asked to clone this node's data again");
+    }
+
+    private static MysqldAction.Kill? Hangs(MysqldInput input)
+    {
+        var mysqld = input.Mysqld;
+        var slowIsDead = !input.Rules.SpareSlowServers && (mysqld.Hung || mysqld.Unanswered);
+        var hangsTooLong = mysqld.Hung && (mysqld.HungForLong || IsWaitedFor(input));
+        return slowIsDead || hangsTooLong
             ? Kill("mysqld-hangs", "mysqld answers nothing and accepts no connection")
             : null;
     }
@@ -89,25 +173,33 @@ internal static class Fencing
     /// Clients wait for this mysqld if it leads, and a change of leader waits for its promise. Any other mysqld that hangs may recover by
     /// itself.
     /// </summary>
-    private static bool IsWaitedFor(MysqldInput seen) =>
-        seen.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted || seen.Mysqld.Status is { Writable: true }
-        || seen.State.Current is null or { Closed: true } || seen.ReinitAsked;
+    private static bool IsWaitedFor(MysqldInput input) =>
+        input.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted
+        || input.Mysqld.Status is { Writable: true }
+        || input.State.Current is null or { Closed: true }
+        || input.ReinitAsked;
 
     /// <summary>This agent renews the lease of a mysqld that it adopted, and has not been able to log in to it yet.</summary>
-    private static bool LeadsUnseen(MysqldInput seen) =>
-        seen.Mysqld is { Role: MysqldRole.None, Status: null } && seen.Local.Led > seen.Local.Released && seen.Rules.FreeOwnLogin;
+    private static bool LeadsUnseen(MysqldInput input) =>
+        input.Mysqld is { Role: MysqldRole.None, Status: null }
+        && input.Local.Led > input.Local.Released
+        && input.Rules.FreeOwnLogin;
 
     /// <summary>
     /// Too few followers are attached for a commit, although enough of them run. CREATE USER and similar statements hold a lock that each
     /// login needs, until they are acknowledged; so no follower can log in to acknowledge them. If mysqld is killed, the statement is
     /// undone, and its client was told nothing.
     /// </summary>
-    private static bool ShutsAckersOut(MysqldInput seen, EpochRecord led)
+    private static bool ShutsAckersOut(MysqldInput input, EpochRecord led)
     {
-        var running = led.Ackers.Select(a => seen.Reports.GetValueOrDefault(a)).OfType<MemberReport>()
-            .Where(r => r is { Mysqld: MysqldState.Running, Status: not null }).ToList();
+        var running = led.Ackers.Select(input.ReportOf)
+            .OfType<MemberReport>()
+            .Where(r => r is { Mysqld: MysqldState.Running, Status: not null })
+            .ToList();
         var attached = running.Count(r =>
-            seen.Rules.CountOwnFollowers ? SwitchoverPreparation.ReceivesFromLeader(seen.State, r) : r.Status!.ReceiverRunning);
+            input.Rules.CountOwnFollowers
+                ? SwitchoverPreparation.ReceivesFromLeader(input.State, r)
+                : r.Status!.ReceiverRunning);
         return running.Count >= led.AcksNeeded && attached < led.AcksNeeded;
     }
 
@@ -116,19 +208,29 @@ internal static class Fencing
     /// waits for these commits and accepts no new ones. If it is killed, no client is told OK, and nothing is lost, because the followers
     /// have the commits. This does not apply to transactions that are still on their way to the followers.
     /// </summary>
-    internal static bool AckersHoldWaitingCommits(MysqldInput seen) =>
-        seen.Mysqld.LongUnderWay is { IsEmpty: false } waiting && seen.State.Current is { AcksNeeded: > 0 } open
-        && open.Ackers.Count(a => seen.Reports.GetValueOrDefault(a)
-            is { Mysqld: MysqldState.Running, Status: { ReceiverRunning: true } status }
-            && status.Holds.Contains(waiting)) >= open.AcksNeeded;
+    internal static bool AckersHoldWaitingCommits(MysqldInput input)
+    {
+        var waiting = input.Mysqld.LongUnderWay;
+        if (waiting.IsEmpty || input.State.Current is not { AcksNeeded: > 0 } open)
+        {
+            return false;
+        }
+
+        var holders = open.Ackers.Select(input.ReportOf).Count(report =>
+            report is { Mysqld: MysqldState.Running, Status: { ReceiverRunning: true } status }
+            && status.Holds.Contains(waiting));
+        return holders >= open.AcksNeeded;
+    }
 
     /// <summary>
     /// Whether another node can take over. With a full disk mysqld blocks in the middle of a commit, so it cannot become read-only first.
     /// The followers have everything that was acknowledged.
     /// </summary>
-    private static bool AnotherCanLead(MysqldInput seen, long epoch) =>
-        seen.Reports.Values.Any(r => r.Node != seen.Self && r.RoleEpoch == epoch
-            && r is { DiskFull: false, Unguarded: false, Mysqld: MysqldState.Running, Status.ReceiverRunning: true });
+    private static bool AnotherCanLead(MysqldInput input, long epoch) =>
+        input.Reports.Values
+            .Where(r => r.Node != input.Self && r.RoleEpoch == epoch)
+            .Where(r => !r.DiskFull && !r.Unguarded)
+            .Any(r => r is { Mysqld: MysqldState.Running, Status.ReceiverRunning: true });
 
     internal static MysqldAction.Kill Kill(string code, string text) => new(new Reason(code, text));
 }

@@ -13,11 +13,13 @@ public static class FlowControl
     private const int MaxDelay = 500_000;
 
     /// <summary>The server of the follower that could lead soonest; null: no follower applies anything.</summary>
-    public static MysqldStatus? Best(EpochRecord open, IReadOnlyDictionary<NodeId, MemberReport> heard) =>
+    public static MysqldStatus? Best(
+        EpochRecord open, IReadOnlyDictionary<NodeId, MemberReport> heard) =>
         open.Ackers.Select(heard.GetValueOrDefault)
-            .Where(r => r is { Status: { ReceiverRunning: true, ApplierRunning: true, LagSeconds: not null } }
-                && r.RoleEpoch == open.Number)
-            .MinBy(r => r!.Status!.LagSeconds)?.Status;
+            .Where(report => report?.RoleEpoch == open.Number)
+            .Select(report => report!.Status)
+            .Where(s => s is { ReceiverRunning: true, ApplierRunning: true, LagSeconds: not null })
+            .MinBy(s => s!.LagSeconds);
 
     /// <summary>The next delay in microseconds, after a new report of the lag.</summary>
     /// <param name="fallsBehind">
@@ -25,9 +27,23 @@ public static class FlowControl
     /// makes faster, and this is false.
     /// </param>
     /// <param name="bound">Zero: commits are never delayed.</param>
-    public static int Next(int delay, double? behind, bool fallsBehind, TimeSpan bound) =>
-        bound == TimeSpan.Zero || behind is not { } seconds ? 0
-        : seconds > bound.TotalSeconds ? (fallsBehind ? Math.Clamp(delay * 2, MinDelay, MaxDelay) : delay)
-        : seconds < bound.TotalSeconds * 0.7 ? (delay <= MinDelay ? 0 : delay / 10 * 7)
-        : delay;
+    public static int Next(int delay, double? behind, bool fallsBehind, TimeSpan bound)
+    {
+        if (bound == TimeSpan.Zero || behind is not { } seconds)
+        {
+            return 0;
+        }
+
+        if (seconds > bound.TotalSeconds)
+        {
+            return fallsBehind ? Math.Clamp(delay * 2, MinDelay, MaxDelay) : delay;
+        }
+
+        if (seconds < bound.TotalSeconds * 0.7)
+        {
+            return delay <= MinDelay ? 0 : delay / 10 * 7;
+        }
+
+        return delay;
+    }
 }

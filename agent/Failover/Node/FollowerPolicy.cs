@@ -12,179 +12,284 @@ internal static class FollowerPolicy
     /// A power cut left the relay log without its last file. The applier could never get past that point, but a receiver would continue to
     /// acknowledge. So it is deleted before this node promises or receives anything.
     /// </summary>
-    internal static MysqldAction.DropRelayLog? DropRelayLog(MysqldInput seen) =>
-        seen.Mysqld is { Role: not (MysqldRole.Leading or MysqldRole.Demoted), Status.RelayLogProblem: { Length: > 0 } problem }
-        && seen.Rules.DropUnreadableRelayLog
-            ? new MysqldAction.DropRelayLog(new Reason(
-                "relay-log-unreadable", $"the relay log cannot be read ({problem}): it is deleted, and its content is fetched again"))
-            : null;
-
-    internal static MysqldAction FollowLeader(MysqldInput seen, EpochRecord open)
+    internal static MysqldAction.DropRelayLog? DropRelayLog(MysqldInput input)
     {
-        var mysqld = seen.Mysqld;
-        var status = mysqld.Status!;
-        var leader = seen.Reports.GetValueOrDefault(open.Leader);
-        if (mysqld.Role == MysqldRole.Following && mysqld.RoleEpoch == open.Number)
+        if (input.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted)
         {
-            return StayAttached(seen, open, status, leader);
+            return null;
         }
 
-        if (seen.Local.Promise is { } promise && promise.Epoch >= open.Number)
+        var problem = input.Mysqld.Status?.RelayLogProblem;
+        if (string.IsNullOrEmpty(problem) || !input.Rules.DropUnreadableRelayLog)
         {
-            return Hold("promised", $"this node promised to accept nothing from epoch {open.Number}");
+            return null;
         }
 
-        // A node that missed the end of the last epoch may still receive from the old leader, and what it holds is known only after that
-        // has stopped. A node that is a non-acker always has to promise, because the leader does not let it in before. A node that followed
-        // this leader already before the hand-over receives nothing from the old one.
-        var inPlace = open.HandedOver && status.ReceiverRunning && open.Ackers.Contains(seen.Self)
-            && HandOverPolicy.IsSource(seen, open.Leader, status);
-        var owesPromise = !open.Ackers.Contains(seen.Self) && (seen.Local.Promise?.Epoch ?? -1) < open.Number - 1;
-        if (owesPromise || (mysqld.Role != MysqldRole.Promised && !inPlace && (status.ReceiverRunning || status.ReceiverConnecting)))
+        return new MysqldAction.DropRelayLog(new Reason(
+            "relay-log-unreadable",
+            $"the relay log cannot be read ({problem}): it is deleted,"
+                + " and its content is fetched again"));
+    }
+
+    internal static MysqldAction FollowLeader(MysqldInput input, EpochRecord open)
+    {
+        var status = input.Mysqld.Status!;
+        var leader = input.ReportOf(open.Leader);
+        if (input.Mysqld.Follows(open))
         {
-            return new MysqldAction.MakePromise(
-                open.Number - 1, AckHistoryPolicy.HistoryNow(seen),
-                new Reason("promise", $"epoch {open.Number} is open; nothing more is accepted from earlier ones"));
+            return StayAttached(input, open, status, leader);
+        }
+
+        if (input.Local.Promise is { } promise && promise.Epoch >= open.Number)
+        {
+            return Hold(
+                "promised", $"this node promised to accept nothing from epoch {open.Number}");
+        }
+
+        if (LeaveEarlierEpoch(input, open, status, leader) is { } step)
+        {
+            return step;
         }
 
         // Before the receiver starts, everything that this node holds must be part of the history: the epoch's first GTID set, and what
         // this leader has committed since. (Its server_uuid is never used for other transactions, because a node that lost transactions
         // gets a new one.)
-        if (open.FirstSetUnknown && !HandOverPolicy.Leads(leader, open))
+        var first = open.FirstSetUnknown ? leader!.Status!.Executed : open.FirstSet;
+        return RemoveSurplus(input, open, first)
+            ?? CloneBeforeFollowing(input, open, status, leader)
+            ?? ApplierPolicy.RepairFirst(input, open)
+            ?? Attach(input, open, leader, first);
+    }
+
+    /// <summary>Null: nothing more arrives from an earlier leader, and the new one is ready for this node.</summary>
+    private static MysqldAction? LeaveEarlierEpoch(
+        MysqldInput input, EpochRecord open, MysqldStatus status, MemberReport? leader)
+    {
+        var role = input.Mysqld.Role;
+        var isAcker = open.Ackers.Contains(input.Self);
+
+        // A node that missed the end of the last epoch may still receive from the old leader, and what it holds is known only after that
+        // has stopped. A node that is a non-acker always has to promise, because the leader does not let it in before. A node that followed
+        // this leader already before the hand-over receives nothing from the old one.
+        var inPlace = open.HandedOver
+            && status.ReceiverRunning
+            && isAcker
+            && HandOverPolicy.IsSource(input, open.Leader, status);
+        var owesPromise = !isAcker && (input.Local.Promise?.Epoch ?? -1) < open.Number - 1;
+        var mayHearOldLeader = role != MysqldRole.Promised && !inPlace && !ReceiverIsOff(status);
+        if (owesPromise || mayHearOldLeader)
         {
-            return Hold("waiting-for-leader", $"{seen.State.NameOf(open.Leader)} takes over epoch {open.Number} and does not lead yet");
+            return new MysqldAction.MakePromise(
+                open.Number - 1, AckHistoryPolicy.HistoryNow(input),
+                new Reason(
+                    "promise",
+                    $"epoch {open.Number} is open; nothing more is accepted from earlier ones"));
         }
 
-        if ((mysqld.Role == MysqldRole.Demoted || inPlace) && HandOverPolicy.YieldsToFirstCommit(seen, open, leader))
+        if (open.FirstSetUnknown && !HandOverPolicy.Leads(leader, open))
+        {
+            return Hold(
+                "waiting-for-leader",
+                $"{input.NameOf(open.Leader)} takes over epoch {open.Number} and does not lead yet");
+        }
+
+        var tookPartInHandOver = role == MysqldRole.Demoted || inPlace;
+        if (tookPartInHandOver && HandOverPolicy.YieldsToFirstCommit(input, open, leader))
         {
             // Others acknowledge the first commit. MySQL counts a receiver as attached as long as TCP believes in its connection, so that
             // may turn out wrong, and then this node follows at once.
-            return Hold("waiting-for-first-commit", $"{seen.State.NameOf(open.Leader)} leads epoch {open.Number}"
-                + " and has enough followers; this node follows after its first commit");
+            return Hold(
+                "waiting-for-first-commit",
+                $"{input.NameOf(open.Leader)} leads epoch {open.Number}"
+                    + " and has enough followers; this node follows after its first commit");
         }
 
-        var first = open.FirstSetUnknown ? leader!.Status!.Executed : open.FirstSet;
-        var extra = Errants.Surplus(seen, open, first);
-        if (!extra.IsEmpty && seen.Rules.RemoveSurplus)
+        return null;
+    }
+
+    private static MysqldAction? RemoveSurplus(MysqldInput input, EpochRecord open, GtidSet first)
+    {
+        var extra = Errants.Surplus(input, open, first);
+        if (extra.IsEmpty || !input.Rules.RemoveSurplus)
         {
-            return ApplierPolicy.DropInapplicable(seen, extra) ?? ClonePolicy.Reseed(
-                seen, open, extra, new Reason("surplus", $"this node holds transactions that the leader never had: {extra}"));
+            return null;
         }
 
-        if (status.Holds.IsEmpty && leader?.Status?.Executed.IsEmpty == false
-            && (seen.Local.Joined || ClonePolicy.MayWaitForAClone(seen, open, leader)))
+        var why = new Reason(
+            "surplus", $"this node holds transactions that the leader never had: {extra}");
+        return ApplierPolicy.DropInapplicable(input, extra)
+            ?? ClonePolicy.Reseed(input, open, extra, why);
+    }
+
+    private static MysqldAction? CloneBeforeFollowing(
+        MysqldInput input, EpochRecord open, MysqldStatus status, MemberReport? leader)
+    {
+        if (status.Holds.IsEmpty && leader is { Status.Executed.IsEmpty: false })
         {
-            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, seen.Local.Joined
-                ? new Reason("new", "a new node starts with a copy of the cluster's data")
-                : new Reason(
-                    "lost", "this node's data was lost, or cloning it was interrupted: it starts with a copy of the cluster's data"));
+            if (input.Local.Joined)
+            {
+                return Clone(input, open, new Reason(
+                    "new", "a new node starts with a copy of the cluster's data"));
+            }
+
+            if (ClonePolicy.MayWaitForAClone(input, open, leader))
+            {
+                return Clone(input, open, new Reason(
+                    "lost",
+                    "this node's data was lost, or cloning it was interrupted:"
+                        + " it starts with a copy of the cluster's data"));
+            }
         }
 
-        if (leader?.Status is { } theirs && leader.RoleEpoch == open.Number && !status.Holds.Contains(theirs.Purged)
-            && seen.Rules.CloneWhenPurged)
+        if (LacksPurgedLogs(open, status, leader) && input.Rules.CloneWhenPurged)
         {
-            return ClonePolicy.Reseed(
-                seen, open, GtidSet.Empty, new Reason("purged", "the leader no longer has the binary logs that this node needs"));
+            return Clone(input, open, new Reason(
+                "purged", "the leader no longer has the binary logs that this node needs"));
         }
 
         // This comes before the applier starts, because a clone has to stop it, and it may hang at a damaged page.
-        if (seen.ReinitAsked && HandOverPolicy.Leads(leader, open) && !Errants.AreOnlyHere(seen, open)
-            && Reinit(seen, open) is MysqldAction.Reseed clone)
-        {
-            return clone;
-        }
+        var mayReinit = input.ReinitAsked
+            && HandOverPolicy.Leads(leader, open)
+            && !Errants.AreOnlyHere(input, open);
+        return mayReinit && Reinit(input, open) is MysqldAction.Reseed clone ? clone : null;
+    }
 
-        if (ApplierPolicy.RepairFirst(seen, open) is { } repair)
-        {
-            return repair;
-        }
-
-        if (leader is null && seen.Reaches?.Contains(open.Leader) != true)
+    private static MysqldAction Attach(
+        MysqldInput input, EpochRecord open, MemberReport? leader, GtidSet first)
+    {
+        if (leader is null && input.Reaches?.Contains(open.Leader) != true)
         {
             // A receiver that tries to connect to a dead host cannot be stopped at once, and the next leader would have to wait for this
             // node's promise.
-            return Hold("waiting-for-leader", $"{seen.State.NameOf(open.Leader)} leads epoch {open.Number},"
-                + " but neither its agent nor its mysqld answers");
+            return Hold(
+                "waiting-for-leader",
+                $"{input.NameOf(open.Leader)} leads epoch {open.Number},"
+                    + " but neither its agent nor its mysqld answers");
         }
 
-        return new MysqldAction.Follow(open.Number, open.Leader, Acknowledges(seen, open), AckHistoryPolicy.NextAttachment(seen, open),
-            new Reason("follow", $"epoch {open.Number} is led by {seen.State.NameOf(open.Leader)}"))
-        { Written = Errants.Written(seen, first) };
+        var acknowledges = Acknowledges(input, open);
+        var attachment = AckHistoryPolicy.NextAttachment(input, open);
+        var why =
+            new Reason("follow", $"epoch {open.Number} is led by {input.NameOf(open.Leader)}");
+        return new MysqldAction.Follow(open.Number, open.Leader, acknowledges, attachment, why)
+        {
+            Written = Errants.Written(input, first),
+        };
     }
 
     /// <summary>R5: only an acker of the epoch acknowledges.</summary>
-    private static bool Acknowledges(MysqldInput seen, EpochRecord open) =>
-        open.Ackers.Contains(seen.Self) || !seen.Rules.OnlyAckersAcknowledge;
+    private static bool Acknowledges(MysqldInput input, EpochRecord open) =>
+        open.Ackers.Contains(input.Self) || !input.Rules.OnlyAckersAcknowledge;
 
-    internal static MysqldAction StayAttached(MysqldInput seen, EpochRecord open, MysqldStatus status, MemberReport? leader)
+    internal static MysqldAction StayAttached(
+        MysqldInput input, EpochRecord open, MysqldStatus status, MemberReport? leader)
     {
         // An operator's request can wait: the leader may need this node's acknowledgement to commit its errant transactions.
-        var keepsEnds = seen.ReinitAsked && Errants.AreOnlyHere(seen, open);
-        if (seen.ReinitAsked && !keepsEnds)
+        var keepsEnds = input.ReinitAsked && Errants.AreOnlyHere(input, open);
+        if (input.ReinitAsked && !keepsEnds)
         {
-            return Reinit(seen, open);
+            return Reinit(input, open);
         }
 
-        if (!status.ReceiverRunning && seen.State.Maintenance.TryGetValue(seen.Self, out var maintenance)
-            && seen.Rules.StayDownInMaintenance)
+        var maintenance = input.State.Maintenance.GetValueOrDefault(input.Self);
+        if (maintenance is not null && !status.ReceiverRunning && input.Rules.StayDownInMaintenance)
         {
             return Hold(
-                "maintenance", $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}: replication is left as it is");
+                "maintenance",
+                $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}:"
+                    + " replication is left as it is");
+        }
+
+        var from = HandOverPolicy.SourceIn(input, open);
+        return CloneIfReceiverFails(input, open, status, leader)
+            ?? AckHistoryPolicy.ConfirmAckHistory(input, open, status, leader)
+            ?? RepairPolicy.OfApplier(input)
+            ?? ApplierPolicy.HandleFailure(input, open)
+            ?? DataCheck.Decide(input, open, status, leader)
+            ?? CloneIfRewindFailed(input, open)
+            ?? Reconnect(input, open, status, from)
+            ?? RepairPolicy.Decide(input)
+            ?? Hold("following", keepsEnds
+                ? "this node's data is cloned again when the leader has learned how an XA transaction ended here"
+                : $"this node is following {input.NameOf(from)} in epoch {open.Number}");
+    }
+
+    private static MysqldAction? CloneIfReceiverFails(
+        MysqldInput input, EpochRecord open, MysqldStatus status, MemberReport? leader)
+    {
+        if (status.ReceiverRunning)
+        {
+            return null;
         }
 
         // The source has purged binary logs that this node needs. MySQL reports that as error 1236 (ER_SOURCE_FATAL_ERROR_READING_BINLOG),
         // and since 8.0.22 as 13114, which has other causes too; then the GTID sets decide.
-        var purged = status.ReceiverErrorNumber == 1236
-            || (leader?.Status is { } source && leader.RoleEpoch == open.Number && !status.Holds.Contains(source.Purged));
-        if (!status.ReceiverRunning && purged && HandOverPolicy.IsSource(seen, open.Leader, status) && seen.Rules.CloneWhenPurged)
+        var purged = status.ReceiverErrorNumber == 1236 || LacksPurgedLogs(open, status, leader);
+        var asksLeader = HandOverPolicy.IsSource(input, open.Leader, status);
+        if (purged && asksLeader && input.Rules.CloneWhenPurged)
         {
-            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason(
+            return Clone(input, open, new Reason(
                 "purged", $"the leader cannot serve what this node needs: {status.ReceiverError}"));
         }
 
-        if (seen.CannotReceiveForLong && status is { ReceiverRunning: false, ReceiverConnecting: false }
-            && seen.Rules.CloneWhenReceiverFails
-            && !seen.State.Paused)
+        var failsForGood = input.CannotReceiveForLong && !status.ReceiverConnecting;
+        if (!failsForGood || input.State.Paused || !input.Rules.CloneWhenReceiverFails)
         {
-            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("receiver-error", "the receiver fails at each start"));
+            return null;
         }
 
-        if (AckHistoryPolicy.ConfirmAckHistory(seen, open, status, leader) is { } whole)
-        {
-            return whole;
-        }
-
-        if ((RepairPolicy.OfApplier(seen) ?? ApplierPolicy.HandleFailure(seen, open)) is { } repair)
-        {
-            return repair;
-        }
-
-        if (DataCheck.Decide(seen, open, status, leader) is { } found)
-        {
-            return found;
-        }
-
-        if (seen.DifferenceStands && seen.Local.Unchecked == LocalRecord.Rewound && seen.Rules.CheckAfterRewind)
-        {
-            var why = new Reason("differs", "this node's data differs from the leader's, although the transactions are the same");
-            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, why);
-        }
-
-        // The receiver may be connected to another server, because of a late statement of an earlier agent, or on purpose before a
-        // switchover.
-        var from = HandOverPolicy.SourceIn(seen, open);
-        var elsewhere = status.SourceHost.Length > 0 && !HandOverPolicy.IsSource(seen, from, status);
-        return elsewhere || (!status.ReceiverRunning && !status.ReceiverConnecting)
-            ? new MysqldAction.Follow(open.Number, from, Acknowledges(seen, open), seen.Local.Attachment!,
-                from != open.Leader ? new Reason("behind", $"{seen.State.NameOf(from)} will lead next, and this node already follows it")
-                : new Reason(
-                    "receiver-stopped",
-                    elsewhere ? $"the receiver was connected to {status.SourceHost}" : $"the receiver stopped: {status.ReceiverError}"))
-            : RepairPolicy.Decide(seen) ?? Hold("following", keepsEnds
-                ? "this node's data is cloned again when the leader has learned how an XA transaction ended here"
-                : $"this node is following {seen.State.NameOf(from)} in epoch {open.Number}");
+        return Clone(input, open, new Reason("receiver-error", "the receiver fails at each start"));
     }
 
-    private static MysqldAction Reinit(MysqldInput seen, EpochRecord open) =>
-        ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("reinit", "an operator asked to clone this node's data again"));
+    private static MysqldAction? CloneIfRewindFailed(MysqldInput input, EpochRecord open)
+    {
+        var wasRewound = input.Local.Unchecked == LocalRecord.Rewound;
+        if (!wasRewound || !input.DifferenceStands || !input.Rules.CheckAfterRewind)
+        {
+            return null;
+        }
+
+        return Clone(input, open, new Reason(
+            "differs",
+            "this node's data differs from the leader's, although the transactions are the same"));
+    }
+
+    private static MysqldAction.Follow? Reconnect(
+        MysqldInput input, EpochRecord open, MysqldStatus status, NodeId from)
+    {
+        // The receiver may be connected to another server, because of a late statement of an earlier agent, or on purpose before a
+        // switchover.
+        var elsewhere = status.SourceHost.Length > 0
+            && !HandOverPolicy.IsSource(input, from, status);
+        if (!elsewhere && !ReceiverIsOff(status))
+        {
+            return null;
+        }
+
+        var fault = elsewhere
+            ? $"the receiver was connected to {status.SourceHost}"
+            : $"the receiver stopped: {status.ReceiverError}";
+        var why = from == open.Leader
+            ? new Reason("receiver-stopped", fault)
+            : new Reason(
+                "behind", $"{input.NameOf(from)} will lead next, and this node already follows it");
+        return new MysqldAction.Follow(
+            open.Number, from, Acknowledges(input, open), input.Local.Attachment!, why);
+    }
+
+    private static bool ReceiverIsOff(MysqldStatus status) =>
+        !status.ReceiverRunning && !status.ReceiverConnecting;
+
+    private static bool LacksPurgedLogs(
+        EpochRecord open, MysqldStatus status, MemberReport? leader) =>
+        leader?.Status is { } theirs
+        && leader.RoleEpoch == open.Number
+        && !status.Holds.Contains(theirs.Purged);
+
+    private static MysqldAction Reinit(MysqldInput input, EpochRecord open) =>
+        Clone(input, open, new Reason(
+            "reinit", "an operator asked to clone this node's data again"));
+
+    private static MysqldAction Clone(MysqldInput input, EpochRecord open, Reason why) =>
+        ClonePolicy.Reseed(input, open, extra: GtidSet.Empty, why);
 }

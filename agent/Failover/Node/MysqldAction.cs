@@ -27,7 +27,8 @@ public abstract record MysqldAction(Reason Why)
     /// While mysqld is down: archive the transactions beyond <paramref name="Keep"/> in the last binary log of the epoch's leader, and cut
     /// them off (R10).
     /// </summary>
-    public sealed record Rewind(long Epoch, string ServerUuid, GtidSet Began, GtidSet Keep, Reason Why) : MysqldAction(Why);
+    public sealed record Rewind(
+        long Epoch, string ServerUuid, GtidSet Began, GtidSet Keep, Reason Why) : MysqldAction(Why);
 
     /// <summary>
     /// Semi-synchronous replication was found to be off on this leader. What it commits from now on must not be undone by a rewind.
@@ -41,17 +42,24 @@ public abstract record MysqldAction(Reason Why)
     public sealed record Kill(Reason Why) : MysqldAction(Why);
 
     /// <summary>Stop the receiver and store the promise (R1).</summary>
-    public sealed record MakePromise(long Epoch, AckHistory AckHistory, Reason Why) : MysqldAction(Why);
+    public sealed record MakePromise(
+        long Epoch, AckHistory AckHistory, Reason Why) : MysqldAction(Why);
 
     /// <summary>
     /// The same while mysqld is down: its transactions are read from the binary log, of an epoch that began with <paramref name="Began"/>.
     /// </summary>
-    public sealed record PromiseAtRest(long Epoch, AckHistory AckHistory, GtidSet Began, Reason Why) : MysqldAction(Why);
+    public sealed record PromiseAtRest(
+        long Epoch, AckHistory AckHistory, GtidSet Began, Reason Why) : MysqldAction(Why);
 
     /// <summary>Record that this node's data was compared with the leader's.</summary>
     public sealed record NoteChecked(Reason Why) : MysqldAction(Why);
 
-    public sealed record Follow(long Epoch, NodeId Leader, bool SemiSync, Attachment Attachment, Reason Why) : MysqldAction(Why)
+    public sealed record Follow(
+        long Epoch,
+        NodeId Leader,
+        bool SemiSync,
+        Attachment Attachment,
+        Reason Why) : MysqldAction(Why)
     {
         /// <summary>What this server wrote as a leader (<see cref="LocalRecord.Written"/>); null: as recorded.</summary>
         public GtidSet? Written { get; init; }
@@ -73,7 +81,8 @@ public abstract record MysqldAction(Reason Why)
     public sealed record ConfirmAckHistory(Attachment Attachment, Reason Why) : MysqldAction(Why);
 
     /// <summary>Become writable, after locking out the members that <paramref name="Access"/> excludes.</summary>
-    public sealed record Promote(long Epoch, int AcksNeeded, ReplicationAccess Access, Reason Why) : MysqldAction(Why)
+    public sealed record Promote(
+        long Epoch, int AcksNeeded, ReplicationAccess Access, Reason Why) : MysqldAction(Why)
     {
         /// <summary>In a hand-over: the old leader's final GTID set, which is applied first. Null: everything is applied.</summary>
         public GtidSet? After { get; init; }

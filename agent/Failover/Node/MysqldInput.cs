@@ -109,7 +109,8 @@ public sealed record MysqldInput
     public bool MarkerAcknowledged { get; init; }
 
     /// <summary>For a leader: see <see cref="MemberReport.MarkedAfter"/>.</summary>
-    public ImmutableSortedDictionary<NodeId, ReportStamp> MarkedAfter { get; init; } = ImmutableSortedDictionary<NodeId, ReportStamp>.Empty;
+    public ImmutableSortedDictionary<NodeId, ReportStamp> MarkedAfter { get; init; } =
+        ImmutableSortedDictionary<NodeId, ReportStamp>.Empty;
 
     /// <summary>For a follower: see <see cref="MemberReport.AttachedAt"/>.</summary>
     public ReportStamp AttachedAt { get; init; }
@@ -120,4 +121,9 @@ public sealed record MysqldInput
     public bool RelayLogSurvivesPowerLoss { get; init; }
 
     public MysqldRules Rules { get; init; } = MysqldRules.All;
+
+    /// <summary>Null: the member is not heard.</summary>
+    internal MemberReport? ReportOf(NodeId node) => Reports.GetValueOrDefault(node);
+
+    internal string NameOf(NodeId node) => State.NameOf(node);
 }

@@ -10,90 +10,156 @@ namespace MySqlHa.Failover;
 public static class MysqldPolicy
 {
     /// <summary>The next action. Fencing comes first and waits for nothing, because another node may already be writable.</summary>
-    public static MysqldAction Decide(MysqldInput seen)
+    public static MysqldAction Decide(MysqldInput input)
     {
-        if (Fencing.Decide(seen) is { } fence)
+        if (Fencing.Decide(input) is { } fence)
         {
             return fence;
         }
 
-        if (ReleaseIfGone(seen) is { } release)
+        if (ReleaseIfGone(input) is { } release)
         {
             return release;
         }
 
-        if (seen.Local.RemovedBecause.Length > 0)
+        if (input.Local.RemovedBecause.Length > 0)
         {
-            return Removal.Decide(seen);
+            return Removal.Decide(input);
         }
 
-        return seen.Mysqld switch
+        return input.Mysqld switch
         {
-            { Busy: true } => ClonePolicy.Abandon(seen) ?? (MysqldAction)Hold("busy", "an earlier step on mysqld is under way"),
-            { State: MysqldState.Absent } when seen.State.Members.ContainsKey(seen.Self) => ProgramPolicy.BeforeInitialising(seen)
-                ?? new MysqldAction.Initialise(new Reason("initialise", seen.State.Adopter == seen.Self && seen.State.Current is null
-                    ? "this node's existing data is not taken over yet"
-                    : "there is no data directory yet")),
-            { State: MysqldState.Stopped } => StartIfAllowed(seen),
-            { State: MysqldState.Running, Status: not null } => LeaderPolicy.AheadOfLog(seen) ?? ProgramPolicy.End(seen) ?? Serve(seen),
-            _ => Hold("mysqld-not-running", $"mysqld is {seen.Mysqld.State.ToString().ToLowerInvariant()}"),
+            { Busy: true } =>
+                ClonePolicy.Abandon(input)
+                ?? (MysqldAction)Hold("busy", "an earlier step on mysqld is under way"),
+            { State: MysqldState.Absent } when input.State.Members.ContainsKey(input.Self) =>
+                ProgramPolicy.BeforeInitialising(input) ?? Initialise(input),
+            { State: MysqldState.Stopped } => StartIfAllowed(input),
+            { State: MysqldState.Running, Status: not null } =>
+                LeaderPolicy.AheadOfLog(input) ?? ProgramPolicy.End(input) ?? Serve(input),
+            _ => Hold(
+                "mysqld-not-running",
+                $"mysqld is {input.Mysqld.State.ToString().ToLowerInvariant()}"),
         };
     }
 
-    private static MysqldAction? ReleaseIfGone(MysqldInput seen)
+    private static MysqldAction.Initialise Initialise(MysqldInput input)
     {
-        var led = seen.Local.Led;
-        if (led <= seen.Local.Released || seen.Mysqld.Busy)
+        var adopts = input.State.Adopter == input.Self && input.State.Current is null;
+        var why = adopts
+            ? "this node's existing data is not taken over yet"
+            : "there is no data directory yet";
+        return new MysqldAction.Initialise(new Reason("initialise", why));
+    }
+
+    private static MysqldAction? ReleaseIfGone(MysqldInput input)
+    {
+        var led = input.Local.Led;
+        if (led <= input.Local.Released || input.Mysqld.Busy)
         {
             return null;
         }
 
-        var over = seen.Mysqld.State is MysqldState.Stopped or MysqldState.Absent
-            || (!seen.Rules.ProveDemotion && seen.Mysqld is { State: MysqldState.Running, Role: MysqldRole.None, Status.Writable: false });
-        return over ? new MysqldAction.Release(led, new Reason("released", $"the mysqld that led epoch {led} is gone")) : null;
-    }
-
-    private static MysqldAction StartIfAllowed(MysqldInput seen) => seen switch
-    {
-        { Fresh: false } =>
-            Hold("waiting-for-quorum", "mysqld stays down until a majority of the voters has confirmed the current epoch"),
-        _ when RepairPolicy.Discard(seen) is { } discard => discard,
-        { DiskFull: true } => Hold("disk-full", "mysqld stays down until the disk has room"),
-        _ when seen.State.Maintenance.TryGetValue(seen.Self, out var maintenance) && seen.Rules.StayDownInMaintenance
-            && !seen.ReinitAsked =>
-            Hold("maintenance", $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}: mysqld is left down"),
-        { Mysqld.HeldDown: true } => Hold("held-down", "mysqld died again soon after its start; the next start is delayed"),
-        _ => LogRewinding.Decide(seen) ?? ProgramPolicy.BeforeStart(seen)
-            ?? new MysqldAction.Start(new Reason("start", "a majority of the voters confirmed the current epoch")),
-    };
-
-    private static MysqldAction Serve(MysqldInput seen) => seen.State.Current switch
-    {
-        null => Hold("no-epoch", "no leader was chosen yet"),
-        { } when FollowerPolicy.DropRelayLog(seen) is { } drop => drop,
-        { Closed: true } closed => MakePromise(seen, closed),
-        { } when (HandOverPolicy.StopToHandOver(seen) ?? LeaderPolicy.OpenAgain(seen)) is { } act => act,
-        { } open when open.Leader == seen.Self => LeaderPolicy.Lead(seen, open),
-        { } open => ErrantPolicy.Decide(seen, open) ?? FollowerPolicy.FollowLeader(seen, open),
-    };
-
-    private static MysqldAction MakePromise(MysqldInput seen, EpochRecord closed)
-    {
-        var made = seen.Local.Promise;
-        if (made is not null && made.Epoch >= closed.Number && made.BootId == seen.BootId && seen.Mysqld.Role == MysqldRole.Promised)
+        var isGone = input.Mysqld.State is MysqldState.Stopped or MysqldState.Absent;
+        var wasFoundReadOnly = input.Mysqld
+            is { State: MysqldState.Running, Role: MysqldRole.None, Status.Writable: false };
+        var isOver = isGone || (wasFoundReadOnly && !input.Rules.ProveDemotion);
+        if (!isOver)
         {
-            return ApplierPolicy.Restart(seen) ?? (MysqldAction)Hold(
-                "promised", $"this node promised to accept nothing more from epochs up to {closed.Number}; waiting for the next leader");
+            return null;
         }
 
-        if ((seen.Mysqld.Role == MysqldRole.Demoted || (!seen.Rules.FenceBeforePromise && seen.Mysqld.Role == MysqldRole.Leading))
-            && seen.Local.Released < closed.Number)
+        var why = new Reason("released", $"the mysqld that led epoch {led} is gone");
+        return new MysqldAction.Release(led, why);
+    }
+
+    private static MysqldAction StartIfAllowed(MysqldInput input)
+    {
+        if (!input.Fresh)
         {
-            return new MysqldAction.Release(closed.Number, new Reason("released", "mysqld is read-only for the switchover"));
+            return Hold(
+                "waiting-for-quorum",
+                "mysqld stays down until a majority of the voters has confirmed the current epoch");
+        }
+
+        return RepairPolicy.Discard(input)
+            ?? StayDown(input)
+            ?? LogRewinding.Decide(input)
+            ?? ProgramPolicy.BeforeStart(input)
+            ?? new MysqldAction.Start(new Reason(
+                "start", "a majority of the voters confirmed the current epoch"));
+    }
+
+    private static MysqldAction.Hold? StayDown(MysqldInput input)
+    {
+        if (input.DiskFull)
+        {
+            return Hold("disk-full", "mysqld stays down until the disk has room");
+        }
+
+        var maintenance = input.State.Maintenance.GetValueOrDefault(input.Self);
+        if (maintenance is not null && !input.ReinitAsked && input.Rules.StayDownInMaintenance)
+        {
+            return Hold(
+                "maintenance",
+                $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}:"
+                    + " mysqld is left down");
+        }
+
+        return input.Mysqld.HeldDown
+            ? Hold("held-down", "mysqld died again soon after its start; the next start is delayed")
+            : null;
+    }
+
+    private static MysqldAction Serve(MysqldInput input)
+    {
+        if (input.State.Current is not { } epoch)
+        {
+            return Hold("no-epoch", "no leader was chosen yet");
+        }
+
+        if (FollowerPolicy.DropRelayLog(input) is { } drop)
+        {
+            return drop;
+        }
+
+        if (epoch.Closed)
+        {
+            return MakePromise(input, epoch);
+        }
+
+        return HandOverPolicy.StopToHandOver(input)
+            ?? LeaderPolicy.OpenAgain(input)
+            ?? LeadOrFollow(input, epoch);
+    }
+
+    private static MysqldAction LeadOrFollow(MysqldInput input, EpochRecord open) =>
+        open.Leader == input.Self
+            ? LeaderPolicy.Lead(input, open)
+            : ErrantPolicy.Decide(input, open) ?? FollowerPolicy.FollowLeader(input, open);
+
+    private static MysqldAction MakePromise(MysqldInput input, EpochRecord closed)
+    {
+        var made = input.Local.Promise;
+        var role = input.Mysqld.Role;
+        var promiseStands = made?.Epoch >= closed.Number && made.BootId == input.BootId;
+        if (promiseStands && role == MysqldRole.Promised)
+        {
+            return ApplierPolicy.Restart(input) ?? (MysqldAction)Hold(
+                "promised",
+                $"this node promised to accept nothing more from epochs up to {closed.Number};"
+                    + " waiting for the next leader");
+        }
+
+        var leadsUnfenced = role == MysqldRole.Leading && !input.Rules.FenceBeforePromise;
+        if ((role == MysqldRole.Demoted || leadsUnfenced) && input.Local.Released < closed.Number)
+        {
+            return new MysqldAction.Release(
+                closed.Number, new Reason("released", "mysqld is read-only for the switchover"));
         }
 
         return new MysqldAction.MakePromise(
-            closed.Number, AckHistoryPolicy.HistoryNow(seen),
+            closed.Number, AckHistoryPolicy.HistoryNow(input),
             new Reason("promise", $"epoch {closed.Number} is closed: {closed.CloseReason}"));
     }
 }

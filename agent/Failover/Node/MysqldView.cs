@@ -102,4 +102,10 @@ public sealed record MysqldView
 
     /// <summary>The start has been under way for <see cref="Timing.Starved"/>.</summary>
     public bool StartsForLong { get; init; }
+
+    internal bool Follows(EpochRecord epoch) =>
+        Role == MysqldRole.Following && RoleEpoch == epoch.Number;
+
+    internal bool Leads(EpochRecord epoch) =>
+        Role == MysqldRole.Leading && RoleEpoch == epoch.Number;
 }

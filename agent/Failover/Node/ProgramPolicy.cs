@@ -9,78 +9,115 @@ namespace MySqlHa.Failover;
 internal static class ProgramPolicy
 {
     /// <summary>For a running mysqld.</summary>
-    public static MysqldAction? End(MysqldInput seen) =>
-        Ordered(seen) is { } order && seen.State is { Current: { Closed: false } open, Switchover: null }
-        && (IsAlone(seen) || (AnotherLeads(seen) && !IsNeeded(seen, open)))
-            ? Fencing.Kill("upgrade", $"this node changes to MySQL {order.Version}")
-            : null;
-
-    /// <summary>For a mysqld that would be started now. Without a leader it starts as it is, because its promise may be needed.</summary>
-    public static MysqldAction? BeforeStart(MysqldInput seen)
+    public static MysqldAction? End(MysqldInput input)
     {
-        if (Ordered(seen) is not { } order || !(IsAlone(seen) || AnotherLeads(seen)))
+        if (Ordered(input) is not { } order)
         {
             return null;
         }
 
-        if (MysqlVersions.CompareSeries(seen.Local.Program?.Version, order.Version) <= 0 || !seen.Rules.ReplaceNewerData)
+        if (input.State is not { Current: { Closed: false } open, Switchover: null })
         {
-            return new MysqldAction.ChangeProgram(order, new Reason("upgrade", $"the data is prepared for MySQL {order.Version}"));
+            return null;
         }
 
-        return seen.Local.Archived is null && LeaderOf(seen)?.Status is { } leader
-            && MysqlVersions.CompareSeries(leader.Version, order.Version) == 0
-                ? new MysqldAction.Discard(leader.Executed, new Reason("discard", $"MySQL {order.Version} needs data of its own series"))
-                : null;
+        var isSpare = AnotherLeads(input) && !IsNeeded(input, open);
+        return IsAlone(input) || isSpare
+            ? Fencing.Kill("upgrade", $"this node changes to MySQL {order.Version}")
+            : null;
+    }
+
+    /// <summary>For a mysqld that would be started now. Without a leader it starts as it is, because its promise may be needed.</summary>
+    public static MysqldAction? BeforeStart(MysqldInput input)
+    {
+        if (Ordered(input) is not { } order || !(IsAlone(input) || AnotherLeads(input)))
+        {
+            return null;
+        }
+
+        var goesBack = MysqlVersions.CompareSeries(input.Local.Program?.Version, order.Version) > 0;
+        if (!goesBack || !input.Rules.ReplaceNewerData)
+        {
+            return new MysqldAction.ChangeProgram(
+                order, new Reason("upgrade", $"the data is prepared for MySQL {order.Version}"));
+        }
+
+        // A node records one archive at a time, until the cluster's history names it.
+        if (input.Local.Archived is not null)
+        {
+            return null;
+        }
+
+        // An older series cannot open the data. It is deleted only if a leader of that series can replace it.
+        var leader = LeaderOf(input)?.Status;
+        if (leader is null || MysqlVersions.CompareSeries(leader.Version, order.Version) != 0)
+        {
+            return null;
+        }
+
+        var why = new Reason("discard", $"MySQL {order.Version} needs data of its own series");
+        return new MysqldAction.Discard(Keep: leader.Executed, why);
     }
 
     /// <summary>For a node without data. It takes the leader's program, because MySQL clones only within a series.</summary>
-    public static MysqldAction? BeforeInitialising(MysqldInput seen)
+    public static MysqldAction? BeforeInitialising(MysqldInput input)
     {
-        if (seen.State is not { Upgrade.Orders: { IsEmpty: false } orders, Current: { Closed: false } open } || open.Leader == seen.Self)
+        var follows = input.State.Current is { Closed: false } open && open.Leader != input.Self;
+        if (!follows || input.State.Upgrade?.Orders is not { IsEmpty: false } orders)
         {
             return null;
         }
 
-        if (LeaderOf(seen) is not { Status: { } status } leader)
+        if (LeaderOf(input) is not { Status: { } status } leader)
         {
             return Hold("upgrade", "waiting for the leader to report its program");
         }
 
-        var number = Math.Max(orders.GetValueOrDefault(seen.Self)?.Number ?? 0, seen.Local.Program?.Number ?? 0);
+        var ordered = orders.GetValueOrDefault(input.Self)?.Number ?? 0;
+        var number = Math.Max(ordered, input.Local.Program?.Number ?? 0);
         var wanted = new ProgramOrder(number, leader.Program?.Path, status.Version);
-        return wanted == seen.Local.Program ? null
-            : new MysqldAction.TakeProgram(wanted, new Reason("upgrade", $"this node takes the leader's MySQL {status.Version}"));
+        var why = new Reason("upgrade", $"this node takes the leader's MySQL {status.Version}");
+        return wanted == input.Local.Program ? null : new MysqldAction.TakeProgram(wanted, why);
     }
 
-    private static ProgramOrder? Ordered(MysqldInput seen) =>
-        seen.State.Upgrade?.Orders.GetValueOrDefault(seen.Self) is { } order && order.Number > (seen.Local.Program?.Number ?? 0)
-            ? order
-            : null;
-
-    private static MemberReport? LeaderOf(MysqldInput seen) => seen.Reports.GetValueOrDefault(seen.State.Current!.Leader);
-
-    private static bool IsAlone(MysqldInput seen) => seen.State.Current is { Ackers.IsEmpty: true } last && last.Leader == seen.Self;
-
-    private static bool AnotherLeads(MysqldInput seen) =>
-        seen.State.Current is { Closed: false } open && open.Leader != seen.Self && HandOverPolicy.Leads(LeaderOf(seen), open);
-
-    private static bool IsNeeded(MysqldInput seen, EpochRecord open)
+    private static ProgramOrder? Ordered(MysqldInput input)
     {
-        var others = open.Ackers.Count(acker => acker != seen.Self && seen.Reports.GetValueOrDefault(acker)?.Receives(open) == true);
-        return seen.Rules.UpgradeOnlyIfSpare && others < open.AcksNeeded && CanAcknowledge(seen, open);
+        var order = input.State.Upgrade?.Orders.GetValueOrDefault(input.Self);
+        var taken = input.Local.Program?.Number ?? 0;
+        return order?.Number > taken ? order : null;
+    }
+
+    private static MemberReport? LeaderOf(MysqldInput input) =>
+        input.ReportOf(input.State.Current!.Leader);
+
+    private static bool IsAlone(MysqldInput input) =>
+        input.State.Current is { Ackers.IsEmpty: true } last && last.Leader == input.Self;
+
+    private static bool AnotherLeads(MysqldInput input) =>
+        input.State.Current is { Closed: false } open
+        && open.Leader != input.Self
+        && HandOverPolicy.Leads(LeaderOf(input), open);
+
+    private static bool IsNeeded(MysqldInput input, EpochRecord open)
+    {
+        var others = open.Ackers.Count(acker =>
+            acker != input.Self && input.ReportOf(acker)?.Receives(open) == true);
+        return input.Rules.UpgradeOnlyIfSpare
+            && others < open.AcksNeeded
+            && CanAcknowledge(input, open);
     }
 
     /// <summary>A receiver is stopped for a moment after each start of the agent, and at each change of leader.</summary>
-    private static bool CanAcknowledge(MysqldInput seen, EpochRecord open)
+    private static bool CanAcknowledge(MysqldInput input, EpochRecord open)
     {
-        var own = seen.Mysqld.Status!;
-        if (!open.Ackers.Contains(seen.Self) || ApplierPolicy.HasFailed(own))
+        var own = input.Mysqld.Status!;
+        if (!open.Ackers.Contains(input.Self) || ApplierPolicy.HasFailed(own))
         {
             return false;
         }
 
-        var isAttaching = own.ReceiverConnecting || FollowerPolicy.FollowLeader(seen, open) is MysqldAction.Follow;
-        return own.ReceiverRunning || (isAttaching && seen.Rules.AttachBeforeUpgrade);
+        var isAttaching = own.ReceiverConnecting
+            || FollowerPolicy.FollowLeader(input, open) is MysqldAction.Follow;
+        return own.ReceiverRunning || (isAttaching && input.Rules.AttachBeforeUpgrade);
     }
 }

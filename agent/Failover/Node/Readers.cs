@@ -16,23 +16,42 @@ public static class Readers
     /// Whether the cluster waits until this node has applied what it received, because it leads or may lead next. On any other follower,
     /// readers have <c>reader-patience</c>.
     /// </summary>
-    public static bool AreInTheWay(ClusterState state, NodeId self) => state.Current switch
+    public static bool AreInTheWay(ClusterState state, NodeId self)
     {
-        null => false,
-        { Closed: true } closed => closed.Leader == self || closed.Ackers.Contains(self),
-        { } open when open.Leader == self => true,
-        { } open => state.Switchover is { } switchover && switchover.Epoch == open.Number
-            && (switchover.Target == self || (switchover.Target is null && open.Ackers.Contains(self))),
-    };
+        if (state.Current is not { } epoch)
+        {
+            return false;
+        }
+
+        var isAcker = epoch.Ackers.Contains(self);
+        if (epoch.Leader == self || (epoch.Closed && isAcker))
+        {
+            return true;
+        }
+
+        var switchover = state.Switchover;
+        if (epoch.Closed || switchover is null || switchover.Epoch != epoch.Number)
+        {
+            return false;
+        }
+
+        return switchover.Target is { } target ? target == self : isAcker;
+    }
 
     /// <summary>The sessions that the member's applier waits for, as text; empty: none.</summary>
-    public static string InTheWayOf(MemberReport? report) => report is { Blocking: { IsEmpty: false } sessions } ? Named(sessions) : "";
+    public static string InTheWayOf(MemberReport? report) =>
+        report is { Blocking: { IsEmpty: false } sessions } ? Named(sessions) : "";
 
     /// <summary>Sentences about what a switchover without options does to these clients; empty: there are none.</summary>
-    public static string DescribeImpact(ImmutableArray<ClientSession> clients) =>
-        (clients.RemoveAll(c => c.IsPrepared()) is { IsEmpty: false } ended ? $". It would end {Named(ended)}" : "")
-        + (clients.RemoveAll(c => !c.IsPrepared()) is { IsEmpty: false } kept ? $". The next leader would take over {Named(kept)}" : "");
+    public static string DescribeImpact(ImmutableArray<ClientSession> clients)
+    {
+        var ended = clients.RemoveAll(c => c.IsPrepared());
+        var kept = clients.RemoveAll(c => !c.IsPrepared());
+        return (ended.IsEmpty ? "" : $". It would end {Named(ended)}")
+            + (kept.IsEmpty ? "" : $". The next leader would take over {Named(kept)}");
+    }
 
     public static string Named(ImmutableArray<ClientSession> sessions) =>
-        string.Join("; ", sessions.Take(3)) + (sessions.Length > 3 ? $"; and {sessions.Length - 3} more" : "");
+        string.Join("; ", sessions.Take(3))
+            + (sessions.Length > 3 ? $"; and {sessions.Length - 3} more" : "");
 }

@@ -7,49 +7,56 @@ namespace MySqlHa.Failover;
 public static class DrillPolicy
 {
     /// <summary>Every reason against a drill; empty: none.</summary>
-    public static ImmutableArray<Reason> Refusals(ControllerInput seen)
+    public static ImmutableArray<Reason> Refusals(ControllerInput input)
     {
-        if (seen.State.Current is not { Closed: false } open)
+        if (input.State.Current is not { Closed: false } open)
         {
             return [new Reason("no-leader", "there is no leader whose mysqld could be killed")];
         }
 
-        var explained = FailoverForecast.Of(seen);
+        var explained = FailoverForecast.Of(input);
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         reasons.AddRange(explained.Obstacles);
         if (!open.Established)
         {
-            reasons.Add(new Reason("not-established", "no commit of the current epoch was acknowledged yet"));
+            reasons.Add(new Reason(
+                "not-established", "no commit of the current epoch was acknowledged yet"));
         }
 
-        if (seen.State.Switchover is not null)
+        if (input.State.Switchover is not null)
         {
             reasons.Add(new Reason("switchover-under-way", "a switchover is under way already"));
         }
 
-        if (seen.State.Plan is { } plan)
+        if (input.State.Plan is { } plan)
         {
-            reasons.Add(new Reason("planned", $"{PlanPolicy.Describe(seen.State, plan)} is planned; cancel it first"));
+            reasons.Add(new Reason(
+                "planned",
+                $"{PlanPolicy.Describe(input.State, plan)} is planned; cancel it first"));
         }
 
-        if (seen.State.Leaving is { } leaving)
+        if (input.State.Leaving is { } leaving)
         {
-            reasons.Add(new Reason("leaving", $"{seen.State.NameOf(leaving.Node)} is leaving"));
+            reasons.Add(new Reason("leaving", $"{input.NameOf(leaving.Node)} is leaving"));
         }
 
-        var leader = seen.Reports.GetValueOrDefault(open.Leader);
-        if (leader is not { Mysqld: MysqldState.Running, Leading: true, Understands: >= MemberReport.HandOvers })
+        var leader = input.ReportOf(open.Leader);
+        if (leader is not { Mysqld: MysqldState.Running, Leading: true }
+            || leader.Understands < MemberReport.HandOvers)
         {
             reasons.Add(new Reason(
                 "leader-not-ready",
-                $"{seen.State.NameOf(open.Leader)} does not lead with a running mysqld, or its agent is too old for a drill"));
+                $"{input.NameOf(open.Leader)} does not lead with a running mysqld,"
+                    + " or its agent is too old for a drill"));
         }
 
-        var targets = ControllerPolicy.SwitchoverTargets(seen);
+        var targets = ControllerPolicy.SwitchoverTargets(input);
         if (targets.Length < open.AcksNeeded + 1)
         {
             // With fewer, the next leader's commits would wait until the old one is back.
-            var unable = open.Ackers.Except(targets).SelectMany(a => ControllerPolicy.FollowerRefusals(seen, open, a)).Select(r => r.Text);
+            var unable = open.Ackers.Except(targets)
+                .SelectMany(a => ControllerPolicy.FollowerRefusals(input, open, a))
+                .Select(r => r.Text);
             reasons.Add(new Reason(
                 "too-few-followers",
                 $"{targets.Length} followers are attached and ready; {open.AcksNeeded + 1} are needed,"
@@ -66,12 +73,15 @@ public static class DrillPolicy
     }
 
     /// <summary>The answer to a dry run, which is shown before the confirmation.</summary>
-    public static OperatorAnswer WhatWouldHappen(ControllerInput seen)
+    public static OperatorAnswer WhatWouldHappen(ControllerInput input)
     {
-        var open = seen.State.Current!;
-        var next = FailoverForecast.Of(seen).Next is { } node ? $"; {seen.State.NameOf(node)} would lead next" : "";
+        var open = input.State.Current!;
+        var next = FailoverForecast.Of(input).Next is { } node
+            ? $"; {input.NameOf(node)} would lead next"
+            : "";
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(
             "can-drill",
-            $"nothing is in the way: mysqld of {seen.State.NameOf(open.Leader)} would be killed{next}. Nothing was changed"));
+            $"nothing is in the way: mysqld of {input.NameOf(open.Leader)} would be killed{next}."
+                + " Nothing was changed"));
     }
 }

@@ -12,7 +12,8 @@ public static class LinkPolicy
     public static LinkStep? Next(LinkRecord? link) => link?.Phase switch
     {
         LinkPhase.Starting => LinkStep.Close,
-        LinkPhase.Copying or LinkPhase.Following when link.Locks is not null => LinkStep.UnlockSource,
+        LinkPhase.Copying or LinkPhase.Following when link.Locks is not null =>
+            LinkStep.UnlockSource,
         LinkPhase.Copying => LinkStep.Copy,
         LinkPhase.Following => LinkStep.Follow,
         LinkPhase.Switching => LinkStep.DrainSource,
@@ -59,22 +60,34 @@ public static class LinkPolicy
     /// After an accepted loss the leader may lack transactions before the position. The source has them, so it is copied again, after it
     /// was unlocked.
     /// </summary>
-    public static LinkRecord AfterLoss(ClusterState state, LinkRecord link) => link.Phase == LinkPhase.Following
-        && state.Epochs.Any(e => e.Number > link.Epoch && e.OpenReason.StartsWith(LeaderSelection.AcceptedLoss, StringComparison.Ordinal))
-            ? link with { Phase = LinkPhase.Copying }
-            : link;
+    public static LinkRecord AfterLoss(ClusterState state, LinkRecord link)
+    {
+        var mayLackTransactions = link.Phase == LinkPhase.Following
+            && EpochCause.AcceptedLoss.OpenedEpochAfter(state, link.Epoch);
+        return mayLackTransactions ? link with { Phase = LinkPhase.Copying } : link;
+    }
 
     /// <summary>
     /// Commits that wait on the leader of the open epoch. Those of the link do not have its server_uuid, and a follower that holds them
     /// has to attach before they can complete.
     /// </summary>
-    internal static GtidSet WaitingCommits(MysqldInput seen, EpochRecord open) => seen.State.Link is not null
-        && seen.Rules.SpareWaitingLinkCommits && seen.Reports.GetValueOrDefault(open.Leader) is { Status: { } status } leader
-        && leader.RoleEpoch == open.Number ? status.UnderWay : GtidSet.Empty;
+    internal static GtidSet WaitingCommits(MysqldInput input, EpochRecord open)
+    {
+        if (input.State.Link is null || !input.Rules.SpareWaitingLinkCommits)
+        {
+            return GtidSet.Empty;
+        }
+
+        var leader = input.ReportOf(open.Leader);
+        return leader is { Status: { } status } && leader.RoleEpoch == open.Number
+            ? status.UnderWay
+            : GtidSet.Empty;
+    }
 
     /// <summary>Whether the phase only lasts for one step.</summary>
-    public static bool IsChanging(LinkRecord? link) => link is { Phase: LinkPhase.Starting or LinkPhase.Switching or LinkPhase.Returning }
-        or { Phase: LinkPhase.Copying or LinkPhase.Following, Locks: not null };
+    public static bool IsChanging(LinkRecord? link) =>
+        link is { Phase: LinkPhase.Starting or LinkPhase.Switching or LinkPhase.Returning }
+            or { Phase: LinkPhase.Copying or LinkPhase.Following, Locks: not null };
 
     public static LinkRoute RouteOf(LinkRecord link) => new(
         link.Revision,
@@ -85,33 +98,52 @@ public static class LinkPolicy
     /// <summary><see cref="LinkRecord.SideSince"/> for the next revision.</summary>
     public static long SideSince(LinkRecord? link, LinkRecord next)
     {
-        var keepsSide = link?.KeepsClusterReadOnly() == next.KeepsClusterReadOnly() && IsChanging(link) == IsChanging(next);
-        return keepsSide && link!.Source.Address == next.Source.Address ? RouteOf(link).SideSince : next.Revision;
+        var keepsSide = link?.KeepsClusterReadOnly() == next.KeepsClusterReadOnly()
+            && IsChanging(link) == IsChanging(next);
+        return keepsSide && link!.Source.Address == next.Source.Address
+            ? RouteOf(link).SideSince
+            : next.Revision;
     }
 
     /// <summary>Why the request does not fit the phase; null: it does.</summary>
-    public static string? Refusal(LinkRecord? link, LinkRequest request) => (request.Action, link?.Phase ?? LinkPhase.Ended) switch
-    {
-        (LinkAction.Start, LinkPhase.Ended) => null,
-        (_, LinkPhase.Ended) => "there is no link; run 'mysqlha link start'",
-        (LinkAction.Start, _) => $"there is a link to {link!.Source} already; see 'mysqlha link status'",
-        (LinkAction.Back or LinkAction.Skip or LinkAction.End, LinkPhase.Leading) => null,
-        (LinkAction.End, LinkPhase.Copying or LinkPhase.Following) => request.Force ? null
-            : $"{link!.Source} still takes the writes; run 'mysqlha link switch' first, or 'mysqlha link end --abandon'",
-        (LinkAction.Recopy, LinkPhase.Copying) => null,
-        (LinkAction.Switch or LinkAction.Skip or LinkAction.Recopy, LinkPhase.Following) when link!.Locks is null => null,
-        _ => $"that is not possible now: {LinkView.SummaryOf(link!)}; see 'mysqlha link status'",
-    };
+    public static string? Refusal(LinkRecord? link, LinkRequest request) =>
+        (request.Action, link?.Phase ?? LinkPhase.Ended) switch
+        {
+            (LinkAction.Start, LinkPhase.Ended) => null,
+            (_, LinkPhase.Ended) => "there is no link; run 'mysqlha link start'",
+            (LinkAction.Start, _) =>
+                $"there is a link to {link!.Source} already; see 'mysqlha link status'",
+            (LinkAction.Back or LinkAction.Skip or LinkAction.End, LinkPhase.Leading) => null,
+            (LinkAction.End, LinkPhase.Copying or LinkPhase.Following) => request.Force ? null
+                : $"{link!.Source} still takes the writes; run 'mysqlha link switch' first,"
+                    + " or 'mysqlha link end --abandon'",
+            (LinkAction.Recopy, LinkPhase.Copying) => null,
+            (LinkAction.Switch or LinkAction.Skip or LinkAction.Recopy, LinkPhase.Following)
+                when link!.Locks is null => null,
+            _ => $"that is not possible now: {LinkView.SummaryOf(link!)}; see 'mysqlha link status'",
+        };
 
     /// <summary>A restarted agent may not have applied the revision yet on which it has acted.</summary>
-    public static bool IsBehind(ClusterState state, LocalRecord local) => (state.Link?.Revision ?? 0) < local.LinkRevision;
+    public static bool IsBehind(ClusterState state, LocalRecord local) =>
+        (state.Link?.Revision ?? 0) < local.LinkRevision;
 
     /// <summary>Whether a leader has to keep read_only on.</summary>
-    internal static bool KeepsReadOnly(MysqldInput seen) => seen.Rules.ReadOnlyForLink
-        && (seen.State.Link?.KeepsClusterReadOnly() == true || (IsBehind(seen.State, seen.Local) && seen.Rules.RememberLink));
+    internal static bool KeepsReadOnly(MysqldInput input)
+    {
+        var sourceTakesWrites = input.State.Link?.KeepsClusterReadOnly() == true;
+        var phaseIsUnknown = IsBehind(input.State, input.Local) && input.Rules.RememberLink;
+        return (sourceTakesWrites || phaseIsUnknown) && input.Rules.ReadOnlyForLink;
+    }
 
     /// <summary>Whether the leader's read_only has the wrong value. In the other phases, a step of the link switches it on.</summary>
-    internal static bool NeedsOtherMode(MysqldInput seen, MysqldStatus status) => !KeepsReadOnly(seen) ? status.ReadOnlyToClients
-        : !status.ReadOnlyToClients && seen.State.Link?.Phase is LinkPhase.Copying or LinkPhase.Following
-            && !IsBehind(seen.State, seen.Local);
+    internal static bool NeedsOtherMode(MysqldInput input, MysqldStatus status)
+    {
+        if (!KeepsReadOnly(input))
+        {
+            return status.ReadOnlyToClients;
+        }
+
+        var followsSource = input.State.Link?.Phase is LinkPhase.Copying or LinkPhase.Following;
+        return followsSource && !status.ReadOnlyToClients && !IsBehind(input.State, input.Local);
+    }
 }

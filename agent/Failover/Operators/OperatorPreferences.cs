@@ -14,43 +14,81 @@ public sealed record Maintenance(long Since, long Until, string Reason);
 /// </summary>
 internal static class OperatorPreferences
 {
-    /// <summary>The shortest and the longest maintenance.</summary>
-    public static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1), Longest = TimeSpan.FromDays(31);
+    /// <summary>The shortest maintenance.</summary>
+    public static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
+
+    /// <summary>The longest maintenance.</summary>
+    public static readonly TimeSpan Longest = TimeSpan.FromDays(31);
 
     /// <summary>Why operators do not want this node to lead; null: they do not mind.</summary>
-    public static Reason? AgainstLeading(ControllerInput seen, NodeId node) =>
-        !seen.Rules.HonourPreferences ? null
-        : seen.State.Maintenance.ContainsKey(node)
-            ? new Reason("maintenance", $"{seen.State.NameOf(node)} is in maintenance")
-        : seen.Voters.Count > 1 && seen.State.Rolling?.RebootOf(node) is not null
-            ? new Reason("rebooting", $"{seen.State.NameOf(node)} is being rebooted")
-        : Tags(seen.State, node).NoFailover
-            ? new Reason("nofailover", $"{seen.State.NameOf(node)} is tagged nofailover")
-        : seen.Rules.RequireClusterSettings && seen.Reports.GetValueOrDefault(node)?.Settings?.AreRefused() == true
-            ? new Reason("configuration-refused", $"{seen.State.NameOf(node)} runs without the cluster's settings (see 'mysqlha config')")
-        : Soundness.AgainstLeading(seen, node) ?? MixedSeries.AgainstLeading(seen, node);
+    public static Reason? AgainstLeading(ControllerInput input, NodeId node)
+    {
+        if (!input.Rules.HonourPreferences)
+        {
+            return null;
+        }
 
-    public static NodeTags Tags(ClusterState state, NodeId node) => state.Members.GetValueOrDefault(node)?.Tags ?? NodeTags.None;
+        if (input.State.Maintenance.ContainsKey(node))
+        {
+            return new Reason("maintenance", $"{input.NameOf(node)} is in maintenance");
+        }
+
+        if (input.Voters.Count > 1 && input.State.Rolling?.RebootOf(node) is not null)
+        {
+            return new Reason("rebooting", $"{input.NameOf(node)} is being rebooted");
+        }
+
+        if (Tags(input.State, node).NoFailover)
+        {
+            return new Reason("nofailover", $"{input.NameOf(node)} is tagged nofailover");
+        }
+
+        var lacksSettings = input.ReportOf(node)?.Settings?.AreRefused() == true;
+        if (lacksSettings && input.Rules.RequireClusterSettings)
+        {
+            return new Reason(
+                "configuration-refused",
+                $"{input.NameOf(node)} runs without the cluster's settings (see 'mysqlha config')");
+        }
+
+        return Soundness.AgainstLeading(input, node) ?? MixedSeries.AgainstLeading(input, node);
+    }
+
+    public static NodeTags Tags(ClusterState state, NodeId node) =>
+        state.Members.GetValueOrDefault(node)?.Tags ?? NodeTags.None;
 
     /// <summary>
     /// The lowest rank leads first: nodes without objection, then tagged ones, then nodes in maintenance, which may be switched off at any
     /// moment.
     /// </summary>
-    public static int Rank(ControllerInput seen, NodeId node) =>
-        AgainstLeading(seen, node)?.Code switch { null => 0, "nofailover" or "slow-disk" or "newer-series" => 1, "damaged" => 3, _ => 2 };
+    public static int Rank(ControllerInput input, NodeId node) =>
+        AgainstLeading(input, node)?.Code switch
+        {
+            null => 0,
+            "nofailover" or "slow-disk" or "newer-series" => 1,
+            "damaged" => 3,
+            _ => 2,
+        };
 
     /// <summary>The lowest number leads first: by rank, then by the last leader's series, then by higher priority.</summary>
-    public static int Order(ControllerInput seen, NodeId node) =>
-        (Rank(seen, node) * 100_000) + (MixedSeries.OtherThanLeader(seen, node) is null ? 0 : 10_000)
-        - (seen.Rules.HonourPreferences ? Tags(seen.State, node).Priority : 0);
+    public static int Order(ControllerInput input, NodeId node)
+    {
+        var series = MixedSeries.OtherThanLeader(input, node) is null ? 0 : 1;
+        var priority = input.Rules.HonourPreferences ? Tags(input.State, node).Priority : 0;
+        return (Rank(input, node) * 100_000) + (series * 10_000) - priority;
+    }
 
-    public static bool LoadsCache(ControllerInput seen, NodeId node) => seen.Reports.GetValueOrDefault(node)?.Status?.LoadsCache == true;
+    public static bool LoadsCache(ControllerInput input, NodeId node) =>
+        input.ReportOf(node)?.Status?.LoadsCache == true;
 
     /// <summary>The nodes to which the leader can hand over, the best first: by preference, loaded cache and lag.</summary>
-    public static List<NodeId> Successors(ControllerInput seen) =>
+    public static List<NodeId> Successors(ControllerInput input) =>
     [
-        .. ControllerPolicy.SwitchoverTargets(seen).OrderBy(node => Order(seen, node)).ThenBy(node => LoadsCache(seen, node))
-            .ThenBy(node => seen.Reports[node].Status?.LagSeconds ?? double.MaxValue).ThenBy(node => node),
+        .. ControllerPolicy.SwitchoverTargets(input)
+            .OrderBy(node => Order(input, node))
+            .ThenBy(node => LoadsCache(input, node))
+            .ThenBy(node => input.Reports[node].Status?.LagSeconds ?? double.MaxValue)
+            .ThenBy(node => node),
     ];
 
     /// <summary>
@@ -58,73 +96,119 @@ internal static class OperatorPreferences
     /// ones acknowledge too, because commits would wait for dead nodes for ever. A node that cannot apply acknowledges nothing until it
     /// is cloned.
     /// </summary>
-    public static ImmutableSortedSet<NodeId> Acknowledging(ControllerInput seen, ImmutableSortedSet<NodeId> able)
+    public static ImmutableSortedSet<NodeId> Acknowledging(
+        ControllerInput input, ImmutableSortedSet<NodeId> able)
     {
-        var wanted = able.Where(n => !Tags(seen.State, n).NoSync).ToImmutableSortedSet();
-        var enough = !seen.Rules.ReplaceDeadAckers ? !wanted.IsEmpty
-            : !wanted.IsEmpty && wanted.Count(n => IsAlive(seen, n) && seen.Reports.GetValueOrDefault(n) is not { CannotApply: true })
-                >= ControllerPolicy.AcksNeeded(seen, wanted);
-        return enough && seen.Rules.HonourPreferences ? wanted : able;
+        var wanted = able.Where(n => !Tags(input.State, n).NoSync).ToImmutableSortedSet();
+        if (wanted.IsEmpty || !input.Rules.HonourPreferences)
+        {
+            return able;
+        }
+
+        var working =
+            wanted.Count(n => IsAlive(input, n) && input.ReportOf(n) is not { CannotApply: true });
+        var tooFewWork = working < ControllerPolicy.AcksNeeded(input, wanted);
+        return tooFewWork && input.Rules.ReplaceDeadAckers ? able : wanted;
     }
 
     /// <summary>
     /// Too few ackers of this epoch are alive to establish it, and a new epoch could count on enough living ones. The same leader may lead
     /// the new epoch, because it holds everything that was committed in this one.
     /// </summary>
-    public static string? CannotBeEstablished(ControllerInput seen, EpochRecord open) =>
-        !open.Established && seen.Rules.ReplaceHopelessEpochs && Living(seen, open.Ackers) < open.AcksNeeded
-        && ControllerPolicy.Ackers(seen, open.Leader) is var next && Living(seen, next) >= ControllerPolicy.AcksNeeded(seen, next)
+    public static string? CannotBeEstablished(ControllerInput input, EpochRecord open)
+    {
+        var isHopeless = !open.Established && Living(input, open.Ackers) < open.AcksNeeded;
+        if (!isHopeless || !input.Rules.ReplaceHopelessEpochs)
+        {
+            return null;
+        }
+
+        var next = ControllerPolicy.Ackers(input, open.Leader);
+        return Living(input, next) >= ControllerPolicy.AcksNeeded(input, next)
             ? "too few of the followers whose acknowledgements count are alive"
             : null;
+    }
 
-    private static int Living(ControllerInput seen, ImmutableSortedSet<NodeId> nodes) => nodes.Count(node => IsAlive(seen, node));
+    private static int Living(ControllerInput input, ImmutableSortedSet<NodeId> nodes) =>
+        nodes.Count(node => IsAlive(input, node));
 
     /// <summary>
     /// Whether the node counts as alive: gossip has not confirmed it dead. That takes too long right after an epoch was closed, so then the
     /// node must also report a running mysqld, and the old leader must have released the epoch.
     /// </summary>
-    private static bool IsAlive(ControllerInput seen, NodeId node) => !seen.Dead.Contains(node)
-        && (seen.State.Current is not { Closed: true } closed || !seen.Rules.CountOnlyTheHeard
-            || (seen.Reports.GetValueOrDefault(node) is { Mysqld: MysqldState.Running } report
-                && (node != closed.Leader || report.Released >= closed.Number)));
+    private static bool IsAlive(ControllerInput input, NodeId node)
+    {
+        if (input.Dead.Contains(node))
+        {
+            return false;
+        }
+
+        if (input.State.Current is not { Closed: true } closed || !input.Rules.CountOnlyTheHeard)
+        {
+            return true;
+        }
+
+        return input.ReportOf(node) is { Mysqld: MysqldState.Running } report
+            && (node != closed.Leader || report.Released >= closed.Number);
+    }
 
     /// <summary>
     /// A maintenance that has expired ends first of all, because everything else may wait for the mysqld that it keeps down.
     /// </summary>
-    public static EndMaintenance? EndExpired(ControllerInput seen) => seen.State.Maintenance
-        .Where(m => m.Value.Until <= seen.WallClock)
-        .Select(m => new EndMaintenance(m.Key, m.Value.Until, "its time expired")).FirstOrDefault();
+    public static EndMaintenance? EndExpired(ControllerInput input) => input.State.Maintenance
+        .Where(m => m.Value.Until <= input.WallClock)
+        .Select(m => new EndMaintenance(m.Key, m.Value.Until, "its time expired"))
+        .FirstOrDefault();
 
     /// <summary>A switchover away from a leader that operators do not want. After a failure it is tried again later.</summary>
-    public static StartSwitchover? Decide(ControllerInput seen, EpochRecord open) =>
-        MovesAway(seen, open) is { } why && (seen.State.SwitchoverDropped.Length == 0 || seen.SwitchoverLongAgo)
-        && !ControllerPolicy.SwitchoverTargets(seen).IsEmpty
-            ? SwitchoverPreparation.Start(seen, open, null, why.Text)
-            : null;
+    public static StartSwitchover? Decide(ControllerInput input, EpochRecord open)
+    {
+        if (MovesAway(input, open) is not { } why)
+        {
+            return null;
+        }
+
+        var failedLately = input.State.SwitchoverDropped.Length > 0 && !input.SwitchoverLongAgo;
+        if (failedLately || ControllerPolicy.SwitchoverTargets(input).IsEmpty)
+        {
+            return null;
+        }
+
+        return SwitchoverPreparation.Start(input, open, null, why.Text);
+    }
 
     /// <summary>Why the leader should hand over, and has not yet.</summary>
-    public static IEnumerable<Reason> Waiting(ControllerInput seen, EpochRecord open)
+    public static IEnumerable<Reason> Waiting(ControllerInput input, EpochRecord open)
     {
-        if (MovesAway(seen, open) is { } why)
+        if (MovesAway(input, open) is { } why)
         {
             yield return new Reason("hands-over", $"{why.Text}, but still leads: "
-                + (seen.State.SwitchoverDropped.Length > 0
-                    ? $"the last switchover was dropped ({seen.State.SwitchoverDropped})"
+                + (input.State.SwitchoverDropped.Length > 0
+                    ? $"the last switchover was dropped ({input.State.SwitchoverDropped})"
                     : "no other node can lead"));
         }
     }
 
-    private static Reason? MovesAway(ControllerInput seen, EpochRecord open) =>
-        open.Established && !seen.State.Paused && AgainstLeading(seen, open.Leader) is { } why && !Soundness.WouldFlap(seen, why) ? why
-            : null;
+    private static Reason? MovesAway(ControllerInput input, EpochRecord open)
+    {
+        if (!open.Established || input.State.Paused)
+        {
+            return null;
+        }
+
+        var why = AgainstLeading(input, open.Leader);
+        return why is null || Soundness.WouldFlap(input, why) ? null : why;
+    }
 
     /// <summary>Every reason why a node cannot be put into maintenance now; empty: it can.</summary>
-    public static ImmutableArray<Reason> Refusals(ControllerInput seen, NodeId node, long milliseconds)
+    public static ImmutableArray<Reason> Refusals(
+        ControllerInput input, NodeId node, long milliseconds)
     {
-        var name = seen.State.NameOf(node);
-        if (!seen.State.Members.ContainsKey(node))
+        var name = input.NameOf(node);
+        if (!input.State.Members.ContainsKey(node))
         {
-            return [new Reason("no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
+            return [new Reason(
+                "no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
@@ -135,33 +219,33 @@ internal static class OperatorPreferences
                 $"{milliseconds} ms is out of range; choose {Shortest.TotalSeconds:0} s to {Longest.TotalDays:0} days")));
         }
 
-        var away = seen.State.Maintenance.Keys.Where(seen.Voters.Contains).Append(node).Distinct().Count(seen.Voters.Contains);
-        var majority = (seen.Voters.Count / 2) + 1;
-        if (seen.Voters.Contains(node) && seen.Voters.Count - away < majority)
+        var away = input.Voters.Count(v => v == node || input.State.Maintenance.ContainsKey(v));
+        var majority = (input.Voters.Count / 2) + 1;
+        if (input.Voters.Contains(node) && input.Voters.Count - away < majority)
         {
-            var others = seen.State.Maintenance.Keys.Where(n => n != node).Select(n => seen.State.NameOf(n));
-            reasons.Add(new Reason("too-many-away", $"{string.Join(", ", others)} in maintenance already: without {name} too, "
-                + $"{seen.Voters.Count - away} of {seen.Voters.Count} voters would be left, and {majority} are needed"));
+            var others = input.State.Maintenance.Keys.Where(n => n != node).Select(input.NameOf);
+            reasons.Add(new Reason(
+                "too-many-away",
+                $"{string.Join(", ", others)} in maintenance already: without {name} too, "
+                    + $"{input.Voters.Count - away} of {input.Voters.Count} voters would be left,"
+                    + $" and {majority} are needed"));
         }
 
-        if (seen.State.Current is { Closed: false } open && open.Leader == node)
+        if (input.State.Current is { Closed: false } open && open.Leader == node)
         {
-            if (seen.State.Paused)
+            if (input.State.Paused)
             {
-                reasons.Add(new Reason("paused", $"{name} leads and the cluster is paused: switch over first"));
+                reasons.Add(new Reason(
+                    "paused", $"{name} leads and the cluster is paused: switch over first"));
             }
-            else if (!ControllerPolicy.SwitchoverTargets(seen).Any(n => n != node))
+            else if (!ControllerPolicy.SwitchoverTargets(input).Any(n => n != node))
             {
                 reasons.Add(new Reason("no-candidate", $"{name} leads and no other node can"));
             }
         }
 
-        if (seen.Reports.Values.Where(r => r.Understands < MemberReport.OperatorPreferences)
-            .Select(r => seen.State.NameOf(r.Node)).ToList() is { Count: > 0 } older)
-        {
-            reasons.Add(new Reason("older-agent", $"the agent of {string.Join(", ", older)} is too old for maintenance; upgrade it first"));
-        }
-
+        reasons.AddRange(
+            SettingsPolicy.Older(input, MemberReport.OperatorPreferences, "maintenance"));
         return reasons.ToImmutable();
     }
 
@@ -169,8 +253,22 @@ internal static class OperatorPreferences
     /// Updates a member's tags in the replicated state after its configuration changed. Null: nothing changed, or an agent is too old to
     /// read tags.
     /// </summary>
-    public static SetMember? Retagged(ControllerInput seen) =>
-        seen.Reports.Values.Any(r => r.Understands < MemberReport.OperatorPreferences) ? null
-        : seen.Reports.Values.Where(r => seen.State.Members.TryGetValue(r.Node, out var known) && known.Tags != r.Tags)
-            .Select(r => new SetMember(seen.State.Members[r.Node] with { Tags = r.Tags })).FirstOrDefault();
+    public static SetMember? Retagged(ControllerInput input)
+    {
+        if (input.Reports.Values.Any(r => r.Understands < MemberReport.OperatorPreferences))
+        {
+            return null;
+        }
+
+        foreach (var report in input.Reports.Values)
+        {
+            var member = input.State.Members.GetValueOrDefault(report.Node);
+            if (member is not null && member.Tags != report.Tags)
+            {
+                return new SetMember(member with { Tags = report.Tags });
+            }
+        }
+
+        return null;
+    }
 }

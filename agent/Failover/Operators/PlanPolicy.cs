@@ -21,129 +21,147 @@ public static class PlanPolicy
 
     /// <summary>Every reason why a switchover cannot be planned; empty: it can, even if something prevents it at the moment.</summary>
     /// <param name="at">Unix milliseconds.</param>
-    public static ImmutableArray<Reason> Refusals(ControllerInput seen, NodeId? target, long at)
+    public static ImmutableArray<Reason> Refusals(ControllerInput input, NodeId? target, long at)
     {
-        if (seen.State.Current is not { Closed: false } open)
+        if (input.State.Current is not { Closed: false } open)
         {
             return [new Reason("no-leader", "there is no leader to switch from")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
-        if (at <= seen.WallClock)
+        if (at <= input.WallClock)
         {
             reasons.Add(new Reason(
-                "in-the-past", $"{Text(at)} is past: by the controller's clock it is {Text(seen.WallClock)}; choose a later time"));
+                "in-the-past",
+                $"{Text(at)} is past: by the controller's clock it is {Text(input.WallClock)};"
+                    + " choose a later time"));
         }
-        else if (at - seen.WallClock > Furthest.TotalMilliseconds)
+        else if (at - input.WallClock > Furthest.TotalMilliseconds)
         {
-            reasons.Add(new Reason("too-far", $"{Text(at)} is more than {Furthest.TotalDays:0} days ahead; choose an earlier time"));
+            reasons.Add(new Reason(
+                "too-far",
+                $"{Text(at)} is more than {Furthest.TotalDays:0} days ahead; choose an earlier time"));
         }
 
-        if (seen.State.Plan is { } plan)
+        if (input.State.Plan is { } plan)
         {
-            reasons.Add(new Reason("planned-already", $"{Describe(seen.State, plan)} is planned already; cancel it first"));
+            reasons.Add(new Reason(
+                "planned-already",
+                $"{Describe(input.State, plan)} is planned already; cancel it first"));
         }
 
         if (target == open.Leader)
         {
-            reasons.Add(new Reason("leads-already", $"{seen.State.NameOf(open.Leader)} leads already"));
+            reasons.Add(new Reason("leads-already", $"{input.NameOf(open.Leader)} leads already"));
         }
-        else if (target is { } node && !seen.Voters.Contains(node))
+        else if (target is { } node && !input.Voters.Contains(node))
         {
-            reasons.Add(new Reason("not-a-voter", $"{seen.State.NameOf(node)} does not vote, so it cannot lead"));
+            reasons.Add(new Reason(
+                "not-a-voter", $"{input.NameOf(node)} does not vote, so it cannot lead"));
         }
 
-        var older = seen.Reports.Values.Where(r => r.Understands < MemberReport.HandOvers).Select(r => seen.State.NameOf(r.Node));
-        if (string.Join(", ", older) is { Length: > 0 } names)
-        {
-            reasons.Add(new Reason("older-agent", $"the agent of {names} is too old for planned switchovers; upgrade it first"));
-        }
-
+        reasons.AddRange(
+            SettingsPolicy.Older(input, MemberReport.HandOvers, "planned switchovers"));
         return reasons.ToImmutable();
     }
 
     /// <summary>What to do about the plan while an epoch is open and no switchover is under way; null: nothing.</summary>
-    internal static ClusterCommand? Decide(ControllerInput seen, EpochRecord open)
+    internal static ClusterCommand? Decide(ControllerInput input, EpochRecord open)
     {
-        if (seen.State.Plan is not { } plan)
+        if (input.State.Plan is not { } plan)
         {
             return null;
         }
 
-        if (WhyObsolete(seen, open, plan) is { } over)
+        if (WhyObsolete(input, open, plan) is { } over)
         {
-            return Drop(seen, plan, over);
+            return Drop(input, plan, over);
         }
 
-        if (seen.PlanDueFor is not { } due)
+        if (input.PlanDueFor is not { } due)
         {
             return null;
         }
 
-        if (seen.PlanFoundLate > LatestStart)
+        if (input.PlanFoundLate > LatestStart)
         {
-            return Drop(seen, plan, $"no controller could start it until {Span(seen.PlanFoundLate)} after its time; "
-                + $"it may start at most {Span(LatestStart)} late");
+            return Drop(
+                input,
+                plan,
+                $"no controller could start it until {Span(input.PlanFoundLate)} after its time; "
+                    + $"it may start at most {Span(LatestStart)} late");
         }
 
-        var refusals = Against(seen, plan);
+        var refusals = Against(input, plan);
         if (due <= TriedFor && refusals.IsEmpty)
         {
-            return SwitchoverPreparation.Start(seen, open, plan.Target, $"an operator planned a switchover for {Text(plan.At)}") with
+            var why = $"an operator planned a switchover for {Text(plan.At)}";
+            return SwitchoverPreparation.Start(input, open, plan.Target, why) with
             {
-                Plan = seen.Rules.BegunPlansAreOver ? plan : null,
+                Plan = input.Rules.BegunPlansAreOver ? plan : null,
             };
         }
 
-        return due <= TriedFor && refusals.All(r => r.Code != "leads-already")
-            ? null
-            : Drop(seen, plan, refusals.IsEmpty
-                ? $"there was no leader to switch from for {Span(TriedFor)}"
-                : string.Join("; ", refusals.Select(r => r.Text)));
+        var mayStillBegin = due <= TriedFor && refusals.All(r => r.Code != "leads-already");
+        if (mayStillBegin)
+        {
+            return null;
+        }
+
+        return Drop(input, plan, refusals.IsEmpty
+            ? $"there was no leader to switch from for {Span(TriedFor)}"
+            : string.Join("; ", refusals.Select(r => r.Text)));
     }
 
     /// <summary>Why a planned switchover that is due cannot begin.</summary>
-    internal static IEnumerable<Reason> Waiting(ControllerInput seen)
+    internal static IEnumerable<Reason> Waiting(ControllerInput input)
     {
-        if (seen.State.Plan is { } plan && seen.PlanDueFor is not null
-            && Against(seen, plan) is { IsEmpty: false } refusals)
+        if (input.State.Plan is { } plan
+            && input.PlanDueFor is not null
+            && Against(input, plan) is { IsEmpty: false } refusals)
         {
             yield return new Reason(
-                "plan-waits", $"{Describe(seen.State, plan)} cannot begin yet, and is tried for up to {Span(TriedFor)}: "
+                "plan-waits",
+                $"{Describe(input.State, plan)} cannot begin yet,"
+                + $" and is tried for up to {Span(TriedFor)}: "
                 + string.Join("; ", refusals.Select(r => r.Text)));
         }
     }
 
     /// <summary>An operator can switch over while the cluster is paused; a planned switchover waits.</summary>
-    private static ImmutableArray<Reason> Against(ControllerInput seen, PlannedSwitchover plan) =>
-    [
-        .. ControllerPolicy.SwitchoverRefusals(seen, plan.Target),
-        .. seen.State.Paused && seen.Rules.HonourPause ? [new Reason("paused", "the cluster is paused")] : Array.Empty<Reason>(),
-    ];
+    private static ImmutableArray<Reason> Against(ControllerInput input, PlannedSwitchover plan)
+    {
+        var refusals = ControllerPolicy.SwitchoverRefusals(input, plan.Target);
+        var isPaused = input.State.Paused && input.Rules.HonourPause;
+        return isPaused ? refusals.Add(new Reason("paused", "the cluster is paused")) : refusals;
+    }
 
     /// <summary>"the switchover to n2 (10.0.0.2) at 2026-03-01 14:00:00Z".</summary>
     public static string Describe(ClusterState state, PlannedSwitchover plan)
     {
-        var to = plan.Target is not { } target ? ""
-            : state.Members.TryGetValue(target, out var member) ? $" to {member.Name} ({member.Address.Host})" : $" to {target.Short}";
+        var to = plan.Target is { } target ? $" to {state.NameOf(target)}" : "";
         return $"the switchover{to} at {Text(plan.At)}";
     }
 
     /// <summary>"2026-03-01 14:00:00Z".</summary>
     public static string Text(long unixMilliseconds) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds).ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+        DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds)
+            .ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    private static string? WhyObsolete(ControllerInput seen, EpochRecord open, PlannedSwitchover plan) => plan.Target switch
-    {
-        null when open.Leader != plan.From && seen.Rules.PlansEndWithTheirLeader =>
-            $"it was to replace {seen.State.NameOf(plan.From)}, "
-                + $"but {seen.State.NameOf(open.Leader)} leads epoch {open.Number}",
-        { } target when !seen.State.Members.ContainsKey(target) =>
-            $"{seen.State.Removed.GetValueOrDefault(target)?.Name ?? target.Short} is no longer a member",
-        _ => null,
-    };
+    private static string? WhyObsolete(
+        ControllerInput input, EpochRecord open, PlannedSwitchover plan) =>
+        plan.Target switch
+        {
+            null when open.Leader != plan.From && input.Rules.PlansEndWithTheirLeader =>
+                $"it was to replace {input.NameOf(plan.From)}, "
+                    + $"but {input.NameOf(open.Leader)} leads epoch {open.Number}",
+            { } target when !input.State.Members.ContainsKey(target) =>
+                $"{input.State.Removed.GetValueOrDefault(target)?.Name ?? target.Short} is no longer a member",
+            _ => null,
+        };
 
-    private static DropPlan Drop(ControllerInput seen, PlannedSwitchover plan, string why) => new(plan, why, seen.WallClock);
+    private static DropPlan Drop(ControllerInput input, PlannedSwitchover plan, string why) =>
+        new(plan, why, input.WallClock);
 
     private static string Span(TimeSpan time) => time < TimeSpan.FromMinutes(2)
         ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0} s")

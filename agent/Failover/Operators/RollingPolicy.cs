@@ -30,58 +30,76 @@ public static class RollingPolicy
     public static readonly TimeSpan PassingTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Every reason why a rolling restart cannot begin now; empty: it can.</summary>
-    public static ImmutableArray<Reason> Refusals(ControllerInput seen, bool all)
+    public static ImmutableArray<Reason> Refusals(ControllerInput input, bool all)
     {
-        if (AgainstBeginning(seen) is { } busy)
+        if (AgainstBeginning(input) is { } busy)
         {
             return [busy];
         }
 
-        var open = seen.State.Current!;
-        return seen.Voters.Count == 1 && Order(seen, all, []).Contains(open.Leader)
-            ? [LeadsAlone(seen, open)]
-            : [.. SettingsPolicy.Paused(seen), .. SettingsPolicy.Older(seen, MemberReport.Rollings, "rolling restarts")];
+        var open = input.State.Current!;
+        if (input.Voters.Count == 1 && Order(input, all, []).Contains(open.Leader))
+        {
+            return [LeadsAlone(input, open)];
+        }
+
+        var older = SettingsPolicy.Older(input, MemberReport.Rollings, "rolling restarts");
+        return [.. SettingsPolicy.Paused(input), .. older];
     }
 
     /// <summary>Why neither a rolling restart nor a rolling reboot can begin now; null: they can.</summary>
-    internal static Reason? AgainstBeginning(ControllerInput seen) => seen.State switch
+    internal static Reason? AgainstBeginning(ControllerInput input) => input.State switch
     {
-        { Rolling: { EndedAt: 0 } rolling } => new Reason("rolling-restart", $"a rolling {rolling.Verb()} is under way already:"
-            + $" {Describe(seen.State, rolling)}; 'mysqlha {rolling.Verb()} --rolling --cancel' ends it"),
+        { Rolling: { EndedAt: 0 } rolling } =>
+            new Reason("rolling-restart", $"a rolling {rolling.Verb()} is under way already:"
+                + $" {Describe(input.State, rolling)};"
+                + $" 'mysqlha {rolling.Verb()} --rolling --cancel' ends it"),
         { Upgrade: { } upgrade } when upgrade.ChangesNodes() =>
             new Reason("upgrade", "an upgrade of MySQL is restarting the nodes; wait for its end"),
         { Current: { Closed: false, Established: true } } => null,
-        _ => new Reason("no-leader", "there is no leader, or none of its commits was acknowledged yet, so nothing is restarted"),
+        _ => new Reason(
+            "no-leader",
+            "there is no leader, or none of its commits was acknowledged yet, so nothing is restarted"),
     };
 
     /// <summary>
     /// The members to restart, in this order: followers by their addresses, then the leader. A member that was restarted already is among
     /// them again if the configuration changed since.
     /// </summary>
-    public static ImmutableArray<NodeId> Order(ControllerInput seen, bool all, IReadOnlyCollection<NodeId> done)
+    public static ImmutableArray<NodeId> Order(
+        ControllerInput input, bool all, IReadOnlyCollection<NodeId> done)
     {
-        var leader = seen.State.Current is { Closed: false } open ? open.Leader : (NodeId?)null;
+        var leader = input.State.Current is { Closed: false } open ? open.Leader : (NodeId?)null;
         return
         [
-            .. MemberOrder.ByAddress(seen.State.Members.Values).Select(m => m.Id)
-                .Where(m => m != seen.State.Leaving?.Node && ((all && !done.Contains(m)) || NeedsRestart(seen, m)))
-                .OrderBy(m => m == leader && seen.Rules.HandOverBeforeRestart),
+            .. MemberOrder.ByAddress(input.State.Members.Values)
+                .Select(m => m.Id)
+                .Where(m => m != input.State.Leaving?.Node)
+                .Where(m => (all && !done.Contains(m)) || NeedsRestart(input, m))
+                .OrderBy(m => m == leader && input.Rules.HandOverBeforeRestart),
         ];
     }
 
     /// <summary>"db2, db3, db1 (leads; hands over first)", and the members whose need is not known yet.</summary>
-    public static string Names(ControllerInput seen, bool all, ImmutableArray<NodeId> order) => string.Join(", ", order.Select(m =>
-        Short(seen.State, m) + (m == seen.State.Current?.Leader && seen.Voters.Count > 1 ? " (leads; hands over first)" : "")))
-        + AsFarAsKnown(seen, all);
+    public static string Names(ControllerInput input, bool all, ImmutableArray<NodeId> order)
+    {
+        return string.Join(", ", order.Select(Name)) + AsFarAsKnown(input, all);
+
+        string Name(NodeId node)
+        {
+            var handsOver = node == input.State.Current?.Leader && input.Voters.Count > 1;
+            return Short(input.State, node) + (handsOver ? " (leads; hands over first)" : "");
+        }
+    }
 
     /// <summary>The configuration was changed a moment ago, and some members will soon report whether they need a restart.</summary>
-    public static bool AwaitsReports(ControllerInput seen, bool all) =>
-        !all && NotKnown(seen).Any(m => seen.Reports.ContainsKey(m.Member.Id));
+    public static bool AwaitsReports(ControllerInput input, bool all) =>
+        !all && NotKnown(input).Any(m => input.Reports.ContainsKey(m.Member.Id));
 
     /// <summary>", as far as is known: db3 is not heard"; empty: every member has reported whether it needs a restart.</summary>
-    public static string AsFarAsKnown(ControllerInput seen, bool all)
+    public static string AsFarAsKnown(ControllerInput input, bool all)
     {
-        var unknown = string.Join("; ", NotKnown(seen).Select(m => $"{m.Member.Name} {m.Why}"));
+        var unknown = string.Join("; ", NotKnown(input).Select(m => $"{m.Member.Name} {m.Why}"));
         return all || unknown.Length == 0 ? "" : $", as far as is known: {unknown}";
     }
 
@@ -89,225 +107,203 @@ public static class RollingPolicy
     public static string Describe(ClusterState state, RollingRestart rolling)
     {
         var now = Doing(state, rolling) ?? "the next step is being chosen";
-        return string.Create(CultureInfo.InvariantCulture, $"{now}, {rolling.Done.Count()} done before")
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{now}, {rolling.Done.Count()} done before")
             + (rolling.Stopping is { } why ? $"; then it ends: {why.Text}" : "");
     }
 
     /// <summary>Null: it is between two steps.</summary>
-    public static string? Doing(ClusterState state, RollingRestart rolling) => rolling.UnderWay switch
-    {
-        null => rolling.Reboot?.Awaits is { } work ? $"waiting for {work}" : null,
-        { HandsOver: true } step => $"{Short(state, step.Node)} hands over",
-        { Reboot: { } reboot } step => RebootPolicy.Describe(Short(state, step.Node), reboot.Stage),
-        { } step => $"the mysqld of {Short(state, step.Node)} is restarted",
-    };
+    public static string? Doing(ClusterState state, RollingRestart rolling) =>
+        rolling.UnderWay switch
+        {
+            null => rolling.Reboot?.Awaits is { } work ? $"waiting for {work}" : null,
+            { HandsOver: true } step => $"{Short(state, step.Node)} hands over",
+            { Reboot: { } reboot } step =>
+                RebootPolicy.Describe(Short(state, step.Node), reboot.Stage),
+            { } step => $"the mysqld of {Short(state, step.Node)} is restarted",
+        };
 
-    public static RollingAct Decide(ControllerInput seen, RollingRestart rolling, RollingInput sight)
+    public static RollingAct Decide(
+        ControllerInput input, RollingRestart rolling, RollingInput progress)
     {
         if (rolling.Reboot is not null)
         {
-            return new RebootPolicy(seen, rolling, sight).Decide();
+            return new RebootPolicy(input, rolling, progress).Decide();
         }
 
-        if (rolling.Driver != seen.Self)
+        if (rolling.Driver != input.Self)
         {
-            return Resume(seen, rolling, sight);
+            return Resume(input, rolling, progress);
         }
 
-        return rolling.UnderWay switch
+        if (rolling.UnderWay is not { Node: var node } step)
         {
-            { Node: var node } when !seen.State.Members.ContainsKey(node) =>
-                End(seen, rolling, OperatorOutcome.Unknown, new Reason("no-member", $"{Short(seen.State, node)} is no longer a member")),
-            { Node: var node } when seen.Dead.Contains(node) && (rolling.Stopping is not null || sight.For >= PassingTimeout) =>
-                Lost(seen, rolling, node),
-            null => Next(seen, rolling, sight),
-            { HandsOver: true } step => WatchHandOver(seen, rolling, step, sight),
-            { } step => WatchRestart(seen, rolling, step, sight),
-        };
+            return Next(input, rolling, progress);
+        }
+
+        if (!input.State.Members.ContainsKey(node))
+        {
+            var why = new Reason("no-member", $"{Short(input.State, node)} is no longer a member");
+            return End(input, rolling, OperatorOutcome.Unknown, why);
+        }
+
+        var waitsNoLonger = rolling.Stopping is not null || progress.For >= PassingTimeout;
+        if (input.Dead.Contains(node) && waitsNoLonger)
+        {
+            return Lost(input, rolling, node);
+        }
+
+        return step.HandsOver
+            ? WatchHandOver(input, rolling, step, progress)
+            : new RestartWatch(input, rolling, step, progress).Decide();
     }
 
     /// <summary>Continues where the controller before left off. If that one is lost, only the current step is completed.</summary>
-    private static RollingAct Resume(ControllerInput seen, RollingRestart rolling, RollingInput sight)
+    private static RollingAct Resume(
+        ControllerInput input, RollingRestart rolling, RollingInput progress)
     {
-        if (!seen.Rules.ContinueRollingRestart || (!sight.DriverHeard && !sight.DriverTimedOut))
+        var awaitsDriver = !progress.DriverHeard && !progress.DriverTimedOut;
+        if (awaitsDriver || !input.Rules.ContinueRollingRestart)
         {
             return RollingAct.Wait;
         }
 
-        var taken = rolling with { Driver = seen.Self };
-        if (sight.DriverHeard || !seen.Rules.StopWithLostDriver)
+        var taken = rolling with { Driver = input.Self };
+        if (progress.DriverHeard || !input.Rules.StopWithLostDriver)
         {
             return Set(taken);
         }
 
-        var why = new Reason("driver-lost", $"{seen.State.NameOf(rolling.Driver)}, the controller that ran it, is lost");
-        return Set(taken with { Stopping = rolling.Stopping ?? why }, $"the rolling restart ends after the current step: {why.Text}");
+        var why = new Reason(
+            "driver-lost", $"{input.NameOf(rolling.Driver)}, the controller that ran it, is lost");
+        return Set(
+            taken with { Stopping = rolling.Stopping ?? why },
+            $"the rolling restart ends after the current step: {why.Text}");
     }
 
     /// <summary>
     /// Gossip has confirmed that the member of the current step is dead. How far the step came is known only when the member is back.
     /// </summary>
-    private static RollingAct Lost(ControllerInput seen, RollingRestart rolling, NodeId node)
+    private static RollingAct Lost(ControllerInput input, RollingRestart rolling, NodeId node)
     {
-        var dead = $"{Short(seen.State, node)} is not heard any more";
+        var dead = $"{Short(input.State, node)} is not heard any more";
         return rolling.Stopping is { } stopping
-            ? End(seen, rolling, OperatorOutcome.Refused, new Reason(stopping.Code, $"{stopping.Text}; {dead}"))
-            : End(seen, rolling, OperatorOutcome.Unknown, new Reason("not-back", dead));
+            ? End(
+                input,
+                rolling,
+                OperatorOutcome.Refused,
+                new Reason(stopping.Code, $"{stopping.Text}; {dead}"))
+            : End(input, rolling, OperatorOutcome.Unknown, new Reason("not-back", dead));
     }
 
-    private static RollingAct Next(ControllerInput seen, RollingRestart rolling, RollingInput sight)
+    private static RollingAct Next(
+        ControllerInput input, RollingRestart rolling, RollingInput progress)
     {
         if (rolling.Stopping is { } stopping)
         {
-            return End(seen, rolling, OperatorOutcome.Refused, stopping);
+            return End(input, rolling, OperatorOutcome.Refused, stopping);
         }
 
-        if (seen.State.Current is not { Closed: false, Established: true } open)
+        if (input.State.Current is not { Closed: false, Established: true } open)
         {
-            return sight.For < PassingTimeout ? RollingAct.Wait : End(
-                seen, rolling, OperatorOutcome.Refused,
-                new Reason("no-leader", "there is no leader, or none of its commits was acknowledged yet"));
+            var why = new Reason(
+                "no-leader", "there is no leader, or none of its commits was acknowledged yet");
+            return progress.For < PassingTimeout
+                ? RollingAct.Wait
+                : End(input, rolling, OperatorOutcome.Refused, why);
         }
 
-        var order = Order(seen, rolling.All, [.. rolling.Done]);
-        if (order is [var node, ..])
+        var order = Order(input, rolling.All, [.. rolling.Done]);
+        if (order is not [var node, ..])
         {
-            if (seen.Voters.Count == 1 && node == open.Leader)
-            {
-                return End(seen, rolling, OperatorOutcome.Refused, LeadsAlone(seen, open));
-            }
-
-            var hands = node == open.Leader && seen.Rules.HandOverBeforeRestart;
-            if (hands && AwaitsCache(seen, sight))
-            {
-                return RollingAct.Wait;
-            }
-
-            var text = hands ? $"{seen.State.NameOf(node)} leads, and hands over" : $"the mysqld of {seen.State.NameOf(node)} is restarted";
-            var step = new RollingStep(node, hands, seen.WallClock)
-            {
-                Clients = !hands && rolling.Clients?.WaitMilliseconds > 0 && seen.Reports.GetValueOrDefault(node)?.AtWork is { } atWork
-                    ? $"the restart waits for {atWork}"
-                    : null,
-            };
-            return Set(rolling with { Steps = rolling.Steps.Add(step) }, $"rolling restart: {text}");
+            return Finish(input, rolling, progress);
         }
 
-        var known = AsFarAsKnown(seen, rolling.All);
-        if (known.Length > 0 && sight.For < PassingTimeout)
+        if (input.Voters.Count == 1 && node == open.Leader)
+        {
+            return End(input, rolling, OperatorOutcome.Refused, LeadsAlone(input, open));
+        }
+
+        var handsOver = node == open.Leader && input.Rules.HandOverBeforeRestart;
+        if (handsOver && AwaitsCache(input, progress))
         {
             return RollingAct.Wait;
         }
 
-        var took = TimeSpan.FromMilliseconds(Math.Max(0, seen.WallClock - rolling.At));
-        var done = string.Create(CultureInfo.InvariantCulture, $"{rolling.Done.Count()} restarted in {took.TotalSeconds:0.0} s");
-        return End(seen, rolling, OperatorOutcome.Done, new Reason("rolled", $"{done}; nothing waits for a restart any more{known}"));
+        return Begin(input, rolling, new RollingStep(node, handsOver, input.WallClock));
     }
 
-    private static RollingAct WatchRestart(ControllerInput seen, RollingRestart rolling, RollingStep step, RollingInput sight)
+    private static RollingAct Begin(ControllerInput input, RollingRestart rolling, RollingStep step)
     {
-        var (name, report) = (Short(seen.State, step.Node), seen.Reports.GetValueOrDefault(step.Node));
-        if (step.Token != 0 && (Follows(seen, step.Node) || SettingsPolicy.IsLeading(seen.State.Current, report))
-            && HasRestarted(report!, step))
+        var waitsForClients = !step.HandsOver && rolling.Clients?.WaitMilliseconds > 0;
+        if (waitsForClients && input.ReportOf(step.Node)?.AtWork is { } atWork)
         {
-            var ended = rolling.With(step with { EndedAt = seen.WallClock });
-            return report!.Settings switch
-            {
-                { Problems: [var problem, ..] } =>
-                    End(seen, ended, OperatorOutcome.Refused, new Reason("not-taken", $"{name}: {problem.Text}")),
-                // If the configuration changed meanwhile, the member may need another restart, and gets it.
-                { PendingRestart: { IsEmpty: false } still } when step.Settings == seen.State.Settings.Version => End(
-                    seen, ended, OperatorOutcome.Refused,
-                    new Reason("still-waits", $"{name} was restarted, but still needs a restart for {string.Join(", ", still)}")),
-                _ => Set(ended, $"rolling restart: {name} {(seen.State.Current?.Leader == step.Node ? "leads" : "follows")}"
-                    + $" again after {Seconds(step, seen.WallClock)}"),
-            };
+            step = step with { Clients = $"the restart waits for {atWork}" };
         }
 
-        var grace = step.Token == 0 ? rolling.Clients ?? ClientGrace.None : ClientGrace.None;
-        if (report?.AtWork is not null && sight.For < grace.BeforeRestart() && rolling.Stopping is null)
-        {
-            return RollingAct.Wait;
-        }
-
-        if (sight.For >= BackTimeout + grace.BeforeRestart())
-        {
-            var why = seen.State.Current is { Closed: false } open
-                ? ControllerPolicy.FollowerRefusals(seen, open, step.Node).Select(r => $": {r.Text}").FirstOrDefault()
-                : ": there is no leader";
-            var late = new Reason("not-back", $"{name} does not follow again after {BackTimeout.TotalMinutes:0} minutes{why}");
-            return End(seen, rolling, OperatorOutcome.Unknown, late);
-        }
-
-        if (step.Token != 0 && sight.For >= PassingTimeout && seen.State.Maintenance.ContainsKey(step.Node))
-        {
-            var away = new Reason("maintenance", $"{name} is in maintenance, and does not follow again");
-            return End(seen, rolling, OperatorOutcome.Unknown, away);
-        }
-
-        var untaken = step.Token == 0 || (report is { Mysqld: MysqldState.Running } && !HasRestarted(report, step));
-        if (!untaken)
-        {
-            return RollingAct.Wait;
-        }
-
-        if (step.Token == 0 && rolling.Stopping is { } stopping)
-        {
-            return End(seen, rolling, OperatorOutcome.Refused, stopping);
-        }
-
-        var against = seen.Rules.RestartOnlyWhenSafe ? SettingsPolicy.RestartRefusals(seen, step.Node, interruptWrites: false) : [];
-        against = against.AddRange(grace.AgainstRestart(report?.AtWork));
-        if (!against.IsEmpty)
-        {
-            var what = step.Token == 0 ? $"{name} is not restarted" : $"{name} is not asked again to restart, but may still do so";
-            return WaitOrEnd(seen, rolling, sight, against, what);
-        }
-
-        return step.Token == 0
-            ? Set(rolling.With(step with
-            {
-                Token = sight.Token,
-                Pid = report?.MysqldPid ?? 0,
-                Settings = seen.State.Settings.Version,
-                Clients = report?.AtWork is { } atWork ? $"the restart ends {atWork}" : null,
-            }))
-            : new RollingAct(Restart: step);
+        var name = input.NameOf(step.Node);
+        var text = step.HandsOver
+            ? $"{name} leads, and hands over"
+            : $"the mysqld of {name} is restarted";
+        return Set(rolling with { Steps = rolling.Steps.Add(step) }, $"rolling restart: {text}");
     }
 
-    /// <summary>The node's mysqld is another process than the one that was to be restarted.</summary>
-    private static bool HasRestarted(MemberReport report, RollingStep step) =>
-        report.Restarted >= step.Token || (step.Pid > 0 && report.MysqldPid > 0 && report.MysqldPid != step.Pid);
+    private static RollingAct Finish(
+        ControllerInput input, RollingRestart rolling, RollingInput progress)
+    {
+        var known = AsFarAsKnown(input, rolling.All);
+        if (known.Length > 0 && progress.For < PassingTimeout)
+        {
+            return RollingAct.Wait;
+        }
+
+        var took = TimeSpan.FromMilliseconds(Math.Max(0, input.WallClock - rolling.At));
+        var done = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{rolling.Done.Count()} restarted in {took.TotalSeconds:0.0} s");
+        return End(
+            input,
+            rolling,
+            OperatorOutcome.Done,
+            new Reason("rolled", $"{done}; nothing waits for a restart any more{known}"));
+    }
 
     /// <summary>Whether the node has reported, for the newest configuration, if it needs a restart.</summary>
-    private static bool IsSettled(ControllerInput seen, MemberReport report) => seen.State.Settings.Version == 0
-        || (report.Settings is { } told && (told.Version >= seen.State.Settings.Version || !told.Problems.IsEmpty));
+    private static bool IsSettled(ControllerInput input, MemberReport report)
+    {
+        var newest = input.State.Settings.Version;
+        var hasFailed = report.Settings is { Problems.IsEmpty: false };
+        return newest == 0 || report.Settings?.Version >= newest || hasFailed;
+    }
 
     /// <summary>
     /// The members whose need of a restart is not known, and why. A mysqld that does not run takes all settings when it starts.
     /// </summary>
-    private static IEnumerable<(MemberInfo Member, string Why)> NotKnown(ControllerInput seen)
+    private static IEnumerable<(MemberInfo Member, string Why)> NotKnown(ControllerInput input)
     {
-        foreach (var member in MemberOrder.ByAddress(seen.State.Members.Values).Where(m => m.Id != seen.State.Leaving?.Node))
+        var members = MemberOrder.ByAddress(input.State.Members.Values);
+        foreach (var member in members.Where(m => m.Id != input.State.Leaving?.Node))
         {
-            if (seen.Reports.GetValueOrDefault(member.Id) is not { } report)
+            if (input.ReportOf(member.Id) is not { } report)
             {
                 yield return (member, "is not heard");
             }
-            else if (report.Mysqld == MysqldState.Running && !IsSettled(seen, report) && seen.Rules.LookBeforeNextRestart)
+            else if (report.Mysqld == MysqldState.Running
+                && !IsSettled(input, report)
+                && input.Rules.LookBeforeNextRestart)
             {
-                var version = seen.State.Settings.Version.ToString(CultureInfo.InvariantCulture);
+                var version = input.State.Settings.Version.ToString(CultureInfo.InvariantCulture);
                 yield return (member, $"has not read version {version} of the configuration yet");
             }
         }
     }
 
-    private static Reason LeadsAlone(ControllerInput seen, EpochRecord open) => new(
+    private static Reason LeadsAlone(ControllerInput input, EpochRecord open) => new(
         "leads-alone",
-        $"{seen.State.NameOf(open.Leader)} is the only voter and cannot hand over;"
-            + $" 'mysqlha restart {Short(seen.State, open.Leader)} --interrupt-writes'"
+        $"{input.NameOf(open.Leader)} is the only voter and cannot hand over;"
+            + $" 'mysqlha restart {Short(input.State, open.Leader)} --interrupt-writes'"
             + " restarts its mysqld, and nothing can be written until it leads again");
 
-    private static bool NeedsRestart(ControllerInput seen, NodeId node) =>
-        seen.Reports.GetValueOrDefault(node) is { Settings.PendingRestart.IsEmpty: false };
+    private static bool NeedsRestart(ControllerInput input, NodeId node) =>
+        input.ReportOf(node) is { Settings.PendingRestart.IsEmpty: false };
 }

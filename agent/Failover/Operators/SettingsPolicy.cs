@@ -9,43 +9,58 @@ namespace MySqlHa.Failover;
 public static class SettingsPolicy
 {
     /// <summary>Every reason against the change that is known without asking a server; empty: none.</summary>
-    public static ImmutableArray<Reason> Refusals(ControllerInput seen, ConfigRequest request)
+    public static ImmutableArray<Reason> Refusals(ControllerInput input, ConfigRequest request)
     {
-        var (known, set, unset) = (seen.State.Settings, request.Set ?? SettingValues.Empty, request.Unset ?? []);
+        var known = input.State.Settings;
+        var set = request.Set ?? SettingValues.Empty;
+        var unset = request.Unset ?? [];
         if (request.IfVersion is { } version && version != known.Version)
         {
             return [new Reason("other-version", $"the request names version {version},"
                 + $" but the configuration is at version {known.Version}; read it and try again")];
         }
 
-        if (TrialNode(seen) is null)
+        if (TrialNode(input) is null)
         {
-            return [new Reason("no-leader", "there is no leader and no member's mysqld runs, so no server can check the values")];
+            return [new Reason(
+                "no-leader",
+                "there is no leader and no member's mysqld runs, so no server can check the values")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         reasons.AddRange(set.Keys.Where(k => !IsName(k)).Select(odd => new Reason(
-            "bad-name", $"'{odd}' is not a valid setting name; use lower-case letters, digits and _, like max_connections")));
+            "bad-name",
+            $"'{odd}' is not a valid setting name; use lower-case letters, digits and _,"
+                + " like max_connections")));
         reasons.AddRange(set.Where(s => !IsValue(s.Value)).Select(wide => new Reason(
-            "bad-value", $"{wide.Key}: invalid value; use one line of at most {ClusterSettings.LongestValue} characters")));
+            "bad-value",
+            $"{wide.Key}: invalid value;"
+                + $" use one line of at most {ClusterSettings.LongestValue} characters")));
         reasons.AddRange(set.Select(s => CloneRules.Against(s.Key, s.Value)).OfType<string>()
             .Select(why => new Reason("not-cloneable", why)));
         reasons.AddRange(unset.Where(set.ContainsKey)
-            .Select(both => new Reason("set-and-unset", $"{both} cannot be set and unset at once")));
+            .Select(both =>
+                new Reason("set-and-unset", $"{both} cannot be set and unset at once")));
         var there = known.Values.IsEmpty ? "nothing" : string.Join(", ", known.Values.Keys);
         reasons.AddRange(unset.Where(u => !known.Values.ContainsKey(u)).Select(absent => new Reason(
             "not-set", $"{absent} is not set for the cluster; set: {there}")));
         var then = known.Values.RemoveRange(unset).SetItems(set);
         if (then.Count > ClusterSettings.MaxKeys)
         {
-            reasons.Add(new Reason("too-many", $"{then.Count} settings are too many; set at most {ClusterSettings.MaxKeys}"));
+            reasons.Add(new Reason(
+                "too-many",
+                $"{then.Count} settings are too many; set at most {ClusterSettings.MaxKeys}"));
         }
         else if (reasons.Count == 0 && SettingValues.Same(then, known.Values))
         {
-            reasons.Add(new Reason("nothing-changes", set.IsEmpty ? "nothing to set or unset" : "all settings have these values already"));
+            reasons.Add(new Reason(
+                "nothing-changes",
+                set.IsEmpty
+                    ? "nothing to set or unset"
+                    : "all settings have these values already"));
         }
 
-        reasons.AddRange(Older(seen, MemberReport.Configurations, "a configuration of all nodes"));
+        reasons.AddRange(Older(input, MemberReport.Configurations, "a configuration of all nodes"));
         return reasons.ToImmutable();
     }
 
@@ -55,65 +70,98 @@ public static class SettingsPolicy
     /// </summary>
     /// <param name="against">The result of <see cref="Refusals"/>.</param>
     public static OperatorAnswer ByRule(
-        ControllerInput seen, ConfigRequest request, ImmutableArray<Reason> against, Func<string, string, Reason?> rule)
+        ControllerInput input,
+        ConfigRequest request,
+        ImmutableArray<Reason> against,
+        Func<string, string, Reason?> rule)
     {
-        var values = (request.Set ?? SettingValues.Empty).Where(s => IsName(s.Key) && IsValue(s.Value));
-        var all = against.IsEmpty || Askable(request, against) is not null
+        var values =
+            (request.Set ?? SettingValues.Empty).Where(s => IsName(s.Key) && IsValue(s.Value));
+        var all = against.IsEmpty || StillCheckable(request, against) is not null
             ? against.AddRange(values.Select(s => rule(s.Key, s.Value)).OfType<Reason>())
             : against;
         return all.IsEmpty
             ? new OperatorAnswer(OperatorOutcome.Done, new Reason(
                 "can-be-set",
-                $"the rules allow version {seen.State.Settings.Version + 1} of the configuration;"
+                $"the rules allow version {input.State.Settings.Version + 1} of the configuration;"
                     + " mysqld checks the values only for requests with a token. Nothing was changed"))
-            : new OperatorAnswer(OperatorOutcome.Refused, new Reason(all[0].Code, string.Join("; ", all.Select(r => r.Text))));
+            : new OperatorAnswer(
+                OperatorOutcome.Refused,
+                new Reason(all[0].Code, string.Join("; ", all.Select(r => r.Text))));
     }
 
     /// <summary>
     /// The member whose mysqld tries a change: the leader, or without a leader any member whose mysqld runs, because a wrong setting may be
     /// what prevents an election. Null: there is none.
     /// </summary>
-    public static NodeId? TrialNode(ControllerInput seen) => seen.State.Current is { Closed: false, Established: true } open
-        ? open.Leader
-        : seen.State.Members.Keys.Where(m => seen.Reports.GetValueOrDefault(m) is { Mysqld: MysqldState.Running, Status: not null })
-            .Cast<NodeId?>().FirstOrDefault();
+    public static NodeId? TrialNode(ControllerInput input)
+    {
+        if (input.State.Current is { Closed: false, Established: true } open)
+        {
+            return open.Leader;
+        }
+
+        return input.State.Members.Keys
+            .Where(m => input.ReportOf(m) is { Mysqld: MysqldState.Running, Status: not null })
+            .Cast<NodeId?>()
+            .FirstOrDefault();
+    }
 
     /// <summary>
     /// The settings of the change that a server can still check although others were refused. Null: the reasons are not about single
     /// settings.
     /// </summary>
-    public static ImmutableSortedDictionary<string, string>? Askable(ConfigRequest request, ImmutableArray<Reason> against) =>
-        against.All(r => r.Code is "bad-name" or "bad-value" or "not-cloneable" or "set-and-unset" or "not-set")
-        && SettingValues.Ordered(request.Set ?? SettingValues.Empty) is var set
-        && set.RemoveRange(set.Where(s => !IsName(s.Key) || !IsValue(s.Value) || CloneRules.Against(s.Key, s.Value) is not null)
-            .Select(s => s.Key)) is { IsEmpty: false } rest
-            ? rest
-            : null;
+    public static ImmutableSortedDictionary<string, string>? StillCheckable(
+        ConfigRequest request, ImmutableArray<Reason> against)
+    {
+        if (!against.All(IsAboutOneSetting))
+        {
+            return null;
+        }
+
+        var set = SettingValues.Ordered(request.Set ?? SettingValues.Empty);
+        var refused = set.Where(s => !IsAllowed(s.Key, s.Value)).Select(s => s.Key);
+        var rest = set.RemoveRange(refused);
+        return rest.IsEmpty ? null : rest;
+    }
+
+    private static bool IsAboutOneSetting(Reason reason) =>
+        reason.Code is "bad-name" or "bad-value" or "not-cloneable" or "set-and-unset" or "not-set";
+
+    private static bool IsAllowed(string name, string value) =>
+        IsName(name) && IsValue(value) && CloneRules.Against(name, value) is null;
 
     private static bool IsName(string name) =>
-        name.Length is > 0 and <= ClusterSettings.LongestKey && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '_');
+        name.Length is > 0 and <= ClusterSettings.LongestKey
+        && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '_');
 
-    private static bool IsValue(string value) => value.Length <= ClusterSettings.LongestValue && !value.Any(char.IsControl);
+    private static bool IsValue(string value) =>
+        value.Length <= ClusterSettings.LongestValue && !value.Any(char.IsControl);
 
     /// <summary>Every reason why the mysqld of this member may not be restarted now; empty: none.</summary>
     /// <param name="interruptWrites">
     /// The operator accepts that this node is the only one that can lead, so that no writes are possible until it leads again.
     /// </param>
-    public static ImmutableArray<Reason> RestartRefusals(ControllerInput seen, NodeId node, bool interruptWrites)
+    public static ImmutableArray<Reason> RestartRefusals(
+        ControllerInput input, NodeId node, bool interruptWrites)
     {
-        var name = seen.State.NameOf(node);
-        if (!seen.State.Members.ContainsKey(node))
+        var name = input.NameOf(node);
+        if (!input.State.Members.ContainsKey(node))
         {
-            return [new Reason("no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
+            return [new Reason(
+                "no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
-        if (seen.State.Current is not { Closed: false, Established: true } open)
+        if (input.State.Current is not { Closed: false, Established: true } open)
         {
-            return [new Reason("no-leader", "there is no leader, or none of its commits was acknowledged yet, so nothing is restarted")];
+            return [new Reason(
+                "no-leader",
+                "there is no leader, or none of its commits was acknowledged yet,"
+                    + " so nothing is restarted")];
         }
 
         var leads = open.Leader == node;
-        if (leads && seen.Voters.Count > 1)
+        if (leads && input.Voters.Count > 1)
         {
             return [new Reason("leads", $"{name} leads; switch over first, then restart it")];
         }
@@ -123,93 +171,154 @@ public static class SettingsPolicy
             return
             [
                 leads
-                    ? new Reason("leads-alone", $"{name} leads and no other node can: a restart stops all writes until it leads again;"
-                        + " use --interrupt-writes if you accept that")
+                    ? new Reason(
+                        "leads-alone",
+                        $"{name} leads and no other node can:"
+                            + " a restart stops all writes until it leads again;"
+                            + " use --interrupt-writes if you accept that")
                     : new Reason(
-                        "follows", $"{name} does not lead, so its restart interrupts no writes; try again without --interrupt-writes"),
+                        "follows",
+                        $"{name} does not lead, so its restart interrupts no writes;"
+                            + " try again without --interrupt-writes"),
             ];
         }
 
-        var reasons = ImmutableArray.CreateBuilder<Reason>();
-        reasons.AddRange(Paused(seen));
-        if (seen.State.Switchover is not null)
+        var reasons = RestartObstacles(input, node, leads);
+        var tooFew = TooFewFollowers(input, open, node);
+        if (!leads)
+        {
+            tooFew ??= TooFewVoters(input, node);
+        }
+
+        if (tooFew is not null)
+        {
+            reasons.Add(tooFew);
+        }
+
+        reasons.AddRange(Older(input, MemberReport.Configurations, "requested restarts"));
+        return [.. reasons];
+    }
+
+    private static List<Reason> RestartObstacles(ControllerInput input, NodeId node, bool leads)
+    {
+        var name = input.NameOf(node);
+        var reasons = new List<Reason>();
+        reasons.AddRange(Paused(input));
+        if (input.State.Switchover is not null)
         {
             reasons.Add(new Reason("switchover-under-way", "a switchover is under way"));
         }
 
-        if (seen.State.Maintenance.ContainsKey(node))
+        if (input.State.Maintenance.ContainsKey(node))
         {
-            reasons.Add(new Reason("maintenance", $"{name} is in maintenance: its mysqld would stay down"));
+            reasons.Add(new Reason(
+                "maintenance", $"{name} is in maintenance: its mysqld would stay down"));
         }
 
-        if (leads && seen.State.Leaving is not null)
+        if (leads && input.State.Leaving is not null)
         {
             reasons.Add(new Reason("leaving", "the voters are being changed"));
         }
 
-        if (seen.Reports.GetValueOrDefault(node) is not { Mysqld: MysqldState.Running })
+        if (!input.IsRunning(node))
         {
-            reasons.Add(new Reason("mysqld-down", $"the mysqld of {name} does not run, or {name} is not heard"));
+            reasons.Add(new Reason(
+                "mysqld-down", $"the mysqld of {name} does not run, or {name} is not heard"));
         }
 
-        // The followers that have to acknowledge commits during the restart.
+        return reasons;
+    }
+
+    /// <summary>Null: enough other followers can acknowledge commits during the restart.</summary>
+    private static Reason? TooFewFollowers(ControllerInput input, EpochRecord open, NodeId node)
+    {
         var others = open.Ackers.Where(a => a != node).ToList();
-        var away = Away(seen, besides: node);
+        var away = Away(input, besides: node);
         var unable = others.SelectMany(a => away.Contains(a)
-            ? [new Reason("restarting", $"{seen.State.NameOf(a)} is being restarted")]
-            : ControllerPolicy.FollowerRefusals(seen, open, a).Take(1)).ToList();
-        if (open.Ackers.Contains(node) && others.Count - unable.Count < open.AcksNeeded)
+            ? [new Reason("restarting", $"{input.NameOf(a)} is being restarted")]
+            : ControllerPolicy.FollowerRefusals(input, open, a).Take(1)).ToList();
+        var left = others.Count - unable.Count;
+        if (!open.Ackers.Contains(node) || left >= open.AcksNeeded)
         {
-            reasons.Add(new Reason(
-                "too-few-followers",
-                $"without {name}, {others.Count - unable.Count} followers would be left to acknowledge commits,"
+            return null;
+        }
+
+        return new Reason(
+            "too-few-followers",
+            $"without {input.NameOf(node)}, {left} followers would be left to acknowledge commits,"
                 + $" and {open.AcksNeeded} are needed"
-                    + string.Concat(unable.Select(u => $"; {u.Text}"))));
-        }
+                + string.Concat(unable.Select(u => $"; {u.Text}")));
+    }
 
-        var up = seen.Voters.Count(
-            v => v != node && !away.Contains(v) && seen.Reports.GetValueOrDefault(v) is { Mysqld: MysqldState.Running });
-        var majority = (seen.Voters.Count / 2) + 1;
-        if (!leads && seen.Voters.Contains(node) && up < majority && !reasons.Any(r => r.Code == "too-few-followers"))
+    private static Reason? TooFewVoters(ControllerInput input, NodeId node)
+    {
+        var away = Away(input, besides: node);
+        var up = input.Voters.Count(v => v != node && !away.Contains(v) && input.IsRunning(v));
+        var majority = (input.Voters.Count / 2) + 1;
+        if (!input.Voters.Contains(node) || up >= majority)
         {
-            reasons.Add(new Reason(
-                "no-majority", $"without {name}, {up} of {seen.Voters.Count} voters would be up, and {majority} are needed"));
+            return null;
         }
 
-        reasons.AddRange(Older(seen, MemberReport.Configurations, "requested restarts"));
-        return reasons.ToImmutable();
+        var name = input.NameOf(node);
+        return new Reason(
+            "no-majority",
+            $"without {name}, {up} of {input.Voters.Count} voters would be up,"
+                + $" and {majority} are needed");
     }
 
     /// <summary>The node was restarted, and follows with everything that the leader had, or leads again.</summary>
-    public static bool IsBack(MemberReport? report, EpochRecord? open, long asked) => report?.Restarted == asked
-        && (IsLeading(open, report) || (report is { Mysqld: MysqldState.Running, CatchingUp: false, Status.ReceiverRunning: true }
-            && open is { Closed: false } && report.RoleEpoch == open.Number));
-
-    /// <summary>The node leads the open epoch, and clients can write.</summary>
-    internal static bool IsLeading(EpochRecord? open, MemberReport? report) =>
-        open is { Closed: false, Established: true } && report?.Node == open.Leader
-        && report is { Leading: true, Mysqld: MysqldState.Running, Status: { Writable: true, OfflineMode: false } }
-        && report.RoleEpoch == open.Number;
-
-    /// <summary>The members that got an order to restart a moment ago; their reports may not say so yet.</summary>
-    private static ImmutableSortedSet<NodeId> Away(ControllerInput seen, NodeId besides)
+    public static bool IsBack(MemberReport? report, EpochRecord? open, long asked)
     {
-        var told = seen.State.Rolling is { EndedAt: 0, UnderWay: { HandsOver: false, Node: var rolled } }
-            ? seen.Restarting.Add(rolled)
-            : seen.Restarting;
-        return seen.Rules.RestartOneAtATime ? told.Remove(besides) : [];
+        if (report is null || report.Restarted != asked)
+        {
+            return false;
+        }
+
+        var isInEpoch = open is { Closed: false } && report.RoleEpoch == open.Number;
+        var receives = report is { Mysqld: MysqldState.Running, Status.ReceiverRunning: true };
+        return IsLeading(open, report) || (isInEpoch && receives && !report.CatchingUp);
     }
 
-    internal static IEnumerable<Reason> Paused(ControllerInput seen) => seen.State.Paused
-        ? [new Reason("paused", "the cluster is paused, so a failure during the restart would not be repaired; resume it first")]
+    /// <summary>The node leads the open epoch, and clients can write.</summary>
+    internal static bool IsLeading(EpochRecord? open, MemberReport? report)
+    {
+        if (open is not { Closed: false, Established: true } || report is null)
+        {
+            return false;
+        }
+
+        var leads = report.Node == open.Leader && HandOverPolicy.Leads(report, open);
+        return leads && report is { Mysqld: MysqldState.Running, Status.OfflineMode: false };
+    }
+
+    /// <summary>The members that got an order to restart a moment ago; their reports may not say so yet.</summary>
+    private static ImmutableSortedSet<NodeId> Away(ControllerInput input, NodeId besides)
+    {
+        var told = input.State.Rolling
+            is { EndedAt: 0, UnderWay: { HandsOver: false, Node: var rolled } }
+            ? input.Restarting.Add(rolled)
+            : input.Restarting;
+        return input.Rules.RestartOneAtATime ? told.Remove(besides) : [];
+    }
+
+    internal static IEnumerable<Reason> Paused(ControllerInput input) => input.State.Paused
+        ? [new Reason(
+            "paused",
+            "the cluster is paused, so a failure during the restart would not be repaired;"
+                + " resume it first")]
         : [];
 
     /// <summary>Names the members whose agents are too old to read what would be proposed.</summary>
-    internal static IEnumerable<Reason> Older(ControllerInput seen, int understands, string what)
+    internal static IEnumerable<Reason> Older(ControllerInput input, int understands, string what)
     {
-        var older = seen.Reports.Values.Where(r => r.Understands < understands).Select(r => seen.State.NameOf(r.Node)).ToList();
+        var older = input.Reports.Values.Where(r => r.Understands < understands)
+            .Select(r => input.NameOf(r.Node))
+            .ToList();
         return older.Count == 0
             ? []
-            : [new Reason("older-agent", $"the agent of {string.Join(", ", older)} is too old for {what}; upgrade it first")];
+            : [new Reason(
+                "older-agent",
+                $"the agent of {string.Join(", ", older)} is too old for {what}; upgrade it first")];
     }
 }

@@ -7,15 +7,19 @@ namespace MySqlHa.Failover;
 public static class RebootConditions
 {
     /// <summary>The members to reboot: followers by their addresses, then the leader.</summary>
-    public static ImmutableArray<NodeId> Order(ControllerInput seen, RollingRestart rolling)
+    public static ImmutableArray<NodeId> Order(ControllerInput input, RollingRestart rolling)
     {
-        var members = MemberOrder.ByAddress(seen.State.Members.Values).Select(m => m.Id).Except(rolling.Done);
-        return [.. members.Where(IsDue).OrderBy(m => m == seen.State.Current?.Leader)];
+        var members = MemberOrder.ByAddress(input.State.Members.Values)
+            .Select(m => m.Id)
+            .Except(rolling.Done);
+        return [.. members.Where(IsDue).OrderBy(m => m == input.State.Current?.Leader)];
 
         bool IsDue(NodeId member)
         {
-            var machine = seen.Reports.GetValueOrDefault(member)?.Machine;
-            return rolling.Reboot!.InWindow ? DueSince(machine, seen.WallClock) is not null : rolling.All || machine?.Need is not null;
+            var machine = input.ReportOf(member)?.Machine;
+            return rolling.Reboot!.InWindow
+                ? DueSince(machine, input.WallClock) is not null
+                : rolling.All || machine?.Need is not null;
         }
     }
 
@@ -36,50 +40,70 @@ public static class RebootConditions
     }
 
     /// <summary>Every reason why this rolling reboot cannot begin; empty: it can.</summary>
-    public static ImmutableArray<Reason> AgainstBeginning(ControllerInput seen, RollingRestart rolling)
+    public static ImmutableArray<Reason> AgainstBeginning(
+        ControllerInput input, RollingRestart rolling)
     {
-        if (RollingPolicy.AgainstBeginning(seen) is { } busy)
+        if (RollingPolicy.AgainstBeginning(input) is { } busy)
         {
             return [busy];
         }
 
-        var general = AgainstAny(seen).ToImmutableArray();
-        return general.IsEmpty ? [.. Order(seen, rolling).SelectMany(node => Lasting(seen, rolling, node))] : general;
+        var general = AgainstAny(input).ToImmutableArray();
+        return general.IsEmpty
+            ? [.. Order(input, rolling).SelectMany(node => Lasting(input, rolling, node))]
+            : general;
     }
 
     /// <summary>Every reason why the others cannot carry on without this node now; empty: they can.</summary>
-    public static ImmutableArray<Reason> Against(ControllerInput seen, RollingRestart rolling, NodeId node)
+    public static ImmutableArray<Reason> Against(
+        ControllerInput input, RollingRestart rolling, NodeId node)
     {
-        if (!seen.Rules.RebootOnlyWhenSafe)
+        if (!input.Rules.RebootOnlyWhenSafe)
         {
             return [];
         }
 
-        var asRestart = SettingsPolicy.RestartRefusals(seen, node, interruptWrites: LeadsAlone(seen, node));
-        return [.. AgainstAny(seen).Concat(asRestart).Concat(Lasting(seen, rolling, node)).DistinctBy(r => r.Code)];
+        var asRestart =
+            SettingsPolicy.RestartRefusals(input, node, interruptWrites: LeadsAlone(input, node));
+        var all = AgainstAny(input).Concat(asRestart).Concat(Lasting(input, rolling, node));
+        return [.. all.DistinctBy(r => r.Code)];
     }
 
     /// <summary>A member that is not heard may be older, or may not have survived the same updates.</summary>
-    public static IEnumerable<Reason> AgainstAny(ControllerInput seen)
+    public static IEnumerable<Reason> AgainstAny(ControllerInput input)
     {
-        var silent = seen.State.Members.Keys
-            .Where(m => seen.Reports.GetValueOrDefault(m) is null or { Machine: null, Understands: >= MemberReport.Reboots })
-            .Select(m => new Reason("not-heard", $"{seen.State.NameOf(m)} is not heard; start it or remove it first"));
-        Reason[] leaving = seen.State.Leaving is null ? [] : [new Reason("leaving", "the members are being changed; wait for the end")];
-        return [.. silent, .. leaving, .. SettingsPolicy.Paused(seen), .. SettingsPolicy.Older(seen, MemberReport.Reboots, "reboots")];
+        var silent = input.State.Members.Keys
+            .Where(m => HasNotReportedMachine(input.ReportOf(m)))
+            .Select(m =>
+                new Reason(
+                    "not-heard", $"{input.NameOf(m)} is not heard; start it or remove it first"));
+        Reason[] leaving = input.State.Leaving is null
+            ? []
+            : [new Reason("leaving", "the members are being changed; wait for the end")];
+        var older = SettingsPolicy.Older(input, MemberReport.Reboots, "reboots");
+        return [.. silent, .. leaving, .. SettingsPolicy.Paused(input), .. older];
     }
 
     /// <summary>Work that a reboot or a switchover would make the cluster begin again; null: none is running.</summary>
-    public static string? RunningWork(ControllerInput seen) =>
-        seen.Rules.RebootAwaitsWork ? seen.Reports.Values.Select(r => WorkOf(seen, r)).FirstOrDefault(work => work is not null) : null;
+    public static string? RunningWork(ControllerInput input) =>
+        input.Rules.RebootAwaitsWork
+            ? input.Reports.Values.Select(r => WorkOf(input, r))
+                .FirstOrDefault(work => work is not null)
+            : null;
 
-    public static bool LeadsAlone(ControllerInput seen, NodeId node) => seen.Voters.Count == 1 && seen.State.Current?.Leader == node;
+    public static bool LeadsAlone(ControllerInput input, NodeId node) =>
+        input.Voters.Count == 1 && input.State.Current?.Leader == node;
 
-    private static string? WorkOf(ControllerInput seen, MemberReport report)
+    private static bool HasNotReportedMachine(MemberReport? report) =>
+        report is null or { Machine: null, Understands: >= MemberReport.Reboots };
+
+    private static string? WorkOf(ControllerInput input, MemberReport report)
     {
-        var name = RollingSteps.Short(seen.State, report.Node);
-        var link = seen.State.Link;
-        var linkWorks = LinkPolicy.IsChanging(link) || link?.Phase == LinkPhase.Copying || report.Link is { Compared: < 1, Problem: null };
+        var name = RollingSteps.Short(input.State, report.Node);
+        var link = input.State.Link;
+        var linkWorks = LinkPolicy.IsChanging(link)
+            || link?.Phase == LinkPhase.Copying
+            || report.Link is { Compared: < 1, Problem: null };
         return report switch
         {
             _ when linkWorks => "a step of the link",
@@ -90,24 +114,29 @@ public static class RebootConditions
         };
     }
 
-    private static IEnumerable<Reason> Lasting(ControllerInput seen, RollingRestart rolling, NodeId node)
+    private static IEnumerable<Reason> Lasting(
+        ControllerInput input, RollingRestart rolling, NodeId node)
     {
-        var name = seen.State.NameOf(node);
-        if (seen.Reports.GetValueOrDefault(node) is { Machine.CanReboot: false })
+        var name = input.NameOf(node);
+        if (input.ReportOf(node) is { Machine.CanReboot: false })
         {
             yield return new Reason(
-                "cannot-reboot", $"the agent of {name} cannot reboot its machine; run it with the package's systemd unit");
+                "cannot-reboot",
+                $"the agent of {name} cannot reboot its machine;"
+                    + " run it with the package's systemd unit");
         }
 
-        if (seen.State.Maintenance.ContainsKey(node))
+        if (input.State.Maintenance.ContainsKey(node))
         {
             yield return new Reason("maintenance", $"{name} is in maintenance; end that first");
         }
 
-        if (LeadsAlone(seen, node) && !rolling.Reboot!.InterruptWrites)
+        if (LeadsAlone(input, node) && !rolling.Reboot!.InterruptWrites)
         {
             yield return new Reason(
-                "leads-alone", $"{name} is the only voter, so its reboot stops all writes; use --interrupt-writes if you accept that");
+                "leads-alone",
+                $"{name} is the only voter, so its reboot stops all writes;"
+                    + " use --interrupt-writes if you accept that");
         }
     }
 }

@@ -8,7 +8,8 @@ namespace MySqlHa.Failover;
 /// R23: the steps of a rolling reboot. Each node passes the <see cref="RebootStage"/>s, and the next one begins when it serves again.
 /// Until a node is ordered to reboot, any obstacle puts it back into service.
 /// </summary>
-public sealed class RebootPolicy(ControllerInput seen, RollingRestart rolling, RollingInput sight)
+public sealed class RebootPolicy(
+    ControllerInput input, RollingRestart rolling, RollingInput progress)
 {
     /// <summary>The stack's load balancer needs two failed checks, 5 s apart, and then some seconds to act.</summary>
     public static readonly TimeSpan LeaveTime = TimeSpan.FromSeconds(25);
@@ -32,23 +33,29 @@ public sealed class RebootPolicy(ControllerInput seen, RollingRestart rolling, R
     };
 
     /// <summary>Whether a node works again, and could stand in for the next one.</summary>
-    public static bool Serves(ControllerInput seen, NodeId node) =>
-        seen.Reports.GetValueOrDefault(node) is { } report
-        && (SettingsPolicy.IsLeading(seen.State.Current, report) || (Follows(seen, node) && !report.AckHistoryInDoubt));
+    public static bool Serves(ControllerInput input, NodeId node)
+    {
+        var report = input.ReportOf(node);
+        var canStandIn = report is { AckHistoryInDoubt: false } && Follows(input, node);
+        return canStandIn || SettingsPolicy.IsLeading(input.State.Current, report);
+    }
 
     public RollingAct Decide()
     {
         // The controller's own machine is rebooted too, so its successor does not wait to hear from it.
-        if (rolling.Driver != seen.Self)
+        if (rolling.Driver != input.Self)
         {
-            return seen.Rules.RebootOutlivesDriver ? Set(rolling with { Driver = seen.Self }) : RollingAct.Wait;
+            return input.Rules.RebootOutlivesDriver
+                ? Set(rolling with { Driver = input.Self })
+                : RollingAct.Wait;
         }
 
         return rolling.UnderWay switch
         {
             null => Next(),
-            var step when !seen.State.Members.ContainsKey(step.Node) => Stop(new("no-member", $"{Name(step.Node)} is no longer a member")),
-            { Reboot: null } step => WatchHandOver(seen, rolling, step, sight),
+            var step when !input.State.Members.ContainsKey(step.Node) =>
+                Stop(new("no-member", $"{Name(step.Node)} is no longer a member")),
+            { Reboot: null } step => WatchHandOver(input, rolling, step, progress),
             { Reboot.Stage: RebootStage.Ordered } step => WatchReturn(step, step.Reboot),
             var step => WatchDrain(step, step.Reboot),
         };
@@ -62,21 +69,23 @@ public sealed class RebootPolicy(ControllerInput seen, RollingRestart rolling, R
         }
 
         // Without a member's report it is not known whether that member needs a reboot.
-        var general = RebootConditions.AgainstAny(seen).ToImmutableArray();
+        var general = RebootConditions.AgainstAny(input).ToImmutableArray();
         if (!general.IsEmpty)
         {
             return WaitOrStop(general);
         }
 
-        if (RebootConditions.Order(seen, rolling) is not [var node, ..])
+        if (RebootConditions.Order(input, rolling) is not [var node, ..])
         {
             return Finish();
         }
 
-        var work = RebootConditions.RunningWork(seen);
+        var work = RebootConditions.RunningWork(input);
         if (work != Run.Awaits)
         {
-            return Set(rolling with { Reboot = Run with { Awaits = work } }, work is null ? "" : $"the rolling reboot waits for {work}");
+            return Set(
+                rolling with { Reboot = Run with { Awaits = work } },
+                work is null ? "" : $"the rolling reboot waits for {work}");
         }
 
         if (work is not null)
@@ -84,37 +93,41 @@ public sealed class RebootPolicy(ControllerInput seen, RollingRestart rolling, R
             return RollingAct.Wait;
         }
 
-        var handsOver = node == seen.State.Current?.Leader && seen.Voters.Count > 1;
+        var handsOver = node == input.State.Current?.Leader && input.Voters.Count > 1;
         return handsOver ? HandOver(node) : Leave(node);
     }
 
     private RollingAct HandOver(NodeId leader)
     {
-        var against = ControllerPolicy.SwitchoverRefusals(seen, null);
+        var against = ControllerPolicy.SwitchoverRefusals(input, null);
         if (!against.IsEmpty)
         {
             return WaitOrStop(against);
         }
 
-        var step = new RollingStep(leader, HandsOver: true, seen.WallClock);
-        return AwaitsCache(seen, sight)
+        var step = new RollingStep(leader, HandsOver: true, input.WallClock);
+        return AwaitsCache(input, progress)
             ? RollingAct.Wait
-            : Set(rolling with { Steps = rolling.Steps.Add(step) }, $"rolling reboot: {Name(leader)} leads, and hands over");
+            : Set(
+                rolling with { Steps = rolling.Steps.Add(step) },
+                $"rolling reboot: {Name(leader)} leads, and hands over");
     }
 
     private RollingAct Leave(NodeId node)
     {
-        var against = RebootConditions.Against(seen, rolling, node);
+        var against = RebootConditions.Against(input, rolling, node);
         if (!against.IsEmpty)
         {
             return WaitOrStop(against);
         }
 
         // The clients of a single node have no other one to go to.
-        var stage = seen.State.Members.Count == 1 ? RebootStage.Closing : RebootStage.Leaving;
-        var reboot = new RebootStep(seen.Reports[node].BootId, stage, seen.WallClock);
-        var step = new RollingStep(node, HandsOver: false, seen.WallClock) { Reboot = reboot };
-        return Set(rolling with { Steps = rolling.Steps.Add(step) }, $"rolling reboot: {Describe(Name(node), stage)}");
+        var stage = input.State.Members.Count == 1 ? RebootStage.Closing : RebootStage.Leaving;
+        var reboot = new RebootStep(input.Reports[node].BootId, stage, input.WallClock);
+        var step = new RollingStep(node, HandsOver: false, input.WallClock) { Reboot = reboot };
+        return Set(
+            rolling with { Steps = rolling.Steps.Add(step) },
+            $"rolling reboot: {Describe(Name(node), stage)}");
     }
 
     private RollingAct WatchDrain(RollingStep step, RebootStep reboot)
@@ -124,22 +137,23 @@ public sealed class RebootPolicy(ControllerInput seen, RollingRestart rolling, R
             return Withdraw(step, stopping.Text);
         }
 
-        var report = seen.Reports.GetValueOrDefault(step.Node);
+        var report = input.ReportOf(step.Node);
         var isLeaving = reboot.Stage == RebootStage.Leaving;
-        var clients = report?.AtWork ?? (report?.Machine?.ProxyRuns == true ? "open sessions of its proxy" : null);
-        var clientsHaveTime = sight.For < CloseTime || sight.For < Grace.BeforeRestart();
-        var drains = isLeaving ? sight.For < LeaveTime : clients is not null && clientsHaveTime;
-        if (drains && seen.Rules.DrainBeforeReboot)
+        var clients = report?.AtWork
+            ?? (report?.Machine?.ProxyRuns == true ? "open sessions of its proxy" : null);
+        var clientsHaveTime = progress.For < CloseTime || progress.For < Grace.BeforeRestart();
+        var drains = isLeaving ? progress.For < LeaveTime : clients is not null && clientsHaveTime;
+        if (drains && input.Rules.DrainBeforeReboot)
         {
             return RollingAct.Wait;
         }
 
-        if (RebootConditions.RunningWork(seen) is { } work)
+        if (RebootConditions.RunningWork(input) is { } work)
         {
             return Withdraw(step, $"{work} has begun");
         }
 
-        if (RebootConditions.Against(seen, rolling, step.Node) is [var obstacle, ..])
+        if (RebootConditions.Against(input, rolling, step.Node) is [var obstacle, ..])
         {
             return Withdraw(step, obstacle.Text);
         }
@@ -149,52 +163,72 @@ public sealed class RebootPolicy(ControllerInput seen, RollingRestart rolling, R
             return Enter(step, RebootStage.Closing);
         }
 
-        return Grace.AgainstRestart(clients) is [var busy, ..]
-            ? Stop(busy)
-            : Enter(step with { Clients = clients is null ? null : $"the reboot ends {clients}" }, RebootStage.Ordered);
+        if (Grace.AgainstRestart(clients) is [var busy, ..])
+        {
+            return Stop(busy);
+        }
+
+        var ended = clients is null ? null : $"the reboot ends {clients}";
+        return Enter(step with { Clients = ended }, RebootStage.Ordered);
     }
 
     private RollingAct WatchReturn(RollingStep step, RebootStep reboot)
     {
         var name = Name(step.Node);
-        var report = seen.Reports.GetValueOrDefault(step.Node);
+        var report = input.ReportOf(step.Node);
         var isSameBoot = report?.BootId == reboot.BootId;
-        var serves = Serves(seen, step.Node);
-        if (serves && (!isSameBoot || !seen.Rules.RebootNeedsNewBoot))
+        var serves = Serves(input, step.Node);
+        if (serves && (!isSameBoot || !input.Rules.RebootNeedsNewBoot))
         {
-            var text = $"rolling reboot: {name} serves again after {Seconds(step, seen.WallClock)}";
-            return Set(rolling.With(step with { EndedAt = seen.WallClock }), text);
+            var text =
+                $"rolling reboot: {name} serves again after {Seconds(step, input.WallClock)}";
+            return Set(rolling.With(step with { EndedAt = input.WallClock }), text);
         }
 
         // The wall clock counts too, because each new controller starts its own count again.
-        var waited = Math.Max(sight.For.TotalMilliseconds, seen.WallClock - reboot.Since);
+        var waited = Math.Max(progress.For.TotalMilliseconds, input.WallClock - reboot.Since);
         if (waited >= Run.TimeoutMilliseconds)
         {
             var time = $"{Run.TimeoutMilliseconds / 1000} s";
             var why = isSameBoot
-                ? new Reason("not-rebooted", $"{name} has not rebooted within {time}; check 'journalctl -u mysqlha' there")
-                : new Reason("not-back", $"{name} has not returned within {time}; check its machine's console");
-            return End(seen, rolling, OperatorOutcome.Unknown, why);
+                ? new Reason(
+                    "not-rebooted",
+                    $"{name} has not rebooted within {time}; check 'journalctl -u mysqlha' there")
+                : new Reason(
+                    "not-back",
+                    $"{name} has not returned within {time}; check its machine's console");
+            return End(input, rolling, OperatorOutcome.Unknown, why);
         }
 
-        var mayOrder = isSameBoot && RebootConditions.Against(seen, rolling, step.Node).IsEmpty;
+        var mayOrder = isSameBoot && RebootConditions.Against(input, rolling, step.Node).IsEmpty;
         return mayOrder ? new RollingAct(Restart: step) : RollingAct.Wait;
     }
 
     private RollingAct Enter(RollingStep step, RebootStage stage)
     {
-        var next = step with { Reboot = step.Reboot! with { Stage = stage, Since = seen.WallClock } };
+        var next =
+            step with { Reboot = step.Reboot! with { Stage = stage, Since = input.WallClock } };
         return Set(rolling.With(next), $"rolling reboot: {Describe(Name(step.Node), stage)}");
     }
 
     private RollingAct Withdraw(RollingStep step, string why) =>
-        Set(rolling with { Steps = rolling.Steps[..^1] }, $"rolling reboot: {Name(step.Node)} stays in service: {why}");
+        Set(
+            rolling with { Steps = rolling.Steps[..^1] },
+            $"rolling reboot: {Name(step.Node)} stays in service: {why}");
 
     private RollingAct Finish()
     {
-        var needy = seen.Reports.Values.Where(r => r.Machine?.Need is not null).Select(r => Name(r.Node)).ToList();
-        var rest = needy.Count == 0 ? "no machine needs a reboot" : $"a reboot is still needed on {string.Join(", ", needy)}";
-        return End(seen, rolling, OperatorOutcome.Done, new Reason("rebooted", $"{rolling.Done.Count()} rebooted; {rest}"));
+        var needy = input.Reports.Values.Where(r => r.Machine?.Need is not null)
+            .Select(r => Name(r.Node))
+            .ToList();
+        var rest = needy.Count == 0
+            ? "no machine needs a reboot"
+            : $"a reboot is still needed on {string.Join(", ", needy)}";
+        return End(
+            input,
+            rolling,
+            OperatorOutcome.Done,
+            new Reason("rebooted", $"{rolling.Done.Count()} rebooted; {rest}"));
     }
 
     private RollingAct WaitOrStop(ImmutableArray<Reason> against)
@@ -205,10 +239,12 @@ public sealed class RebootPolicy(ControllerInput seen, RollingRestart rolling, R
             return Set(rolling with { Reboot = Run with { Awaits = null } });
         }
 
-        return sight.For < ObstacleTime ? RollingAct.Wait : Stop(new Reason(against[0].Code, string.Join("; ", against)));
+        return progress.For < ObstacleTime
+            ? RollingAct.Wait
+            : Stop(new Reason(against[0].Code, string.Join("; ", against)));
     }
 
-    private RollingAct Stop(Reason why) => End(seen, rolling, OperatorOutcome.Refused, why);
+    private RollingAct Stop(Reason why) => End(input, rolling, OperatorOutcome.Refused, why);
 
-    private string Name(NodeId node) => Short(seen.State, node);
+    private string Name(NodeId node) => Short(input.State, node);
 }

@@ -8,17 +8,26 @@ public static class RebootSchedule
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(10);
 
     /// <summary>Notes the return of a late node, or begins a rolling reboot in the maintenance window; null: nothing is to do.</summary>
-    public static ClusterCommand? Decide(ControllerInput seen)
+    public static ClusterCommand? Decide(ControllerInput input)
     {
-        var last = seen.State.Rolling;
-        if (last?.NotReturned() is { } late && seen.State.Members.ContainsKey(late.Node))
+        var last = input.State.Rolling;
+        if (last?.NotReturned() is { } late && input.State.Members.ContainsKey(late.Node))
         {
-            var returned = last.With(late with { EndedAt = seen.WallClock });
-            return RebootPolicy.Serves(seen, late.Node) ? RollingSteps.Set(returned).Propose : null;
+            var returned = last.With(late with { EndedAt = input.WallClock });
+            return RebootPolicy.Serves(input, late.Node)
+                ? RollingSteps.Set(returned).Propose
+                : null;
         }
 
-        var opened = seen.Reports.Values.Max(r => RebootConditions.DueSince(r.Machine, seen.WallClock));
-        if (opened is null || (last is { Reboot: not null } && last.EndedAt >= opened && !MayRetry(seen, last)))
+        var opened =
+            input.Reports.Values.Max(r => RebootConditions.DueSince(r.Machine, input.WallClock));
+        if (opened is null)
+        {
+            return null;
+        }
+
+        var ranInThisWindow = last is { Reboot: not null } && last.EndedAt >= opened;
+        if (ranInThisWindow && !MayRetry(input, last!))
         {
             return null;
         }
@@ -26,19 +35,24 @@ public static class RebootSchedule
         var rolling = new RollingRestart
         {
             Revision = (last?.Revision ?? 0) + 1,
-            At = seen.WallClock,
+            At = input.WallClock,
             By = "maintenance-window",
-            Driver = seen.Self,
-            Reboot = new RebootRun((long)RebootRequest.UsualTimeout.TotalMilliseconds, InterruptWrites: seen.Standalone, InWindow: true),
+            Driver = input.Self,
+            Reboot = new RebootRun(
+                (long)RebootRequest.UsualTimeout.TotalMilliseconds,
+                InterruptWrites: input.Standalone,
+                InWindow: true),
         };
-        var names = RollingPolicy.Names(seen, all: true, RebootConditions.Order(seen, rolling));
-        return RebootConditions.AgainstBeginning(seen, rolling).IsEmpty
-            ? new SetRolling(rolling, $"a rolling reboot begins in the maintenance window, in this order: {names}")
+        var names = RollingPolicy.Names(input, all: true, RebootConditions.Order(input, rolling));
+        return RebootConditions.AgainstBeginning(input, rolling).IsEmpty
+            ? new SetRolling(
+                rolling,
+                $"a rolling reboot begins in the maintenance window, in this order: {names}")
             : null;
     }
 
     /// <summary>An obstacle may pass within a window. A cancellation, or a node that was late, ends the reboots of this window.</summary>
-    private static bool MayRetry(ControllerInput seen, RollingRestart last) =>
+    private static bool MayRetry(ControllerInput input, RollingRestart last) =>
         last is { Stopping: null, End.Outcome: not OperatorOutcome.Unknown }
-        && seen.WallClock - last.EndedAt >= RetryAfter.TotalMilliseconds;
+        && input.WallClock - last.EndedAt >= RetryAfter.TotalMilliseconds;
 }

@@ -25,7 +25,14 @@ public sealed record AuditEntry(NodeId Via, long Call, long At, Caller Caller, s
     public bool IsFor(NoteAnswer note) => Via == note.Via && Call == note.Call && At == note.At;
 
     /// <summary>Reduces an answer to its outcome and reason, so that no password is stored.</summary>
-    public static OperatorAnswer Short(OperatorAnswer answer) => new(answer.Outcome, answer.Reason.Text.Length <= LongestText
-        ? answer.Reason
-        : answer.Reason with { Text = string.Concat(answer.Reason.Text.AsSpan(0, LongestText - 1), "…") });
+    public static OperatorAnswer Short(OperatorAnswer answer)
+    {
+        var why = answer.Reason;
+        if (why.Text.Length > LongestText)
+        {
+            why = why with { Text = string.Concat(why.Text.AsSpan(0, LongestText - 1), "…") };
+        }
+
+        return new OperatorAnswer(answer.Outcome, why);
+    }
 }

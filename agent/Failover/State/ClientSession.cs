@@ -21,15 +21,23 @@ public sealed record ClientSession(long Id, string Account, string Doing, long M
     public bool KeepsWritable { get; init; }
 
     /// <summary>A prepared XA transaction has no session, and stays prepared on the next leader.</summary>
-    public static ClientSession OfPrepared(string xid, long milliseconds) => new(0, Prepared, xid, milliseconds);
+    public static ClientSession OfPrepared(string xid, long milliseconds) =>
+        new(0, Prepared, xid, milliseconds);
 
     public bool IsPrepared() => Id == 0 && Account == Prepared;
 
-    public override string ToString() => IsPrepared()
-        ? $"the {Prepared} {Quoted.Of(Doing)}"
-            + (Milliseconds > 0 ? string.Create(CultureInfo.InvariantCulture, $", for at least {Milliseconds / 1000.0:0.#} s") : "")
-        : string.Create(
-            CultureInfo.InvariantCulture, $"session {Id} of {Quoted.Of($"{Account}: {Doing}")}, for {Milliseconds / 1000.0:0.#} s");
+    public override string ToString()
+    {
+        var time = string.Create(CultureInfo.InvariantCulture, $"{Milliseconds / 1000.0:0.#} s");
+        if (IsPrepared())
+        {
+            var age = Milliseconds > 0 ? $", for at least {time}" : "";
+            return $"the {Prepared} {Quoted.Of(Doing)}{age}";
+        }
+
+        var who = Quoted.Of($"{Account}: {Doing}");
+        return string.Create(CultureInfo.InvariantCulture, $"session {Id} of {who}, for {time}");
+    }
 }
 
 /// <summary>A large commit. All other commits wait until the followers have received it.</summary>
@@ -52,20 +60,35 @@ public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
     public static readonly ClientGrace None = new(null, false);
 
     [JsonPropertyName("patience")]
-    public TimeSpan Timeout => WaitMilliseconds is { } wait ? TimeSpan.FromMilliseconds(wait)
-        : Force ? TimeSpan.Zero : Readers.StatementTimeout;
+    public TimeSpan Timeout => WaitMilliseconds switch
+    {
+        { } wait => TimeSpan.FromMilliseconds(wait),
+        null => Force ? TimeSpan.Zero : Readers.StatementTimeout,
+    };
 
     public static ClientGrace Of(OperatorRequest request) =>
-        request is IInterruptsClients wish ? new ClientGrace(wish.WaitMilliseconds, wish.Force) : None;
+        request is IInterruptsClients options
+            ? new ClientGrace(options.WaitMilliseconds, options.Force)
+            : None;
 
     /// <summary>How long a restart or a clone waits for the clients of its server.</summary>
     public TimeSpan BeforeRestart() => TimeSpan.FromMilliseconds(WaitMilliseconds ?? 0);
 
     /// <summary>Why a restart or a clone is refused after that time; empty: it proceeds.</summary>
     /// <param name="atWork">See <see cref="MemberReport.AtWork"/>.</param>
-    public ImmutableArray<Reason> AgainstRestart(string? atWork) => atWork is null || WaitMilliseconds is null || Force ? []
-        : [new Reason("clients-in-the-way", $"clients are busy: {atWork}. A longer --wait gives them more time, --force ends them")];
+    public ImmutableArray<Reason> AgainstRestart(string? atWork)
+    {
+        if (atWork is null || WaitMilliseconds is null || Force)
+        {
+            return [];
+        }
+
+        return [new Reason(
+            "clients-in-the-way",
+            $"clients are busy: {atWork}. A longer --wait gives them more time, --force ends them")];
+    }
 
     /// <summary>Whether the switchover waits for this session.</summary>
-    public bool WaitsFor(ClientSession session) => session.KeepsWritable || WaitMilliseconds is not null;
+    public bool WaitsFor(ClientSession session) =>
+        session.KeepsWritable || WaitMilliseconds is not null;
 }

@@ -69,7 +69,8 @@ public sealed record StartSwitchover(long Epoch, NodeId? Target, string Reason) 
 /// R8: closes an epoch whose leader is alive, and opens the next one, in one step. The next leader may become writable only when the old
 /// one has reported its final GTID set.
 /// </summary>
-public sealed record HandOver(long Epoch, string Reason, long At, EpochRecord Next) : ClusterCommand;
+public sealed record HandOver(
+    long Epoch, string Reason, long At, EpochRecord Next) : ClusterCommand;
 
 /// <summary>
 /// The followers were not attached to the next leader in time: the switchover continues without that, and the old leader stops first.
@@ -102,7 +103,8 @@ public sealed record NotePhases(long Epoch, EpochPhases Phases) : ClusterCommand
 public sealed record NoteRequest(AuditEntry Entry) : ClusterCommand;
 
 /// <summary>Records the answer to a request. It influences no decision.</summary>
-public sealed record NoteAnswer(NodeId Via, long Call, long At, OperatorAnswer Answer) : ClusterCommand;
+public sealed record NoteAnswer(
+    NodeId Via, long Call, long At, OperatorAnswer Answer) : ClusterCommand;
 
 /// <summary>Records that a node archived transactions that had to be undone (I5).</summary>
 public sealed record RecordArchive(ArchivedTail Tail) : ClusterCommand;

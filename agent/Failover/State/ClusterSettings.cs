@@ -38,7 +38,9 @@ public sealed record ClusterSettings
     /// <summary>Null: the change was meant for another version, changes nothing, or is beyond the bounds.</summary>
     public ClusterSettings? With(ChangeSettings change)
     {
-        if (change.Version != Version || change.Set.Any(s => s.Key.Length is 0 or > LongestKey || s.Value.Length > LongestValue))
+        var isOutOfBounds =
+            change.Set.Any(s => s.Key.Length is 0 or > LongestKey || s.Value.Length > LongestValue);
+        if (change.Version != Version || isOutOfBounds)
         {
             return null;
         }
@@ -54,7 +56,11 @@ public sealed record ClusterSettings
 /// <param name="Version">The version that it changes. If the current version is another one, the command does nothing.</param>
 /// <param name="By">The owner of the token that requested it; empty: no token was needed.</param>
 public sealed record ChangeSettings(
-    long Version, ImmutableSortedDictionary<string, string> Set, ImmutableArray<string> Unset, long At, string By) : ClusterCommand;
+    long Version,
+    ImmutableSortedDictionary<string, string> Set,
+    ImmutableArray<string> Unset,
+    long At,
+    string By) : ClusterCommand;
 
 /// <summary>Settings by name, in the same order on every machine.</summary>
 public static class SettingValues
@@ -62,18 +68,25 @@ public static class SettingValues
     public static readonly ImmutableSortedDictionary<string, string> Empty =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
-    public static ImmutableSortedDictionary<string, string> Ordered(ImmutableSortedDictionary<string, string> values) =>
+    public static ImmutableSortedDictionary<string, string> Ordered(
+        ImmutableSortedDictionary<string, string> values) =>
         values.WithComparers(StringComparer.Ordinal);
 
     /// <summary>Lists the first few changes, and how many more there are.</summary>
-    public static string Describe(IEnumerable<KeyValuePair<string, string>> set, IEnumerable<string> unset)
+    public static string Describe(
+        IEnumerable<KeyValuePair<string, string>> set, IEnumerable<string> unset)
     {
         const int MaxShown = 8;
-        var all = set.Select(s => $"{s.Key}={s.Value}").Concat(unset.Select(u => $"{u} unset")).ToList();
+        var all = set.Select(s => $"{s.Key}={s.Value}")
+            .Concat(unset.Select(u => $"{u} unset"))
+            .ToList();
         var text = string.Join(", ", all.Take(MaxShown));
         return all.Count > MaxShown ? $"{text} and {all.Count - MaxShown} more" : text;
     }
 
-    public static bool Same(ImmutableSortedDictionary<string, string> one, ImmutableSortedDictionary<string, string> other) =>
-        ReferenceEquals(one, other) || (one.Count == other.Count && one.All(o => other.GetValueOrDefault(o.Key) == o.Value));
+    public static bool Same(
+        ImmutableSortedDictionary<string, string> one,
+        ImmutableSortedDictionary<string, string> other) =>
+        ReferenceEquals(one, other)
+        || (one.Count == other.Count && one.All(o => other.GetValueOrDefault(o.Key) == o.Value));
 }

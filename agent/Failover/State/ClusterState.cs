@@ -3,44 +3,6 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
 
-/// <summary>A member of the cluster: part of the replicated state.</summary>
-public sealed record MemberInfo(NodeId Id, string Name, NodeAddress Address)
-{
-    /// <summary>The tags that its agent last reported; none if an older agent wrote the state.</summary>
-    public NodeTags Tags { get => field ?? NodeTags.None; init; }
-
-    /// <summary>Whether operators want it to vote; null: no preference, or an older agent wrote the state.</summary>
-    public bool? Votes { get; init; }
-}
-
-/// <summary>
-/// A switchover that is under way. <paramref name="Target"/> null: to the best follower. The leader itself: only the ackers change.
-/// </summary>
-public sealed record Switchover(long Epoch, NodeId? Target, string Reason)
-{
-    /// <summary>The controller chose the target, not an operator. If it cannot lead, another node may.</summary>
-    public bool Chosen { get; init; }
-
-    /// <summary>R8: ackers that follow the target already while the old leader still serves; none: the old leader stops first.</summary>
-    public ImmutableSortedSet<NodeId> Behind { get => field ?? []; init; }
-
-    /// <summary>The planned switchover that it carries out; null: it was requested to begin at once.</summary>
-    public PlannedSwitchover? Plan { get; init; }
-
-    /// <summary>The index in the Raft log at which it began.</summary>
-    public long Index { get; init; }
-
-    /// <summary>How it treats clients that delay it.</summary>
-    public ClientGrace Clients { get => field ?? ClientGrace.None; init; }
-}
-
-/// <summary>A member that is losing its vote: first no epoch counts on its acknowledgements any more, then it stops voting.</summary>
-/// <param name="Stays">It remains a member and follows without a vote. Otherwise it is removed for good.</param>
-public sealed record Departure(NodeId Node, bool Stays, string Reason);
-
-/// <summary>A node that was removed and never becomes a member again. A machine can come back with a new node id.</summary>
-public sealed record RemovedMember(NodeId Id, string Name, string Host, string Reason, long At);
-
 /// <summary>
 /// The replicated state. Only <see cref="ClusterCommand"/>s change it, in the order of the Raft log, so it is the same on all nodes at the
 /// same index.
@@ -74,10 +36,14 @@ public sealed record ClusterState
     };
 
     public string ClusterId { get; init; } = "";
-    public ImmutableSortedDictionary<NodeId, MemberInfo> Members { get; init; } = ImmutableSortedDictionary<NodeId, MemberInfo>.Empty;
+    public ImmutableSortedDictionary<NodeId, MemberInfo> Members { get; init; } =
+        ImmutableSortedDictionary<NodeId, MemberInfo>.Empty;
 
     /// <summary>A node's name and address, for messages; the beginning of its id if it is not a member.</summary>
-    public string NameOf(NodeId node) => Members.TryGetValue(node, out var member) ? $"{member.Name} ({member.Address.Host})" : node.Short;
+    public string NameOf(NodeId node) =>
+        Members.TryGetValue(node, out var member)
+            ? $"{member.Name} ({member.Address.Host})"
+            : node.Short;
 
     /// <summary>
     /// The founding member whose existing data the cluster begins with. Only this node may lead the first epoch. Null: all members began
@@ -158,16 +124,16 @@ public sealed record ClusterState
 
     /// <summary>During a hand-over, the epoch before the current one, whose leader may still serve; otherwise null.</summary>
     public EpochRecord? HandingOver() =>
-        Current is { Closed: false, HandedOver: true, Established: false } && Epochs.Length > 1 ? Epochs[^2] : null;
+        Current is { Closed: false, HandedOver: true, Established: false } && Epochs.Length > 1
+            ? Epochs[^2]
+            : null;
 
     /// <summary>The state after a command. A command that no longer fits (a stale epoch, a duplicate proposal) changes nothing.</summary>
     public ClusterState Apply(ClusterCommand command) => command switch
     {
         OpenEpoch open => Open(open),
-        CloseEpoch close => Current is { Closed: false } current && current.Number == close.Epoch
-            ? WithCurrent(current with { Closed = true, CloseReason = close.Reason, ClosedAt = close.At })
-            : this,
-        EstablishEpoch establish => Current is { Closed: false, Established: false } current && current.Number == establish.Epoch
+        CloseEpoch close => Close(close.Epoch, close.Reason, close.At),
+        EstablishEpoch establish => IfOpen(establish.Epoch) is { Established: false } current
             ? WithCurrent(Establish(current, establish.FirstSet)) with { Switchover = null }
             : this,
         HandOver hand => HandOverTo(hand),
@@ -175,61 +141,104 @@ public sealed record ClusterState
             ? this with { Switchover = s with { Target = s.Chosen ? null : s.Target, Behind = [] } }
             : this,
         SetPaused pause => this with { Paused = pause.Paused },
-        SetLink { Next: var link } =>
-            Current is { Closed: false } current && current.Number == link.Epoch && link.Revision == (Link?.Revision ?? 0) + 1
-                ? this with { Link = link }
-                : this,
-        StartSwitchover start => Current is { Closed: false } current && current.Number == start.Epoch && Switchover is null
-            && (start.Plan is null || start.Plan == Plan)
-            ? this with
-            {
-                Switchover = new Switchover(start.Epoch, start.Target, start.Reason)
-                {
-                    Chosen = start.Chosen,
-                    Behind = start.Behind,
-                    Plan = start.Plan,
-                    Clients = start.Clients,
-                },
-                SwitchoverDropped = "",
-                Plan = start.Plan == Plan ? null : Plan,
-            }
-            : this,
+        SetLink set => WithLink(set.Next),
+        StartSwitchover start => WithSwitchover(start),
         DropSwitchover drop => Switchover?.Epoch == drop.Epoch ? WithoutSwitchover(drop) : this,
-        PlanSwitchover plan => Plan is null && Current is { Closed: false } current && current.Leader == plan.Plan.From
-            ? this with { Plan = plan.Plan }
-            : this,
+        PlanSwitchover plan => WithPlan(plan.Plan),
         DropPlan drop => WithoutPlan(drop),
-        NotePhases note => Current is { Closed: false, Phases: null } current && current.Number == note.Epoch
+        NotePhases note => IfOpen(note.Epoch) is { Phases: null } current
             ? WithCurrent(current with { Phases = note.Phases })
             : this,
         NoteRequest note => Note(note.Entry),
         NoteAnswer note => Answered(note),
         RecordArchive record => RecordTail(record.Tail),
-        SetMember set => Members.ContainsKey(set.Member.Id) ? this with { Members = Members.SetItem(set.Member.Id, set.Member) } : this,
-        AdmitMember admit => Members.ContainsKey(admit.Member.Id) || Removed.ContainsKey(admit.Member.Id)
-            ? this
-            : this with { Members = Members.SetItem(admit.Member.Id, admit.Member) },
+        SetMember set =>
+            Members.ContainsKey(set.Member.Id)
+                ? this with { Members = Members.SetItem(set.Member.Id, set.Member) }
+                : this,
+        AdmitMember admit =>
+            Members.ContainsKey(admit.Member.Id) || Removed.ContainsKey(admit.Member.Id)
+                ? this
+                : this with { Members = Members.SetItem(admit.Member.Id, admit.Member) },
         SetVotersTarget target => this with { VotersTarget = target.Count },
         StartLeaving start => Leaving is null && Members.ContainsKey(start.Departure.Node)
             ? this with { Leaving = start.Departure, LeavingDropped = "" }
             : this,
         EndLeaving end => Leaving?.Node == end.Node ? Left(Leaving, end.At) : this,
-        DropLeaving drop => Leaving?.Node == drop.Node ? this with { Leaving = null, LeavingDropped = drop.Reason } : this,
-        ExtendLease rest => Current is { Closed: false } current && current.Number == rest.Epoch
+        DropLeaving drop =>
+            Leaving?.Node == drop.Node
+                ? this with { Leaving = null, LeavingDropped = drop.Reason }
+                : this,
+        ExtendLease rest => IfOpen(rest.Epoch) is { } current
             ? WithCurrent(current with { RestMilliseconds = rest.Milliseconds })
             : this,
         BeginMaintenance begin => Members.ContainsKey(begin.Node)
             ? this with { Maintenance = Maintenance.SetItem(begin.Node, begin.Maintenance) }
             : this,
-        EndMaintenance end => Maintenance.TryGetValue(end.Node, out var maintenance) && maintenance.Until == end.Until
+        EndMaintenance end => Maintenance.GetValueOrDefault(end.Node)?.Until == end.Until
             ? this with { Maintenance = Maintenance.Remove(end.Node) }
             : this,
-        ChangeSettings change => Settings.With(change) is { } changed ? this with { Settings = changed } : this,
-        SetUpgrade { Next: var next } => next.Revision == (Upgrade?.Revision ?? 0) + 1 ? this with { Upgrade = next } : this,
-        SetRolling { Next: var next } => next.Revision != (Rolling?.Revision ?? 0) + 1 ? this
-            : (this with { Rolling = next }).Answered(next.End is { } end ? new NoteAnswer(next.Via, next.Call, next.At, end) : null),
-        _ => throw new InvalidOperationException($"the replicated state knows no command {command.GetType().Name}"),
+        ChangeSettings change =>
+            Settings.With(change) is { } changed ? this with { Settings = changed } : this,
+        SetUpgrade { Next: var next } =>
+            next.Revision == (Upgrade?.Revision ?? 0) + 1 ? this with { Upgrade = next } : this,
+        SetRolling set => WithRolling(set.Next),
+        _ => throw new InvalidOperationException(
+            $"the replicated state knows no command {command.GetType().Name}"),
     };
+
+    /// <summary>Null: this epoch is not the current one, or is closed.</summary>
+    private EpochRecord? IfOpen(long epoch) =>
+        Current is { Closed: false } current && current.Number == epoch ? current : null;
+
+    private ClusterState Close(long epoch, string reason, long at) => IfOpen(epoch) is { } current
+        ? WithCurrent(current with { Closed = true, CloseReason = reason, ClosedAt = at })
+        : this;
+
+    private ClusterState WithLink(LinkRecord link)
+    {
+        var isNextRevision = link.Revision == (Link?.Revision ?? 0) + 1;
+        return isNextRevision && IfOpen(link.Epoch) is not null ? this with { Link = link } : this;
+    }
+
+    private ClusterState WithSwitchover(StartSwitchover start)
+    {
+        var planIsGone = start.Plan is not null && start.Plan != Plan;
+        if (IfOpen(start.Epoch) is null || Switchover is not null || planIsGone)
+        {
+            return this;
+        }
+
+        return this with
+        {
+            Switchover = new Switchover(start.Epoch, start.Target, start.Reason)
+            {
+                Chosen = start.Chosen,
+                Behind = start.Behind,
+                Plan = start.Plan,
+                Clients = start.Clients,
+            },
+            SwitchoverDropped = "",
+            Plan = start.Plan == Plan ? null : Plan,
+        };
+    }
+
+    private ClusterState WithPlan(PlannedSwitchover plan)
+    {
+        var sameLeader = Current is { Closed: false } current && current.Leader == plan.From;
+        return Plan is null && sameLeader ? this with { Plan = plan } : this;
+    }
+
+    private ClusterState WithRolling(RollingRestart next)
+    {
+        if (next.Revision != (Rolling?.Revision ?? 0) + 1)
+        {
+            return this;
+        }
+
+        var answer = next.End is { } end ? new NoteAnswer(next.Via, next.Call, next.At, end) : null;
+        return (this with { Rolling = next }).Answered(answer);
+    }
 
     private ClusterState Left(Departure departure, long at)
     {
@@ -238,8 +247,11 @@ public sealed record ClusterState
             return this with { Leaving = null };
         }
 
-        var removed = Removed.SetItem(member.Id, new RemovedMember(member.Id, member.Name, member.Address.Host, departure.Reason, at));
-        var oldest = removed.Values.OrderBy(r => r.At).ThenBy(r => r.Id).Take(Math.Max(0, removed.Count - RemovedLimit)).Select(r => r.Id);
+        var entry =
+            new RemovedMember(member.Id, member.Name, member.Address.Host, departure.Reason, at);
+        var removed = Removed.SetItem(member.Id, entry);
+        var byAge = removed.Values.OrderBy(r => r.At).ThenBy(r => r.Id);
+        var oldest = byAge.SkipLast(RemovedLimit).Select(r => r.Id);
         return this with
         {
             Leaving = null,
@@ -251,30 +263,52 @@ public sealed record ClusterState
 
     private ClusterState Open(OpenEpoch open)
     {
-        var fits = Current is { } current ? current.Closed && open.Epoch.Number == current.Number + 1 : open.Epoch.Number == 1;
+        var fits = Current is { } current
+            ? current.Closed && open.Epoch.Number == current.Number + 1
+            : open.Epoch.Number == 1;
         if (!fits)
         {
             return this;
         }
 
         // A new epoch ends any switchover of an earlier one, successful or not.
-        var next = this with { Epochs = EpochHistory.Bounded(Epochs.Add(open.Epoch), Members), Switchover = null, SwitchoverDropped = "" };
+        var epochs = EpochHistory.Bounded(Epochs.Add(open.Epoch), Members);
+        var next = this with { Epochs = epochs, Switchover = null, SwitchoverDropped = "" };
         return Switchover is { Plan: { Target: { } meant } plan } && meant != open.Epoch.Leader
-            ? next.Note(new DroppedPlan(plan, "it began, but another node became leader", open.Epoch.OpenedAt, Cancelled: false))
+            ? next.Note(new DroppedPlan(
+                plan,
+                "it began, but another node became leader",
+                open.Epoch.OpenedAt,
+                Cancelled: false))
             : next;
     }
 
     private ClusterState WithoutSwitchover(DropSwitchover drop)
     {
         var next = this with { Switchover = null, SwitchoverDropped = drop.Reason };
-        return Switchover?.Plan is { } plan ? next.Note(new DroppedPlan(plan, drop.Reason, drop.When, drop.Cancelled)) : next;
+        return Switchover?.Plan is { } plan
+            ? next.Note(new DroppedPlan(plan, drop.Reason, drop.When, drop.Cancelled))
+            : next;
     }
 
-    private ClusterState WithoutPlan(DropPlan drop) =>
-        Plan == drop.Plan ? (this with { Plan = null }).Note(new DroppedPlan(drop.Plan, drop.Reason, drop.When, drop.Cancelled))
-        : Switchover is { } begun && begun.Plan == drop.Plan && Current is { Closed: false }
-            ? WithoutSwitchover(new DropSwitchover(begun.Epoch, drop.Reason) { When = drop.When, Cancelled = drop.Cancelled })
-        : this;
+    private ClusterState WithoutPlan(DropPlan drop)
+    {
+        var dropped = new DroppedPlan(drop.Plan, drop.Reason, drop.When, drop.Cancelled);
+        if (Plan == drop.Plan)
+        {
+            return (this with { Plan = null }).Note(dropped);
+        }
+
+        if (Switchover is not { } begun
+            || begun.Plan != drop.Plan
+            || Current is not { Closed: false })
+        {
+            return this;
+        }
+
+        var end = new DropSwitchover(begun.Epoch, drop.Reason);
+        return WithoutSwitchover(end with { When = drop.When, Cancelled = drop.Cancelled });
+    }
 
     private ClusterState Note(AuditEntry entry)
     {
@@ -283,7 +317,8 @@ public sealed record ClusterState
     }
 
     private ClusterState Answered(NoteAnswer? note) =>
-        note is not null && Audit.FirstOrDefault(e => e.IsFor(note) && e.Answer is null) is { } entry
+        note is not null
+        && Audit.FirstOrDefault(e => e.IsFor(note) && e.Answer is null) is { } entry
         ? this with { Audit = Audit.Replace(entry, entry.With(note.Answer)) }
         : this;
 
@@ -295,29 +330,36 @@ public sealed record ClusterState
         }
 
         var all = current.PlansDropped.Add(dropped);
-        return WithCurrent(current with { PlansDropped = all.Length > DroppedPlansLimit ? all.RemoveAt(0) : all });
+        return WithCurrent(
+            current with { PlansDropped = all.Length > DroppedPlansLimit ? all.RemoveAt(0) : all });
     }
 
-    private static EpochRecord Establish(EpochRecord epoch, GtidSet? first) => epoch.FirstSetUnknown && first is not null
-        ? epoch with { Established = true, FirstSet = first, FirstSetUnknown = false }
-        : epoch with { Established = true };
+    private static EpochRecord Establish(EpochRecord epoch, GtidSet? first) =>
+        epoch.FirstSetUnknown && first is not null
+            ? epoch with { Established = true, FirstSet = first, FirstSetUnknown = false }
+            : epoch with { Established = true };
 
-    private ClusterState HandOverTo(HandOver hand) =>
-        Current is { Closed: false } current && current.Number == hand.Epoch
-        && Switchover is { Behind.IsEmpty: false } s && s.Epoch == hand.Epoch
-            ? WithCurrent(current with { Closed = true, CloseReason = hand.Reason, ClosedAt = hand.At }).Open(new OpenEpoch(hand.Next))
+    private ClusterState HandOverTo(HandOver hand)
+    {
+        var isPrepared = Switchover is { Behind.IsEmpty: false } && Switchover.Epoch == hand.Epoch;
+        return isPrepared && IfOpen(hand.Epoch) is not null
+            ? Close(hand.Epoch, hand.Reason, hand.At).Open(new OpenEpoch(hand.Next))
             : this;
+    }
 
     private ClusterState RecordTail(ArchivedTail tail)
     {
-        if (Current is not { } current || current.Archived.Any(t => t.Node == tail.Node && t.Path == tail.Path))
+        if (Current is not { } current
+            || current.Archived.Any(t => t.Node == tail.Node && t.Path == tail.Path))
         {
             return this;
         }
 
         var all = current.Archived.Add(tail);
-        return WithCurrent(current with { Archived = all.Length > ArchivedLimit ? all.RemoveAt(0) : all });
+        return WithCurrent(
+            current with { Archived = all.Length > ArchivedLimit ? all.RemoveAt(0) : all });
     }
 
-    private ClusterState WithCurrent(EpochRecord current) => this with { Epochs = Epochs.SetItem(Epochs.Length - 1, current) };
+    private ClusterState WithCurrent(EpochRecord current) =>
+        this with { Epochs = Epochs.SetItem(Epochs.Length - 1, current) };
 }

@@ -16,7 +16,8 @@ internal static class EpochHistory
     public const int MaxText = 256 * 1024;
 
     /// <summary>Trims the history. Call it after adding an epoch.</summary>
-    public static ImmutableArray<EpochRecord> Bounded(ImmutableArray<EpochRecord> epochs, IReadOnlyDictionary<NodeId, MemberInfo> members)
+    public static ImmutableArray<EpochRecord> Bounded(
+        ImmutableArray<EpochRecord> epochs, IReadOnlyDictionary<NodeId, MemberInfo> members)
     {
         var established = LastEstablished(epochs);
         var surplus = Math.Min(epochs.Length - MaxEpochs, established);
@@ -45,9 +46,11 @@ internal static class EpochHistory
         for (var i = 1; i < epochs.Length - 2 && epochs.Length > MaxEpochs; i++)
         {
             var epoch = epochs[i];
-            if (!epoch.Established && epochs.Skip(i + 1).Any(later => NeedsSamePromises(later, epoch)))
+            if (!epoch.Established
+                && epochs.Skip(i + 1).Any(later => NeedsSamePromises(later, epoch)))
             {
-                epochs = epochs.RemoveAt(i--);
+                epochs = epochs.RemoveAt(i);
+                i--;
             }
         }
 
@@ -55,8 +58,11 @@ internal static class EpochHistory
     }
 
     private static bool NeedsSamePromises(EpochRecord later, EpochRecord epoch) =>
-        !later.Established && later.Leader == epoch.Leader && later.AcksNeeded == epoch.AcksNeeded
-        && later.FirstSetUnknown == epoch.FirstSetUnknown && later.Ackers.SetEquals(epoch.Ackers);
+        !later.Established
+        && later.Leader == epoch.Leader
+        && later.AcksNeeded == epoch.AcksNeeded
+        && later.FirstSetUnknown == epoch.FirstSetUnknown
+        && later.Ackers.SetEquals(epoch.Ackers);
 
     /// <summary>
     /// A GTID set may be megabytes long, and each epoch has one. Needed are the sets of epochs that have to be covered, and that of the
@@ -65,11 +71,15 @@ internal static class EpochHistory
     private static ImmutableArray<EpochRecord> WithFewerSets(
         ImmutableArray<EpochRecord> epochs, IReadOnlyDictionary<NodeId, MemberInfo> members)
     {
-        var (text, led, next, covered) = (0L, new HashSet<NodeId>(), epochs.ToBuilder(), LastEstablished(epochs));
+        var text = 0L;
+        var led = new HashSet<NodeId>();
+        var next = epochs.ToBuilder();
+        var covered = LastEstablished(epochs);
         for (var i = epochs.Length - 1; i >= 0; i--)
         {
             var epoch = epochs[i];
-            var needed = led.Add(epoch.Leader) && members.ContainsKey(epoch.Leader);
+            var isLastOfItsLeader = led.Add(epoch.Leader);
+            var needed = isLastOfItsLeader && members.ContainsKey(epoch.Leader);
             if (epoch.FirstSetUnknown || needed || i >= covered)
             {
                 continue;

@@ -3,8 +3,11 @@ using System.Text.Json.Serialization;
 namespace MySqlHa.Failover;
 
 /// <summary>The replicated state, its commands, reports and the local record as JSON.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true)]
 [JsonSerializable(typeof(ClusterState))]
 [JsonSerializable(typeof(ClusterCommand))]
 [JsonSerializable(typeof(MemberReport))]

@@ -15,7 +15,10 @@ namespace MySqlHa.Failover;
 /// Whether the set has all that this node ever acknowledged. If not, the promise binds the node, but proves nothing.
 /// </param>
 public sealed record Promise(
-    long Epoch, GtidSet Set, string BootId, [property: JsonPropertyName("receipts")] AckHistory AckHistory);
+    long Epoch,
+    GtidSet Set,
+    string BootId,
+    [property: JsonPropertyName("receipts")] AckHistory AckHistory);
 
 /// <summary>Whether a node still holds every transaction that it ever acknowledged.</summary>
 public enum AckHistory
@@ -39,7 +42,8 @@ public enum AckHistory
 /// Written before a receiver is started for an epoch. An acknowledgement history that is not complete becomes complete again when the node
 /// holds a commit that its leader began after it had seen the receiver attached.
 /// </summary>
-public sealed record Attachment(long Epoch, string BootId, [property: JsonPropertyName("receipts")] AckHistory AckHistory);
+public sealed record Attachment(
+    long Epoch, string BootId, [property: JsonPropertyName("receipts")] AckHistory AckHistory);
 
 /// <summary>A node's promise to found one cluster with exactly these members.</summary>
 public sealed record Pledge(string ClusterId, string Secret, ImmutableArray<MemberInfo> Members)
@@ -150,6 +154,14 @@ public sealed record LocalRecord
     public string? ConfiguredProgram { get; init; }
 
     /// <summary>An operator who names another program in the configuration overrides that of an upgrade.</summary>
-    public LocalRecord WithConfigured(string? program) => program == ConfiguredProgram ? this
-        : this with { ConfiguredProgram = program, Program = Program is null ? null : Program with { Path = null } };
+    public LocalRecord WithConfigured(string? program)
+    {
+        if (program == ConfiguredProgram)
+        {
+            return this;
+        }
+
+        var overridden = Program is null ? null : Program with { Path = null };
+        return this with { ConfiguredProgram = program, Program = overridden };
+    }
 }

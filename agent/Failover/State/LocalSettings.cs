@@ -54,16 +54,27 @@ public sealed record LocalSettings
     }
 
     /// <summary>mysqld answered.</summary>
-    public LocalSettings Started() => Begun == Good && Failures == 0 ? this : this with { Good = Begun, Failures = 0 };
+    public LocalSettings Started() =>
+        Begun == Good && Failures == 0 ? this : this with { Good = Begun, Failures = 0 };
 
     /// <summary>mysqld ended by itself before it answered.</summary>
-    public LocalSettings Failed(string why) => Begun.SameValues(Good) ? this
-        : Failures + 1 < MaxFailures ? this with { Failures = Failures + 1 }
-        : this with { Failures = 0, Refused = Begun.Version, RefusedBecause = why };
+    public LocalSettings Failed(string why)
+    {
+        if (Begun.SameValues(Good))
+        {
+            return this;
+        }
+
+        return Failures + 1 < MaxFailures
+            ? this with { Failures = Failures + 1 }
+            : this with { Failures = 0, Refused = Begun.Version, RefusedBecause = why };
+    }
 
     /// <summary>Clears the refusal, because an operator wants the refused version to be tried again.</summary>
     public LocalSettings TriedAgain() =>
-        Refused == 0 && Failures == 0 ? this : this with { Refused = 0, RefusedBecause = "", Failures = 0 };
+        Refused == 0 && Failures == 0
+            ? this
+            : this with { Refused = 0, RefusedBecause = "", Failures = 0 };
 }
 
 /// <summary>How far a member uses the cluster's settings, for its report.</summary>

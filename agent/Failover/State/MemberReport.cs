@@ -10,15 +10,18 @@ namespace MySqlHa.Failover;
 /// </summary>
 public readonly record struct ReportStamp(long Life, long Sequence) : IComparable<ReportStamp>
 {
-    public int CompareTo(ReportStamp other) => (Life, Sequence).CompareTo((other.Life, other.Sequence));
+    public int CompareTo(ReportStamp other) =>
+        (Life, Sequence).CompareTo((other.Life, other.Sequence));
 
     public static bool operator <(ReportStamp left, ReportStamp right) => left.CompareTo(right) < 0;
 
     public static bool operator >(ReportStamp left, ReportStamp right) => left.CompareTo(right) > 0;
 
-    public static bool operator <=(ReportStamp left, ReportStamp right) => left.CompareTo(right) <= 0;
+    public static bool operator <=(ReportStamp left, ReportStamp right) =>
+        left.CompareTo(right) <= 0;
 
-    public static bool operator >=(ReportStamp left, ReportStamp right) => left.CompareTo(right) >= 0;
+    public static bool operator >=(ReportStamp left, ReportStamp right) =>
+        left.CompareTo(right) >= 0;
 }
 
 /// <summary>The transactions that a leader held when it had become read-only for good.</summary>
@@ -122,7 +125,8 @@ public sealed record MemberReport
     /// <summary>
     /// On the leader: for each member, the newest report that the leader had when it began the newest acknowledged marker.
     /// </summary>
-    public ImmutableSortedDictionary<NodeId, ReportStamp> MarkedAfter { get; init; } = ImmutableSortedDictionary<NodeId, ReportStamp>.Empty;
+    public ImmutableSortedDictionary<NodeId, ReportStamp> MarkedAfter { get; init; } =
+        ImmutableSortedDictionary<NodeId, ReportStamp>.Empty;
 
     /// <summary>The last epoch in which a marker of this leader was acknowledged by W.</summary>
     public long MarkerAcknowledged { get; init; }
@@ -339,12 +343,15 @@ public sealed record MemberReport
     /// <summary>
     /// The promise for this epoch, if it was made since the host's last boot: then everything received before is still there.
     /// </summary>
-    public Promise? StandingPromise(long epoch) => Promise is { } p && p.Epoch >= epoch && p.BootId == BootId ? p : null;
+    public Promise? StandingPromise(long epoch) =>
+        Promise is { } p && p.Epoch >= epoch && p.BootId == BootId ? p : null;
 
     /// <summary>Its receiver works in this epoch.</summary>
     public bool Receives(EpochRecord epoch) =>
-        this is { Mysqld: MysqldState.Running, Status.ReceiverRunning: true, CannotReceive: null } && RoleEpoch == epoch.Number;
+        this is { Mysqld: MysqldState.Running, Status.ReceiverRunning: true, CannotReceive: null }
+        && RoleEpoch == epoch.Number;
 
     /// <summary>Its applier has stopped with an error that a restart does not cure.</summary>
-    public bool ApplierHasFailed() => CannotApply || (Status is { } status && ApplierPolicy.HasFailed(status));
+    public bool ApplierHasFailed() =>
+        CannotApply || (Status is { } status && ApplierPolicy.HasFailed(status));
 }

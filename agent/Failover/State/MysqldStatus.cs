@@ -77,5 +77,6 @@ public sealed record MysqldStatus
     public bool AllApplied => Executed.Contains(Received);
 
     /// <summary>The receiver has stopped with an error. Those from 2000 to 2999 are the network's, and do not count.</summary>
-    public bool ReceiverHasFailed() => !ReceiverRunning && ReceiverErrorNumber is > 0 and (< 2000 or > 2999);
+    public bool ReceiverHasFailed() =>
+        !ReceiverRunning && ReceiverErrorNumber is > 0 and (< 2000 or > 2999);
 }

@@ -52,18 +52,22 @@ public sealed record RollingRestart
     public RollingStep? UnderWay => Steps is [.., { EndedAt: 0 } step] ? step : null;
 
     /// <summary>The members whose mysqld was restarted.</summary>
-    public IEnumerable<NodeId> Done => Steps.Where(s => s is { HandsOver: false, EndedAt: > 0 }).Select(s => s.Node);
+    public IEnumerable<NodeId> Done =>
+        Steps.Where(s => s is { HandsOver: false, EndedAt: > 0 }).Select(s => s.Node);
 
     /// <summary>The command's name, for messages.</summary>
     public string Verb() => Reboot is null ? "restart" : "reboot";
 
     /// <summary>The reboot that keeps this member out of service; null: none.</summary>
-    public RebootStep? RebootOf(NodeId node) => EndedAt == 0 && UnderWay is { } step && step.Node == node ? step.Reboot : null;
+    public RebootStep? RebootOf(NodeId node) =>
+        EndedAt == 0 && UnderWay is { } step && step.Node == node ? step.Reboot : null;
 
     /// <summary>The step whose node ended the rolling reboot by not returning, until that node serves again.</summary>
-    public RollingStep? NotReturned() => Reboot is not null && End?.Reason.Code == "not-back" ? UnderWay : null;
+    public RollingStep? NotReturned() =>
+        Reboot is not null && End?.Reason.Code == "not-back" ? UnderWay : null;
 
-    public RollingRestart With(RollingStep step) => this with { Steps = Steps.SetItem(Steps.Length - 1, step) };
+    public RollingRestart With(RollingStep step) =>
+        this with { Steps = Steps.SetItem(Steps.Length - 1, step) };
 }
 
 /// <summary>One step: the mysqld of a member is restarted, or a leader hands over so that its mysqld can be restarted next.</summary>

@@ -40,7 +40,8 @@ public sealed record UpgradeRecord
 
     public ImmutableArray<string> Notes { get => field.IsDefault ? [] : field; init; }
 
-    public bool ChangesNodes() => Phase is UpgradePhase.Rolling or UpgradePhase.Finishing or UpgradePhase.Returning;
+    public bool ChangesNodes() =>
+        Phase is UpgradePhase.Rolling or UpgradePhase.Finishing or UpgradePhase.Returning;
 
     public bool IsOpen() => ChangesNodes() || Phase is UpgradePhase.Checking or UpgradePhase.Kept;
 
