@@ -12,14 +12,6 @@ namespace MySqlHa.Configuration;
 /// </summary>
 public static class AgentOptionsFile
 {
-    private static readonly string[] Known =
-    [
-        "group", "topology", "name", "listen", "http-listen", "api", "ports", "proxy", "data", "peers", "ring-key", "voters", "timing",
-        "mysqld", "memory", "adopt", "durability", "flow-control", "guard", "settings", "client-user", "client-names", "reader-patience",
-        "log-level", "check-percent", "warm-percent", "maintenance-window",
-        "tags", "hooks", "webhooks", "telemetry", "backup",
-    ];
-
     /// <summary>Reads the file (null: only the flags).</summary>
     /// <param name="flags">Maps keys, named as in the file, to the values on the command line; only <c>peers</c> may have several.</param>
     public static AgentOptions Load(string? path, IReadOnlyDictionary<string, IReadOnlyList<string>> flags)
@@ -40,7 +32,7 @@ public static class AgentOptionsFile
     {
         var problems = new List<ConfigurationProblem>();
         var map = YamlText.Read(yaml, path, problems) ?? throw new ConfigurationException(problems);
-        var values = OptionsReader.Checked(map, Known, problems);
+        var values = OptionsReader.Checked(map, ConfigurationKeys.In(""), problems);
         foreach (var (key, texts) in flags)
         {
             var where = FlagOf(key);
@@ -115,7 +107,7 @@ public static class AgentOptionsFile
     private static NodePorts Ports(OptionsReader read, List<ConfigurationProblem> problems)
     {
         var standard = new NodePorts();
-        if (read.Map("ports", ["ring", "http", "mysql"], "a mapping with the keys ring, http, mysql") is not { } given)
+        if (read.Map("ports", ConfigurationKeys.In("ports"), "a mapping with the keys ring, http, mysql") is not { } given)
         {
             return standard;
         }
@@ -148,8 +140,7 @@ public static class AgentOptionsFile
         }
 
         var before = problems.Count;
-        string[] keys = ["listen", "read-write", "read-only", "max-connections", "threads", "max-lag", "sessions", "wait"];
-        var proxy = read.Map("proxy", keys, Allowed) is not { } given
+        var proxy = read.Map("proxy", ConfigurationKeys.In("proxy"), Allowed) is not { } given
             ? standard
             : new ProxySettings(
                 given.Optional("listen", ValueText.TryHttpAddress, ValueText.HttpAddresses, standard.Listen),
@@ -186,7 +177,7 @@ public static class AgentOptionsFile
     private static HookSettings? HooksOf(OptionsReader read)
     {
         const string Allowed = "a mapping with the key directory, and optional keys timeout, suitability-every";
-        if (read.Map("hooks", ["directory", "timeout", "suitability-every"], Allowed) is not { } given)
+        if (read.Map("hooks", ConfigurationKeys.In("hooks"), Allowed) is not { } given)
         {
             return null;
         }
@@ -206,7 +197,7 @@ public static class AgentOptionsFile
     private static NodeTags TagsOf(OptionsReader read)
     {
         const string Allowed = "a mapping with optional keys nofailover, priority, nosync, clonefrom, noload";
-        return read.Map("tags", ["nofailover", "priority", "nosync", "clonefrom", "noload"], Allowed) is not { } given
+        return read.Map("tags", ConfigurationKeys.In("tags"), Allowed) is not { } given
             ? NodeTags.None
             : new NodeTags(
                 given.Optional("nofailover", ValueText.TrySwitch, ValueText.Switches, false),
@@ -219,7 +210,7 @@ public static class AgentOptionsFile
     private static ApiSettings ApiOf(OptionsReader read)
     {
         if (read.Map(
-            "api", ["tokens", "read", "tls", "certificate", "key", "without-token"],
+            "api", ConfigurationKeys.In("api"),
             "a mapping with optional keys tokens, read, tls, certificate, key, without-token")
             is not { } given)
         {
@@ -289,7 +280,7 @@ public static class AgentOptionsFile
             return read.Optional("timing", TimingText.TryParsePreset, Allowed, Timing.Lan);
         }
 
-        var given = read.Map("timing", ["lease", "clock-drift"], "")!;
+        var given = read.Map("timing", ConfigurationKeys.In("timing"), "")!;
         return new Timing
         {
             Lease = given.Required("lease", TimingText.TryParseLease, TimingText.Leases, Timing.Lan.Lease),

@@ -23,9 +23,8 @@ internal static class BackupSection
     {
         const string Allowed = "a mapping with the keys to, key, and optional keys every, keep, endpoint, region, credentials, rate, "
             + "keep-weekly, keep-monthly, scratch";
-        string[] known =
-            ["to", "key", "every", "keep", "endpoint", "region", "credentials", "rate", "keep-weekly", "keep-monthly", "scratch"];
-        if (read.Map("backup", known, Allowed) is not { } given)
+        string[] bucketKeys = ["endpoint", "region", "credentials"];
+        if (read.Map("backup", ConfigurationKeys.In("backup"), Allowed) is not { } given)
         {
             return null;
         }
@@ -37,7 +36,7 @@ internal static class BackupSection
             given.Refuse("key", "is missing", Keys);
         }
 
-        foreach (var only in to is { IsBucket: false } ? known[4..7].Where(given.Has) : [])
+        foreach (var only in to is { IsBucket: false } ? bucketKeys.Where(given.Has) : [])
         {
             given.Refuse(
                 only, $"applies only to a bucket, but backup.to is the folder {to}", "nothing; or s3://BUCKET/PREFIX as backup.to");

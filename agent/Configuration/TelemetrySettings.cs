@@ -20,7 +20,7 @@ public sealed record TelemetrySettings(Uri Traces, bool Grpc, ImmutableSortedDic
     internal static TelemetrySettings? Read(OptionsReader read, Func<string, string?> variable, List<ConfigurationProblem> problems)
     {
         const string Allowed = "a mapping with the keys otlp, protocol, headers";
-        var settings = read.Map("telemetry", ["otlp", "protocol", "headers"], Allowed) is { } given
+        var settings = read.Map("telemetry", ConfigurationKeys.In("telemetry"), Allowed) is { } given
             ? FromKey(given, problems)
             : FromEnvironment(variable, problems);
         if (settings is null || string.Equals(variable("OTEL_SDK_DISABLED"), "true", StringComparison.OrdinalIgnoreCase))

@@ -16,7 +16,7 @@ public sealed record WebhookSettings(Uri Url, ImmutableSortedSet<string> Events,
 
     internal static ImmutableArray<WebhookSettings> Read(OptionsReader read) =>
     [
-        .. read.HiddenMaps("webhooks", ["url", "events", "secret-file"], Every).Select(one =>
+        .. read.HiddenMaps("webhooks", ConfigurationKeys.In("webhooks[]"), Every).Select(one =>
         {
             var url = one.RequiredHidden("url", TryUrl, Urls, new Uri("http://localhost"));
             var codes = one.IsList("events")

@@ -1,43 +1,27 @@
-using System.Text.RegularExpressions;
+using Markdig.Extensions.Tables;
 
 namespace MySqlHa.Packaging;
 
-/// <summary>The manual pages, made of docs/reference.md.</summary>
-internal static partial class Manual
+/// <summary>The manual pages, made of the pages in docs/reference.</summary>
+internal static class Manual
 {
-    private const string OfMany = "several";
-
-    private static readonly Lazy<IReadOnlyList<Section>> Reference = new(() => Section.Of(DebianFiles.Text("reference.md")));
-
     /// <summary>mysqlha(1): every command with its options.</summary>
     public static string OfCommands(string version)
     {
         var page = new Roff("mysqlha", 1, $"mysqlha {version}")
             .Heading("Name").Paragraph("mysqlha - runs, shows and changes a MySQL cluster with automatic failover")
             .Heading("Synopsis").Paragraph("mysqlha COMMAND [ARGUMENTS] [OPTIONS]")
-            .Heading("Description").Add(Named("mysqlha").Blocks.Where(IsProse))
-            .Heading("Commands");
-        var options = Named("Options of mysqlha").Rows
-            .Select(row => (Option: Roff.Plain(row[0]), Of: Roff.Plain(row[1]).Split(", "), Text: Roff.Marked(row[2]))).ToList();
-        foreach (var row in Named("mysqlha").Rows)
+            .Heading("Description").Add(Named("commands.md", "Commands").Blocks);
+        foreach (var section in SectionsOf("commands.md").SkipWhile(s => s.Title != "Commands").Skip(1))
         {
-            var synopsis = Roff.Plain(row[0]);
-            var command = Words().Match(synopsis).Value["mysqlha ".Length..].Trim();
-            _ = page.Term(Roff.Marked(row[0]), Roff.Marked(row[1])).Begin();
-            foreach (var name in OptionName().Matches(synopsis).Select(m => m.Value))
-            {
-                var same = options.Where(o => FirstName(o.Option) == name).ToList();
-                var (option, _, text) = same.Where(o => o.Of.Contains(command)).Concat(same.Where(o => o.Of.Contains(OfMany))).First();
-                _ = page.Term(Roff.Bold(option), text);
-            }
-
-            _ = page.End();
+            var isCommand = section.Title.StartsWith("mysqlha ", StringComparison.Ordinal);
+            page = isCommand ? page.Subheading(section.Title) : page.Heading(section.Title);
+            page = page.Add(section.Blocks);
         }
 
         return page
-            .Heading("Connection options").Add(Named("Connection options").Blocks.Where(b => !IsProse(b)))
-            .Heading("Exit status").Add(Named("Exit codes").Blocks.Where(b => !IsProse(b)))
-            .Heading("Environment").Add(Named("Environment").Blocks.Where(b => !IsProse(b)))
+            .Heading("Exit status").Add(Named("codes.md", "Exit codes").Blocks.OfType<Table>())
+            .Heading("Environment").Add(Named("files.md", "Environment").Blocks.OfType<Table>())
             .Heading("See also").Paragraph("agent.yaml(5)")
             .ToString();
     }
@@ -48,31 +32,23 @@ internal static partial class Manual
         var page = new Roff("agent.yaml", 5, $"mysqlha {version}")
             .Heading("Name").Paragraph("agent.yaml - configuration of a node of a MySQL cluster")
             .Heading("Synopsis").Paragraph("/etc/mysqlha/agent.yaml")
-            .Heading("Description").Add(Named("agent.yaml").Blocks)
+            .Heading("Description").Add(Named("configuration.md", "Configuration").Blocks)
             .Heading("Keys");
-        foreach (var row in Named("Keys").Rows)
+        foreach (var row in Named("configuration.md", "Keys").Rows)
         {
             var without = Roff.Plain(row[1]) == "required" ? "Required" : $"Default: {Roff.Marked(row[1])}";
             _ = page.Term(Roff.Marked(row[0]), $"{Roff.Marked(row[3])}. {without}. Allowed: {Roff.Marked(row[2])}.");
         }
 
         return page
-            .Heading("Settings of mysqld").Add(Named("Settings of mysqld").Blocks)
+            .Heading("Settings of mysqld").Add(Named("configuration.md", "Settings of mysqld").Blocks)
             .Heading("See also").Paragraph("mysqlha(1)")
             .ToString();
     }
 
-    private static Section Named(string title) =>
-        Reference.Value.FirstOrDefault(section => section.Title == title)
-        ?? throw new InvalidOperationException($"docs/reference.md has no section '{title}', which a manual page is made of");
+    private static IReadOnlyList<Section> SectionsOf(string file) => Section.Of(DebianFiles.Text(file));
 
-    private static bool IsProse(Markdig.Syntax.Block block) => block is not Markdig.Extensions.Tables.Table;
-
-    private static string FirstName(string option) => OptionName().Match(option).Value;
-
-    [GeneratedRegex("^mysqlha( [a-z][a-z-]*)+")]
-    private static partial Regex Words();
-
-    [GeneratedRegex("--[a-z-]+")]
-    private static partial Regex OptionName();
+    private static Section Named(string file, string title) =>
+        SectionsOf(file).FirstOrDefault(section => section.Title == title)
+        ?? throw new InvalidOperationException($"a manual page needs the section '{title}': add it to docs/reference/{file}");
 }

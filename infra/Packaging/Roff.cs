@@ -27,11 +27,6 @@ internal sealed partial class Roff
     /// <summary>A term and its definition.</summary>
     public Roff Term(string term, string meaning) => Line(".TP").Line(Protected(term)).Line(Protected(meaning));
 
-    /// <summary>Content added until <see cref="End"/> belongs to the term before it.</summary>
-    public Roff Begin() => Line(".RS");
-
-    public Roff End() => Line(".RE");
-
     public Roff Add(IEnumerable<Block> blocks)
     {
         foreach (var block in blocks)

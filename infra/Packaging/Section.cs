@@ -27,7 +27,7 @@ internal sealed record Section(string Title, IReadOnlyList<Block> Blocks)
                 sections.Add(new Section(title, blocks));
                 (title, blocks) = (Roff.Plain(heading.Inline), []);
             }
-            else
+            else if (block is not HtmlBlock { Type: HtmlBlockType.Comment })
             {
                 blocks.Add(block);
             }

@@ -7,14 +7,14 @@ namespace MySqlHa.Api;
 /// <summary><c>/</c>: redirects browsers to the census, and returns the list of resources to programs.</summary>
 internal static class IndexEndpoint
 {
-    private static readonly IndexDocument Document = new("mysqlha", new Dictionary<string, string>
+    public static readonly IndexDocument Document = new("mysqlha", new Dictionary<string, string>
     {
         ["/census"] = "members, leader, election and epoch in Habitat's terms; a page for browsers",
         ["/services"] = "the service of this node",
         ["/services/mysql/{group}"] = "the service of one service group",
         ["/services/mysql/{group}/health"] = "health with Habitat's status codes: 200, 503 critical, 500 unknown",
         ["/health"] = "200 while this node is a healthy leader or follower, else 503",
-        ["/leader"] = "200 on the leader while it is writable and has a lease, else 503",
+        ["/leader"] = "200 on the leader while it is writable (or read-only for a link) and has a lease, else 503",
         ["/follower"] = "200 on a healthy follower, else 503; ?lag=5s limits its lag",
         ["/primary"] = "same as /leader, for load balancers; also /master, /read-write, and OPTIONS /",
         ["/replica"] = "same as /follower, for load balancers",

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>The commands of docs/operations.md on a real cluster, one after the other.</summary>
+/// <summary>The commands of the runbooks on a real cluster, one after the other.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(ClusterCollection.Name)]
 public sealed class RunbookTests(SandboxCluster cluster)
@@ -15,10 +15,9 @@ public sealed class RunbookTests(SandboxCluster cluster)
     {
         try
         {
-            foreach (var (documented, other, said) in RunbookSteps.All)
+            foreach (var (typed, said) in RunbookSteps.All)
             {
                 var leader = (await cluster.ReadyAsync(within: 60)).LeaderNumber;
-                var typed = other.Length > 0 ? other : documented;
                 var words = typed.Split(' ').Skip(1).Select(w => w switch
                 {
                     "F" => Text(SandboxCluster.Numbers.First(n => n != leader)),
@@ -27,7 +26,7 @@ public sealed class RunbookTests(SandboxCluster cluster)
                     _ => w,
                 }).ToArray();
                 var (exit, output, errors) =
-                    documented[0] == '.' ? await SandboxCluster.TryAsync(words) : await MysqlhaProgram.RunAsync(words);
+                    typed[0] == '.' ? await SandboxCluster.TryAsync(words) : await MysqlhaProgram.RunAsync(words);
                 var (wanted, answer) = said.StartsWith("4 ", StringComparison.Ordinal) ? (4, said[2..]) : (0, said);
                 Assert.True(
                     exit == wanted && (output + errors).Contains(answer, StringComparison.OrdinalIgnoreCase),

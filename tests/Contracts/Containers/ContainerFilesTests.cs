@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MySqlHa.Configuration;
@@ -28,7 +27,7 @@ public sealed partial class ContainerFilesTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void The_reference_has_each_variable() => Repository.None(Reference.Of("docs/reference.md").Diff(
+    public void The_reference_has_each_variable() => Repository.None(Reference.Of("docs/reference/files.md").Diff(
         "Variables of containers",
         Variables.Order(StringComparer.Ordinal).Select(v => Reference.Row($"`{v}`", "WHAT IT IS FOR")),
         row => Reference.Cells(row)[0]));
@@ -126,18 +125,16 @@ public sealed partial class ContainerFilesTests : IDisposable
         WriteStub(programs, "mysqlha", "case $1 in ring) while [ $# -gt 1 ]; do shift; done; echo key >\"$1\" ;; agent) sleep 1 ;; esac");
         WriteStub(programs, "mysql", $"cat >'{_folder.FullName}/sql'");
         File.WriteAllText(Path.Combine(_folder.FullName, "key"), "key");
-        var start = new ProcessStartInfo("sh", [script, mode]) { RedirectStandardError = true };
-        start.Environment["PATH"] = $"{programs}:{Environment.GetEnvironmentVariable("PATH")}";
-        start.Environment["MYSQLHA_RING_KEY_FILE"] = Path.Combine(_folder.FullName, "key");
+        var call = new ProgramCall("sh", script, mode);
+        call.Variables["PATH"] = $"{programs}:{Environment.GetEnvironmentVariable("PATH")}";
+        call.Variables["MYSQLHA_RING_KEY_FILE"] = Path.Combine(_folder.FullName, "key");
         foreach (var (name, value) in variables)
         {
-            start.Environment[name] = value;
+            call.Variables[name] = value;
         }
 
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, errors);
+        var (exit, _, errors) = call.Try();
+        return (exit, errors);
     }
 
     private static void WriteStub(string folder, string name, string text)

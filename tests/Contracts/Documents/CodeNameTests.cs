@@ -7,7 +7,11 @@ namespace MySqlHa.Tests.Contracts.Documents;
 /// <summary>The documents about the code name only classes and members that exist.</summary>
 public sealed partial class CodeNameTests
 {
-    private static readonly string[] Documents = ["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/protocol.md", "tests/README.md"];
+    private static readonly string[] Documents =
+    [
+        "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/protocol.md", "tests/README.md",
+        .. DocumentedCommand.Files.Where(f => f.StartsWith("docs/internals/", StringComparison.Ordinal)),
+    ];
 
     [Fact]
     public void Every_class_and_member_that_a_document_names_exists()

@@ -6,9 +6,7 @@ namespace MySqlHa.Tests.Contracts.Documents;
 /// <summary>Discovers the keys of agent.yaml from the reader's errors for an unknown key and for an invalid value.</summary>
 internal static class ConfigurationTable
 {
-    public const string Required = "required";
     private const string Unknown = "no-such-key";
-    private const int LongestAllowed = 160;
 
     // The keys that a mapping requires; with these present, its other keys can be omitted.
     private static readonly Dictionary<string, string> RequiredKeys = new()
@@ -19,35 +17,25 @@ internal static class ConfigurationTable
     };
 
     /// <summary>
-    /// <c>group</c>, <c>ports.ring</c>, <c>webhooks[].url</c>, … with the allowed values, which are empty if too long for a table.
+    /// <c>group</c>, <c>ports.ring</c>, <c>webhooks[].url</c>, … with the allowed values.
     /// </summary>
     public static IReadOnlyList<(string Key, string Allowed)> Keys { get; } = [.. Find()];
 
-    public static IEnumerable<string> Rows => Keys.Select(k => Reference.Row($"`{k.Key}`", "DEFAULT", k.Allowed, "WHAT IT IS FOR"));
-
-    /// <summary>The generated part of a row: the key, and the allowed values if they come from the reader.</summary>
-    public static string Fixed(string row)
+    /// <summary>Compares the described default of a key with the reader's. Returns the problem, or null.</summary>
+    public static string? CheckDefault(ConfigurationKey described)
     {
-        var cells = Reference.Cells(row);
-        var key = cells[0].Trim('`');
-        return Keys.Any(k => k.Key == key && k.Allowed.Length == 0) || cells.Length < 3 ? key : $"{key}: {cells[2]}";
-    }
-
-    /// <summary>Checks the default that a row documents. Returns the problem, or null.</summary>
-    public static string? CheckDefault(string row)
-    {
-        var cells = Reference.Cells(row);
-        var (key, stated) = (cells[0].Trim('`'), cells.Length > 1 ? cells[1] : "");
-        var (parent, own) = key.LastIndexOf('.') is > 0 and var dot ? (key[..dot], key[(dot + 1)..]) : ("", key);
-        if (stated is "DEFAULT" or "")
+        var (key, stated, _, _) = described;
+        var parent = described.Parent;
+        var own = described.Name;
+        if (stated.Length == 0)
         {
-            return $"docs/reference.md: {key} has no default in its second column: {Required}, a value in backticks, or words";
+            return $"ConfigurationKeys: {key} has no default: write Required, a value in backticks, or words";
         }
 
-        if (stated == Required)
+        if (stated == ConfigurationKeys.Required)
         {
             var without = Problems(parent.Length == 0 ? "" : In(parent, ""), leaveOut: parent.Length == 0 ? key : "");
-            return without.Any(p => p.Wrong == "is missing" && Plain(p.Key) == key) ? null : $"docs/reference.md: {key} is not required";
+            return without.Any(p => p.Wrong == "is missing" && Plain(p.Key) == key) ? null : $"ConfigurationKeys: {key} is not required";
         }
 
         if (stated is not ['`', .., '`'])
@@ -61,7 +49,7 @@ internal static class ConfigurationTable
         var (with, plain) = parent.Length == 0
             ? (Read(given), Read(""))
             : (Read(In(parent, others.Length == 0 ? given : $"{others}, {given}")), Read(others.Length == 0 ? "" : In(parent, others)));
-        return with == plain ? null : $"docs/reference.md: without {key} it is not as with {stated}: {with} instead of {plain}";
+        return with == plain ? null : $"ConfigurationKeys: without {key} it is not as with {stated}: {with} instead of {plain}";
     }
 
     /// <summary>Whether the configuration refuses this mysqld setting.</summary>
@@ -88,11 +76,8 @@ internal static class ConfigurationTable
         Problems(yaml).FirstOrDefault(p => Plain(p.Key) == key && p.Wrong.StartsWith("is not a known key", StringComparison.Ordinal))
             ?.Allowed.Split(", ") ?? [];
 
-    private static string Allowed(string yaml, string key)
-    {
-        var allowed = Problems(yaml, leaveOut: key).First(p => Plain(p.Key) == key).Allowed;
-        return allowed.Length > LongestAllowed ? "" : allowed;
-    }
+    private static string Allowed(string yaml, string key) =>
+        Problems(yaml, leaveOut: key).First(p => Plain(p.Key) == key).Allowed;
 
     private static string Plain(string key) => key.Replace("[0]", "[]", StringComparison.Ordinal);
 

@@ -79,10 +79,11 @@ internal sealed partial record DocumentedCommand(string Place, string Program, I
         while (given.Count > 0 && command.Subcommands.FirstOrDefault(c => c.Name == given[0] || c.Aliases.Contains(given[0])) is { } next)
         {
             command = next;
-            options.AddRange(next.Options.Where(o => o.Recursive || next.Subcommands.Count == 0));
+            options.AddRange(next.Options.Where(o => o.Recursive));
             given.RemoveAt(0);
         }
 
+        options = [.. options.Union(command.Options)];
         if (given.Count > 0 && command.Subcommands.Count > 0 && !given[0].StartsWith('-'))
         {
             return $"{this}: '{NameOf(command)}' has no '{given[0]}'; it has {string.Join(", ", command.Subcommands.Select(c => c.Name))}";
@@ -96,7 +97,17 @@ internal sealed partial record DocumentedCommand(string Place, string Program, I
             }
         }
 
-        var parse = root.Parse(words);
+        ParseResult parse;
+        try
+        {
+            parse = root.Parse(words);
+        }
+        catch (InvalidOperationException e)
+        {
+            // A command's validator has read an option without a valid value.
+            return Whole ? $"{this}: {e.Message}" : null;
+        }
+
         if (words.Contains("--help"))
         {
             return null;

@@ -74,18 +74,36 @@ public sealed partial class DocumentedCommandTests
         Assert.True(links.Count > 40, "so few links were found that the search itself is broken");
         Repository.None(links.Select(l => CheckLink(l.File, l.Place, l.To)).OfType<string>());
         Assert.NotNull(CheckLink("docs/reference/api.md", "here", "no-such.md"));
-        Assert.NotNull(CheckLink("docs/reference/api.md", "here", "security.md#no-such-heading"));
-        Assert.Null(CheckLink("docs/reference/api.md", "here", "../README.md"));
+        Assert.NotNull(CheckLink("docs/reference/api.md", "here", "../operation/security.md#no-such-heading"));
+        Assert.Null(CheckLink("docs/reference/api.md", "here", "../../README.md"));
     }
 
     [Fact]
     public void Every_document_is_in_the_list_of_documents()
     {
-        var list = string.Join('\n', Repository.Lines("README.md").Where(l => l.StartsWith("| [", StringComparison.Ordinal)));
-        Repository.None(DocumentedCommand.Files.Where(f => f.StartsWith("docs/", StringComparison.Ordinal))
-            .Where(f => !list.Contains($"({f})", StringComparison.Ordinal))
-            .Select(f => $"README.md does not name {f}: add a row with a link to it"));
+        string[] indexes = ["docs/README.md", "docs/reference.md"];
+        var listed = indexes.SelectMany(Repository.Lines).SelectMany(line => Link().Matches(line))
+            .Select(link => $"docs/{link.Groups[1].Value.Split('#')[0]}");
+        Repository.None(
+            from file in DocumentedCommand.Files.Except(indexes).Except(listed)
+            where file.StartsWith("docs/", StringComparison.Ordinal) && !IsRedirect(file)
+            select $"docs/README.md does not name {file}: add a link to it");
     }
+
+    /// <summary>Without this option mysqld requires a folder that cloud machines lack. The tests' mysqld wrapper hides that.</summary>
+    [Fact]
+    public void Each_mysqld_that_a_runbook_starts_sets_secure_file_priv_to_NULL()
+    {
+        var runbooks = Lines().Where(l => l.File.StartsWith("docs/operation", StringComparison.Ordinal)).Select(l => l.Text);
+        var starts = string.Join('\n', runbooks).Replace("\\\n", "", StringComparison.Ordinal).Split('\n')
+            .Where(line => line.TrimStart().StartsWith("mysqld --", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(starts);
+        Assert.All(starts, line => Assert.Contains(" --secure-file-priv=NULL", line, StringComparison.Ordinal));
+    }
+
+    /// <summary>Whether the page only keeps an address alive that a release named.</summary>
+    private static bool IsRedirect(string file) =>
+        Repository.Lines(file) is [_, "", var text] && Link().IsMatch(text);
 
     private static string ErrorsIn(params string[] lines) => string.Join(
         '\n', DocumentedCommand.In("here", lines).Select(c => c.Check(CommandLineRun.Root, Machines)).OfType<string>());

@@ -1,15 +1,14 @@
 using System.Text.RegularExpressions;
+using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Prometheus;
 using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Contracts.Documents;
 
-/// <summary>The meaning and the remedy are documented for each reason (docs/reference.md) and alert (docs/operations.md).</summary>
+/// <summary>The meaning and the remedy are documented for each reason (ReasonCodes) and alert (docs/operations.md).</summary>
 public sealed partial class ReasonCodeTests
 {
-    private const string Heading = "Reason codes";
-
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
     private static readonly string[] Folders = ["agent/Failover/", "agent/Core/", "agent/Runtime/", "agent/Backups/Keeping/",
         "agent/Verification/Requested", "agent/Model/DataDefect", "agent/Linking/", "agent/Replication/Accounts/ApplicationPassword"];
@@ -24,18 +23,14 @@ public sealed partial class ReasonCodeTests
     [Fact]
     public void Every_reported_reason_is_documented_with_a_remedy()
     {
-        var document = Reference.Of("docs/reference.md");
-        var rows = document.Rows(Heading, deep: true);
-        var listed = rows.SelectMany(r => Quoted().Matches(Reference.Cells(r)[0])).Select(m => m.Groups[1].Value).ToHashSet();
-        var used = UsedCodes().Except(RoutineCodes).Order(StringComparer.Ordinal).ToList();
+        var used = UsedCodes().Except(RoutineCodes).ToList();
         Repository.None(
         [
-            .. used.Where(c => !listed.Contains(c))
-                .Select(c => $"docs/reference.md, '{Heading}': add this row: {Reference.Row($"`{c}`", "WHAT IT MEANS", "WHAT TO DO")}"),
-            .. listed.Where(c => !used.Contains(c)).Select(c => $"docs/reference.md, '{Heading}': remove `{c}`, which is not used"),
-            .. rows.Where(r => Reference.Cells(r) is not { Length: 3 } cells || cells.Any(c => c.Length == 0))
-                .Select(r => $"not three cells: {r}"),
+            .. used.Except(ReasonCodes.All).Select(c => $"'{c}' is reported: describe it in agent/Model/Codes"),
+            .. ReasonCodes.All.Except(used).Select(c => $"'{c}' is not reported: remove it from agent/Model/Codes"),
         ]);
+        Assert.Distinct(ReasonCodes.All);
+        Assert.DoesNotContain(ReasonCodes.Descriptions, r => r.Meaning.Length == 0 || r.Remedy.Length == 0);
     }
 
     [Fact]
@@ -90,9 +85,6 @@ public sealed partial class ReasonCodeTests
 
     [GeneratedRegex("""\b(?:new|Reason|Refused|Done|Hold|Kill|Failed)\(\s*((?:[\w.]+ \? )?"[a-z]+(?:-[a-z]+)*"(?: : "[a-z-]+")?)\s*,""")]
     private static partial Regex Made();
-
-    [GeneratedRegex("`([a-z-]+)`")]
-    private static partial Regex Quoted();
 
     [GeneratedRegex("\"([a-z-]+)\"")]
     private static partial Regex Literal();

@@ -25,15 +25,14 @@ internal sealed class Reference(string file, IReadOnlyList<string> all)
     }
 
     /// <summary>Rows below the heading, up to the next one; table headers are omitted.</summary>
-    /// <param name="deep">Whether to include the rows below its subheadings.</param>
-    public IReadOnlyList<string> Rows(string heading, bool deep = false)
+    public IReadOnlyList<string> Rows(string heading)
     {
         var rows = new List<string>();
         var rank = 0;
         for (var i = 0; i < _lines.Count; i++)
         {
             var own = _lines[i].TakeWhile(c => c == '#').Count();
-            if (own > 0 && rank > 0 && (own <= rank || !deep))
+            if (own > 0 && rank > 0)
             {
                 break;
             }

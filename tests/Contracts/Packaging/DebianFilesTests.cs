@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
+using MySqlHa.Cli;
 using MySqlHa.Configuration;
 using MySqlHa.Packaging;
+using MySqlHa.Tests.Contracts.Documents;
 using MySqlHa.Tests.Fixtures.Cli;
-using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Contracts.Packaging;
@@ -31,12 +32,15 @@ public sealed partial class DebianFilesTests
     public void The_manual_has_every_command_option_and_key()
     {
         var page = Manual.OfCommands("0.2.0");
-        var reference = Section.Of(string.Join('\n', Repository.Lines("docs/reference.md")));
-        var options = reference.Single(s => s.Title == "Options of mysqlha").Rows.Select(row => Roff.Bold(Roff.Plain(row[0]))).ToList();
+        var commands = CommandPage.Of(CommandLineRun.Root).Commands.ToList();
+        var options = commands.SelectMany(CommandPage.OptionsOf).Select(o => Roff.Bold(CommandHelp.LabelOf(o))).Distinct().ToList();
         Assert.True(options.Count > 50);
-        Repository.None(options.Where(option => !page.Contains($".TP\n{option}\n", StringComparison.Ordinal)));
-        Assert.Contains(".TP\n\\fBmysqlha step\\-down", page, StringComparison.Ordinal);
-        Assert.Contains(".TP\n\\fBwebhooks[].url\\fR\n", Manual.OfConfiguration("0.2.0"), StringComparison.Ordinal);
+        Assert.All(options, option => Assert.Contains($"\n{option}: ", page, StringComparison.Ordinal));
+        Assert.Equal(commands.Count, page.Split("\n.SS ").Length - 1);
+        Assert.Contains(".SS \"mysqlha step\\-down\"", page, StringComparison.Ordinal);
+
+        var keys = Manual.OfConfiguration("0.2.0");
+        Assert.All(ConfigurationKeys.All, key => Assert.Contains($".TP\n{Roff.Bold(key.Path)}\n", keys, StringComparison.Ordinal));
     }
 
     // '#name: db1', not '# Name of this node'.

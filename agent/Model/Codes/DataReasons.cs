@@ -1,0 +1,143 @@
+namespace MySqlHa.Model;
+
+/// <summary>The reason codes about a member's data.</summary>
+internal static class DataReasons
+{
+    public static ReasonGroup Replication { get; } = new("Replication",
+    [
+        new(["receiver-stopped"],
+            "It receives nothing from the leader. The receiver is being restarted",
+            "Check port 3306 to the leader", "operations.md#mysqlhafollowernotreceiving"),
+        new(["applier-error"],
+            "The applier failed. The message has the error number, table and transaction; MySQL's "
+            + "full message, which may contain rows, is in `mysqld.log` of that node",
+            "Wait: the applier is restarted, and the node is cloned if that does not help"),
+        new(["applier-off"], "The applier stopped and is being restarted", "Wait"),
+        new(["applier-failed"],
+            "The node cannot apply what it received. It acknowledges nothing until it is cloned",
+            "Wait. In a paused cluster or in maintenance, repair the data or end that state"),
+        new(["applier-blocked"],
+            "A client's session holds a lock that the applier needs. The session is ended after "
+            + "`reader-patience`, or at once if this node is to become leader",
+            "End the session, or wait. The message names session, account and statement"),
+        new(["applier-stands"],
+            "A change of leader waited for an applier that is blocked by a lock without a "
+            + "session, and the agent could not end its holder. `mysqld` is restarted",
+            "Wait"),
+        new(["relay-log-unreadable"],
+            "A power failure or the disk damaged the relay log. It is deleted, "
+            + "and its content is fetched again from the leader",
+            "Wait. If there was no power failure, check that machine's disk"),
+        new(["purged"], "The leader no longer has the binary logs that this node needs",
+            "It is cloned automatically. A larger `binlog_expire_logs_seconds` makes this rarer"),
+        new(["semi-sync-off"], "Somebody switched semi-synchronous replication off by hand",
+            "Find out who. If this leader crashes next, it has to be cloned"),
+    ]);
+
+    public static ReasonGroup Differences { get; } = new("Data that differs",
+    [
+        new(["differs", "differs-from-leader"],
+            "Its data differs from the leader's, although the transactions are the "
+            + "same. With `differs` it is being cloned for that reason",
+            "Wait for the repair; `mysqlha compare` names the rows",
+            "operation/verification.md#repairs"),
+        new(["damaged"], "A data file or a binary log is damaged or missing",
+            "Wait for the repair, and check the disk", "operation/verification.md#repairs"),
+        new(["repair", "discard"], "Its data is being repaired or replaced", "Wait"),
+        new(["repair-waits"], "The repair cannot begin yet",
+            "Remove that cause. `mysqlha reinit N` clones the node even if writes wait meanwhile"),
+        new(["receiver-error"], "Its receiver fails at each start",
+            "Wait: the leader is replaced, or the node is cloned. If it "
+            + "cannot log in, fix the cause in the message"),
+        new(["slow-disk"], "Its disk is far slower than another member's",
+            "Check the volume's limits, or replace the machine"),
+        new(["surplus"], "It has transactions that the leader never had",
+            "They are archived, and the node is cloned automatically"),
+        new(["surplus-seen"], "It has transactions that the leader has not reported yet",
+            "Nothing. After a second it becomes `surplus` if it is true"),
+        new(["errant"],
+            "Its `mysqld`, or the leader's, wrote a transaction of its own while "
+            + "it was read-only. The leader takes it in first",
+            "Wait about a second", "protocol.md#errant-transactions"),
+        new(["xa-ended-otherwise", "ended-otherwise"],
+            "An XA transaction was committed here and rolled back on the leader, "
+            + "or the other way round. The leader's result holds",
+            "The node is cloned automatically. Make the transaction manager end its "
+            + "transactions only on the leader, through the proxy"),
+        new(["rewind", "not-rewound"],
+            "Unacknowledged transactions are being removed from its binary "
+            + "log; or that was not possible, so it is cloned",
+            "Wait"),
+        new(["too-many-gaps"],
+            "`gtid_executed` has so many gaps that its text exceeds what agents can always send "
+            + "(4 Mi characters). The cluster works as long as its messages fit",
+            "Load a dump into a new cluster, which begins without gaps"),
+    ]);
+
+    public static ReasonGroup Cloning { get; } = new("Cloning",
+    [
+        new(["new", "lost"],
+            "It starts with a copy of the cluster's data, because it is new or has lost its data",
+            "Wait"),
+        new(["reinit"],
+            "An operator requested that its data is cloned again. The request "
+            + "lasts until a clone succeeds or the node has to lead",
+            "Wait"),
+        new(["no-donor"], "It waits for a member to be cloned from", "Wait, or bring back a follower"),
+        new(["donor-commits"],
+            "Only the leader could be the donor, but commits wait there for an "
+            + "acknowledgement, and a clone would wait for them",
+            "Wait: after a while the leader's `mysqld` is ended for "
+            + "this. Or bring back another follower"),
+        new(["clones-first"],
+            "The leader's `mysqld` was ended because its commits waited for members that can "
+            + "be cloned only from it. Clients were told nothing, and the commits are kept. "
+            + "Clients are let in when a follower acknowledges again",
+            "Wait. Bringing back another follower is faster"),
+        new(["not-cloneable"],
+            "MySQL would refuse to clone the node, which keeps its data. The message names "
+            + "the settings and both values, or the missing disk space",
+            "Give both nodes the same settings, in `agent.yaml` or with "
+            + "`mysqlha config set`; or enlarge the disk"),
+        new(["clone-abandoned"],
+            "A clone from the leader waited for the leader's commits, and no follower "
+            + "acknowledged them. The node ends that clone and takes its data from a follower",
+            "Wait"),
+        new(["clone-failed"], "A clone was interrupted",
+            "It is repeated. Check port 3306 to the donor, and free disk space"),
+        new(["archive-unnamed"],
+            "It is cloned as soon as the cluster's history names the archive of its transactions",
+            "Wait. This needs a controller"),
+    ]);
+
+    public static ReasonGroup Backups { get; } = new("Backups",
+    [
+        new(["backup-gap"],
+            "The archived log of the backups lacks transactions, and no "
+            + "node has them in a binary log any more",
+            "Nothing: a follower makes a base copy at once. Moments in between cannot be restored"),
+        new(["backup-begun"], "A base copy of the member's data is being made",
+            "Nothing; `mysqlha backup list` shows it when it is complete"),
+        new(["backup-made"], "A base copy is complete", "Nothing"),
+        new(["backup-proved"],
+            "The newest backup was restored and compared with the tables of a follower",
+            "If they differ, run `mysqlha backup now`, then `mysqlha backup verify`"),
+        new(["key-kept"], "Your copy of the backup key opens the backups",
+            "Keep it where the loss of the cluster cannot reach it"),
+        new(["wrong-key"], "The backup key that was checked is not the one that seals the backups",
+            "Copy the file again from a node"),
+        new(["backup-runs"], "The member already makes a base copy or a proof",
+            "Wait for it with `--queue`, or name another member with `--node`"),
+        new(["proof-begun"], "The member restores the newest backup and compares it with its tables",
+            "Nothing; `mysqlha backup list` shows the result"),
+        new(["no-follower"], "The member does not follow a leader, so it cannot prove the backups",
+            "Name a follower with `--node`"),
+        new(["no-backups"], "The member that was asked has no backups in its configuration",
+            "Add `backup` to `agent.yaml` on every node", "operation/backups.md"),
+        new(["backups"],
+            "Commits are not archived, the newest backup is damaged, a base copy is overdue or "
+            + "failed, disk or memory run short for a copy or a proof, or the backups differ from "
+            + "the cluster or were not proved for two days. Clients do not notice it",
+            "The message has the reason", "operation/backups.md"),
+    ]);
+}
