@@ -18,7 +18,7 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
 
     public IReadOnlyList<PeerAddress> Addresses => addresses;
 
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(3);
+    public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Slightly longer than the API's own timeout.</summary>
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(130);

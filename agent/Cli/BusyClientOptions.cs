@@ -1,42 +1,77 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
-/// <summary><c>--wait</c> and <c>--force</c>: what happens to busy clients of a server whose sessions are about to end.</summary>
+/// <summary>
+/// <c>--grace</c> and <c>--force</c>: what happens to busy clients of a server whose sessions are about to end. The older name of
+/// <c>--grace TIME</c> is <c>--wait TIME</c>.
+/// </summary>
 internal static class BusyClientOptions
 {
     private const string Allowed = "0s to 1h, like 30s or 5m";
-
-    public static Option<string?> Wait { get; } = new("--wait")
-    {
-        Description = $"How long clients may take to end their statements and transactions, {Allowed}; "
-            + "then the change is dropped. Default: a change of leader waits 10s for statements that write; all else is ended",
-        HelpName = "TIME",
-    };
+    private const string Grace = "--grace";
+    private const string Wait = "--wait";
 
     public static Option<bool> Force { get; } = new("--force")
     {
-        Description = "End sessions that block the change; with --wait, only after that time",
+        Description = "End sessions that block the change; with --grace, only after that time",
     };
 
-    /// <summary>Adds both options to the command.</summary>
-    public static Command With(Command command)
+    /// <summary>The options of long work, for a command in which <c>--wait</c> with a time means <c>--grace</c>.</summary>
+    public static WaitOptions Waiting(string until, bool byDefault) => new(until, byDefault, new Option<string?>(Wait)
     {
-        command.Options.Add(Wait);
-        command.Options.Add(Force);
-        command.Validators.Add(result =>
+        Description = "With a time after it, this is the older name of --grace",
+        Arity = ArgumentArity.ZeroOrOne,
+    });
+
+    /// <summary>Adds the options to the command.</summary>
+    /// <param name="waiting">From <see cref="Waiting"/>; null: the command starts no long work.</param>
+    public static Command With(Command command, WaitOptions? waiting = null)
+    {
+        command.Options.Add(new Option<string?>(Grace, waiting is null ? [Wait] : [])
         {
-            if (result.GetValue(Wait) is { } text && TimeOf(text) is null)
-            {
-                result.AddError($"--wait: '{text}' is not allowed; allowed: {Allowed}");
-            }
+            Description = $"How long clients may take to end their statements and transactions, {Allowed}; "
+                + "then the change is dropped. Default: a change of leader waits 10s for statements that write; all else is ended",
+            HelpName = "TIME",
         });
-        return command;
+        command.Options.Add(Force);
+        command.Validators.Add(Validate);
+        return waiting?.AddTo(command) ?? command;
     }
 
+    public static bool AreGiven(CommandResult result) => result.GetValue(Force) || WithTime(result).Count > 0;
+
     public static long? Milliseconds(ParseResult parse) =>
-        parse.GetValue(Wait) is { } text ? (long)TimeOf(text)!.Value.TotalMilliseconds : null;
+        WithTime(parse.CommandResult) is [{ Tokens: [var time] }] ? (long)TimeOf(time.Value)!.Value.TotalMilliseconds : null;
+
+    /// <summary>Explains a missing member, which <c>--wait 2</c> has taken as its time.</summary>
+    public static void RequireMemberBeforeWait(CommandResult result, Argument member)
+    {
+        var isNamed = result.GetResult(member) is { Tokens.Count: > 0 };
+        if (!isNamed && WithTime(result).Exists(given => given.Option.Name == Wait))
+        {
+            result.AddError($"--wait reads the next word as a time; name the member first: {result.Command.Name} 2 --wait");
+        }
+    }
+
+    private static void Validate(CommandResult result)
+    {
+        var given = WithTime(result);
+        if (given.Count > 1)
+        {
+            result.AddError("--wait TIME is the older name of --grace TIME: pass only one of them");
+        }
+        else if (given is [{ Tokens: [var time], Option: var option }] && TimeOf(time.Value) is null)
+        {
+            result.AddError($"{result.TypedName(option)}: '{PlainText.OneLine(time.Value)}' is not allowed; allowed: {Allowed}");
+        }
+    }
+
+    private static List<OptionResult> WithTime(CommandResult result) =>
+        [.. result.Children.OfType<OptionResult>().Where(given => given is { Option.Name: Grace or Wait, Tokens.Count: > 0 })];
 
     private static TimeSpan? TimeOf(string text) =>
         text is "0" or "0s" ? TimeSpan.Zero : Times.TryParse(text, out var time) && time <= TimeSpan.FromHours(1) ? time : null;

@@ -38,6 +38,9 @@ internal static class ClientOptions
 
     public static Option<bool> Plain { get; } = new("--plain") { Description = "Read without TLS and without a token" };
 
+    /// <summary>The options that say how to reach the cluster.</summary>
+    public static IReadOnlyList<Option> Connection { get; } = [Address, TokenFile, RingKey, Authority, Plain];
+
     public static Option<bool> Json { get; } = new("--json") { Description = "Print JSON" };
 
     public static Option<string?> To { get; } = new("--to")
@@ -101,6 +104,12 @@ internal static class ClientOptions
             {
                 SystemCertificates.MayBeIgnored &= !BackupSource.IsUsedBy(command); // needed to verify a bucket
                 SystemCertificates.MayBeIgnored &= command.Name != AwsWatchCommand.Name;
+                if (SandboxTarget.Of(parse) is { } sandbox)
+                {
+                    using var ofSandbox = await SandboxTarget.ConnectAsync(parse, sandbox, cancellation);
+                    return SandboxTarget.ExitCodeOf(parse, await run(parse, ofSandbox, cancellation));
+                }
+
                 ClusterClient ClientOf(IReadOnlyList<PeerAddress> addresses) => new(addresses, Credentials.Find(
                     parse.GetValue(TokenFile), parse.GetValue(Authority), parse.GetValue(RingKey), parse.GetValue(Plain), addresses));
                 var given = command.Options.Contains(Address) ? parse.GetValue(Address) ?? [] : [];

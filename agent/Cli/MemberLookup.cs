@@ -1,5 +1,7 @@
+using System.CommandLine;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
@@ -11,5 +13,17 @@ internal static class MemberLookup
     {
         var (member, why) = MemberWords.Find(view, text);
         return member ?? throw new ClientException(ExitCodes.Usage, why);
+    }
+
+    /// <summary>In a sandbox, a node's number or name means its living member, also while a replaced one is still listed.</summary>
+    public static MemberView Find(ParseResult parse, ClusterView view, string text)
+    {
+        if (SandboxTarget.Of(parse)?.Find(text) is not { } node)
+        {
+            return Find(view, text);
+        }
+
+        return StatusDocument.MemberAt(view, node)
+            ?? throw new ClientException(ExitCodes.Refused, $"the cluster does not know {node.Name} ({node.Ip}) yet; try again later");
     }
 }

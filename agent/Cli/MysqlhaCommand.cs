@@ -16,9 +16,6 @@ public static class MysqlhaCommand
     /// <summary>Longer than an agent needs for an orderly stop after SIGTERM or SIGINT.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Shorter words get no suggestions, because they resemble too many others.</summary>
-    private const int ShortestTypo = 4;
-
     /// <summary>
     /// Commands that manage processes on this machine, which needs Linux. All others only talk to nodes, and run on any system.
     /// </summary>
@@ -28,30 +25,49 @@ public static class MysqlhaCommand
     /// <param name="runGuard">
     /// Guards the mysqld below a data directory, for ever or until neither agent nor mysqld runs; returns the exit code.
     /// </param>
-    public static RootCommand Build(Func<AgentOptions, CancellationToken, Task<int>> runAgent, Func<string, bool, int> runGuard) => new(
-        $"""
-        Runs, shows and changes a MySQL cluster that repairs itself.
-
-        {ExitCodes.Help}
-        """)
+    public static RootCommand Build(Func<AgentOptions, CancellationToken, Task<int>> runAgent, Func<string, bool, int> runGuard)
     {
-        AgentCommand.Build(runAgent),
-        GuardCommand.Build(runGuard),
+        var root = new RootCommand($"Runs, shows and changes a MySQL cluster that repairs itself.\n{ExitCodes.Help}")
+        {
+            StatusCommand.Build(),
+            InstallCommand.Build(),
+            AgentCommand.Build(runAgent),
+            StopCommand.Build(),
+            CompletionCommand.Build(),
+            BuildSandbox(),
+            Hidden(GuardCommand.Build(runGuard)),
+            Hidden(AwsWatchCommand.Build()),
+            Hidden(StackCommand.Build()),
+            Hidden(StatusCommand.BuildList()),
+            QueriesCommand.BuildKill("kill").OlderNameOf("kill-session"),
+            RestartCommand.Build("restart").OlderNameOf("restart-mysqld"),
+        };
+        Array.ForEach(ClusterCommands(inSandbox: false), root.Subcommands.Add);
+        return root;
+    }
+
+    private static Command BuildSandbox()
+    {
+        var sandbox = SandboxCommand.Build(new SandboxQuestion(Confirmation.Yes, Confirmation.IsAgreed));
+        LinkCommand.AddToUp(sandbox);
+        Array.ForEach(ClusterCommands(inSandbox: true), sandbox.Subcommands.Add);
+        return sandbox;
+    }
+
+    /// <summary>The commands that <c>./sandbox</c> has too. There, <see cref="SandboxTarget"/> supplies addresses and files.</summary>
+    private static Command[] ClusterCommands(bool inSandbox) =>
+    [
         ProxyCommand.Build(),
-        AwsWatchCommand.Build(),
-        InstallCommand.Build(),
         AdoptCheckCommand.Build(),
-        StatusCommand.Build(),
-        StatusCommand.BuildList(),
         TopCommand.Build(),
         CensusCommand.Build(),
         ServicesCommand.Build(),
         HistoryCommand.Build(),
         ExplainCommand.Build(),
+        ExplainCodeCommand.Build(),
         RoleCommand.Build(),
         DsnCommand.Build(),
         WaitCommand.Build(),
-        StopCommand.Build(),
         SwitchoverCommand.Build(),
         FailoverCommand.Build(),
         StepDownCommand.Build(),
@@ -63,42 +79,30 @@ public static class MysqlhaCommand
         ConfigCommand.Build(),
         UserCommand.Build(),
         QueriesCommand.Build(),
-        QueriesCommand.BuildKill(),
         CompareCommand.Build(),
         LinkCommand.Build(),
-        RestartCommand.Build(),
         RebootCommand.Build(),
         UpgradeCommand.Build(),
         ReinitCommand.Build(),
         VotersCommand.Build(),
         AddCommand.Build(),
         RemoveCommand.Build(),
-        ImportCommand.Build(),
-        BackupCommand.Build(),
         RestoreCommand.Build(),
-        RestoreSchemaCommand.Build(),
-        UndoCommand.Build(),
         RingCommand.Build(),
         TokenCommand.Build(),
-        StackCommand.Build(),
-        InSandbox(),
-        CompletionCommand.Build(),
         VersionCommand.Build(),
-    };
+        QueriesCommand.BuildKill("kill-session"),
+        RestartCommand.Build("restart-mysqld"),
+        ImportCommand.Build(),
+        BackupCommand.Build(inSandbox),
+        RestoreSchemaCommand.Build(inSandbox),
+        inSandbox ? UndoCommand.BuildForSandbox() : UndoCommand.Build(),
+    ];
 
-    private static Command InSandbox()
+    private static Command Hidden(Command command)
     {
-        var sandbox = SandboxCommand.Build(new SandboxQuestion(Confirmation.Yes, Confirmation.IsAgreed));
-        LinkCommand.AddTo(sandbox);
-        sandbox.Subcommands.Add(UpgradeCommand.BuildForSandbox());
-        sandbox.Subcommands.Add(DrillCommand.BuildForSandbox());
-        sandbox.Subcommands.Add(ElectionCommand.BuildForSandbox());
-        sandbox.Subcommands.Add(UserCommand.BuildForSandbox());
-        sandbox.Subcommands.Add(ImportCommand.BuildForSandbox());
-        sandbox.Subcommands.Add(BackupCommand.BuildForSandbox());
-        sandbox.Subcommands.Add(UndoCommand.BuildForSandbox());
-        sandbox.Subcommands.Add(CompareCommand.BuildForSandbox());
-        return sandbox;
+        command.Hidden = true;
+        return command;
     }
 
     /// <summary>Runs the one command of this process, which may therefore change what the whole process trusts.</summary>
@@ -123,8 +127,29 @@ public static class MysqlhaCommand
         catch (InvalidOperationException e)
         {
             // A command's validator has read an option whose value is missing, repeated or invalid.
+            var program = args is [SandboxCommand.Name, ..] ? CommandTree.SandboxScript : CommandTree.Program;
             await error.WriteLineAsync(PlainText.OneLine(e.Message));
-            await error.WriteLineAsync(UsageHint(isSandbox: args is [SandboxCommand.Name, ..]));
+            await error.WriteLineAsync(UsageErrors.Hint(program));
+            return ExitCodes.Usage;
+        }
+
+        var wantsUnknownHelp = parse.Action is HelpAction && UsageErrors.UnknownCommand(parse) is not null;
+        if (parse.Action is ParseErrorAction || wantsUnknownHelp)
+        {
+            await error.WriteLineAsync(UsageErrors.Describe(parse));
+            return ExitCodes.Usage;
+        }
+
+        if (parse.Action is HelpAction)
+        {
+            CommandHelp.Write(parse.CommandResult.Command, output);
+            return ExitCodes.Ok;
+        }
+
+        var first = FirstWord(parse.CommandResult);
+        if (!isLinux && OnLinux.Contains(first))
+        {
+            await error.WriteLineAsync($"mysqlha: '{first}' works on Linux only; commands that ask nodes work here too");
             return ExitCodes.Usage;
         }
 
@@ -135,35 +160,16 @@ public static class MysqlhaCommand
             EnableDefaultExceptionHandler = false,
             ProcessTerminationTimeout = StopTimeout,
         };
-        var isSandbox = IsSandbox(parse.CommandResult);
-        if (!isLinux && parse.Action is not (HelpAction or ParseErrorAction) && FirstWord(parse.CommandResult) is var first
-            && OnLinux.Contains(first))
+        try
         {
-            await error.WriteLineAsync($"mysqlha: '{first}' works on Linux only; commands that ask nodes work here too");
-            return ExitCodes.Usage;
+            return await parse.InvokeAsync(configuration);
         }
-
-        if (parse.Action is not ParseErrorAction wrong)
+        catch (SandboxException e)
         {
-            return parse.Action is not HelpAction ? await parse.InvokeAsync(configuration)
-                : parse.CommandResult.Command == root ? await ListAsync(root, () => parse.InvokeAsync(configuration))
-                : isSandbox ? await SandboxHelpAsync($"{root.Name} sandbox", configuration, () => parse.InvokeAsync(configuration))
-                : await parse.InvokeAsync(configuration);
+            await error.WriteLineAsync($"sandbox: {e.Message}");
+            return (int)e.Exit;
         }
-
-        wrong.ShowHelp = false;
-        wrong.ShowTypoCorrections = parse.UnmatchedTokens.All(token => token.Length >= ShortestTypo);
-        using var said = new StringWriter();
-        (configuration.Output, configuration.Error) = (said, said); // suggestions would go to standard output
-        _ = await parse.InvokeAsync(configuration);
-        var text = parse.Errors.Aggregate(said.ToString(), (text, e) => text.Replace(e.Message, Sentence(e), StringComparison.Ordinal));
-        await error.WriteAsync(text.TrimStart('\n'));
-        await error.WriteLineAsync(UsageHint(isSandbox));
-        return ExitCodes.Usage;
     }
-
-    private static string UsageHint(bool isSandbox) =>
-        $"Run '{(isSandbox ? "./sandbox" : "mysqlha")} --help' for usage, or add --help to a command.";
 
     /// <summary>
     /// Adds <c>--help</c>, so that <c>mysqlha</c>, <c>mysqlha help</c>, <c>mysqlha ring</c> and <c>mysqlha help ring new</c> show help.
@@ -181,46 +187,6 @@ public static class MysqlhaCommand
             : command.Action is null ? [.. args, "--help"] : args;
     }
 
-    private static bool IsSandbox(SymbolResult? result) =>
-        result is CommandResult command && (command.Command.Name == SandboxCommand.Name || IsSandbox(command.Parent));
-
     private static string FirstWord(CommandResult result) =>
         result.Parent is CommandResult { Parent: CommandResult } above ? FirstWord(above) : result.Command.Name;
-
-    /// <summary>Shows commands of the sandbox in their help as they are typed: <c>./sandbox</c>.</summary>
-    private static async Task<int> SandboxHelpAsync(string words, InvocationConfiguration configuration, Func<Task<int>> help)
-    {
-        var output = configuration.Output;
-        using var said = new StringWriter();
-        configuration.Output = said;
-        var code = await help();
-        await output.WriteAsync(said.ToString().Replace($"  {words} ", "  ./sandbox ", StringComparison.Ordinal));
-        return code;
-    }
-
-    /// <summary>The list of commands shows only the first line of each description; a command's own help shows all of it.</summary>
-    private static async Task<int> ListAsync(RootCommand root, Func<Task<int>> help)
-    {
-        var whole = root.Subcommands.Select(command => (Command: command, command.Description)).ToList();
-        whole.ForEach(w => w.Command.Description = w.Description?.Split('\n')[0]);
-        var code = await help();
-        whole.ForEach(w => w.Command.Description = w.Description);
-        return code;
-    }
-
-    /// <summary>
-    /// Rewrites the error for a value that is not in a list as one line with the option's name. Other errors have that form already.
-    /// </summary>
-    private static string Sentence(ParseError error)
-    {
-        var lines = error.Message.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        if (!lines[0].EndsWith("Must be one of:", StringComparison.Ordinal) || error.SymbolResult is not { Tokens: [.., var token] } result)
-        {
-            return error.Message;
-        }
-
-        var name = result is OptionResult option ? option.Option.Name : result is ArgumentResult argument ? argument.Argument.Name : "";
-        var allowed = string.Join(", ", lines[1..].Select(line => line.Trim('\'')));
-        return $"{name}: '{PlainText.OneLine(token.Value)}' is not allowed; allowed: {allowed}";
-    }
 }

@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
-using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
@@ -47,20 +45,6 @@ internal static class NodeAddresses
             && KnownNodes.In(file) is [var own, ..]
             ? [own]
             : Of(given);
-
-    /// <summary>The nodes of the sandbox at <c>--base-ip</c>.</summary>
-    public static IReadOnlyList<PeerAddress> OfSandbox(ParseResult parse, IReadOnlyList<string> given)
-    {
-        try
-        {
-            var place = SandboxPlace.At(parse.GetRequiredValue<string>("--base-ip"), SandboxPlace.DefaultHome()).Required();
-            return [.. place.Nodes.Select(n => new PeerAddress(n.Ip, n.Address.HttpPort))];
-        }
-        catch (SandboxException e)
-        {
-            throw new ClientException((int)e.Exit, e.Message);
-        }
-    }
 
     /// <summary>
     /// Replaces members that are given by number or name by their addresses, unless a host has that name. The nodes that are asked without

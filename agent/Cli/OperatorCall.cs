@@ -66,5 +66,5 @@ internal static class OperatorCall
 
     /// <summary>The member given with --to or as the argument; null: neither is given.</summary>
     public static MemberView? Target(ParseResult parse, ClusterView view, Argument<string?> next) =>
-        (parse.GetValue(next) ?? parse.GetValue(ClientOptions.To)) is { } text ? MemberLookup.Find(view, text) : null;
+        (parse.GetValue(next) ?? parse.GetValue(ClientOptions.To)) is { } text ? MemberLookup.Find(parse, view, text) : null;
 }

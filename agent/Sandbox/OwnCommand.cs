@@ -2,15 +2,20 @@ using System.Diagnostics;
 
 namespace MySqlHa.Sandbox;
 
-/// <summary>Runs another command of this program, which writes to the same terminal.</summary>
+/// <summary>Runs another command of this program, and passes its output on.</summary>
 internal static class OwnCommand
 {
     /// <summary>Returns the exit code. After a cancellation the command is killed, with all processes that it started.</summary>
-    public static async Task<int> RunAsync(IEnumerable<string> words, CancellationToken cancellation)
+    public static async Task<int> RunAsync(IEnumerable<string> words, TextWriter output, CancellationToken cancellation)
     {
-        using var process = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, words))!;
+        using var process = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, words) { RedirectStandardOutput = true })!;
         try
         {
+            while (await process.StandardOutput.ReadLineAsync(cancellation) is { } line)
+            {
+                await output.WriteLineAsync(line);
+            }
+
             await process.WaitForExitAsync(cancellation);
             return process.ExitCode;
         }

@@ -6,14 +6,14 @@ namespace MySqlHa.Sandbox;
 internal sealed record RestoreFrom(string Folder, string? To)
 {
     /// <summary>Runs 'mysqlha restore', which shows its progress. Throws <see cref="SandboxException"/> if it fails.</summary>
-    public async Task RunAsync(SandboxPlace place, CancellationToken cancellation)
+    public async Task RunAsync(SandboxPlace place, TextWriter output, CancellationToken cancellation)
     {
         string[] words =
         [
-            "restore", "--from", Folder, "--key", place.BackupKeyFile, "--data", Path.Combine(place.Nodes[0].DataDirectory, "mysql"),
+            "restore", "--backups", Folder, "--key", place.BackupKeyFile, "--data", Path.Combine(place.Nodes[0].DataDirectory, "mysql"),
             "--mysqld", place.Settings!.Mysqld, "--to", To ?? "latest",
         ];
-        if (await OwnCommand.RunAsync(words, cancellation) != 0)
+        if (await OwnCommand.RunAsync(words, output, cancellation) != 0)
         {
             throw new SandboxException(
                 SandboxExit.Error, $"nothing was restored from {Folder}, so there is no new sandbox at {place.BaseIp}");

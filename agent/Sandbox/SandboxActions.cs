@@ -97,13 +97,6 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
         return SandboxExit.Fine;
     }
 
-    /// <summary>Makes another node the leader; null: the best follower.</summary>
-    public Task<SandboxExit> SwitchoverAsync(SandboxNode? to, CancellationToken cancellation) =>
-        RequestAsync(view => new SwitchoverRequest(view.Epoch, to is null ? null : MemberAt(view, to).Id), cancellation);
-
-    public Task<SandboxExit> ReinitAsync(SandboxNode node, CancellationToken cancellation) =>
-        RequestAsync(view => new ReinitRequest(view.Epoch, MemberAt(view, node).Id), cancellation);
-
     public Task<SandboxExit> VotersAsync(int count, CancellationToken cancellation) =>
         RequestAsync(_ => new VotersRequest(0, count), cancellation);
 
@@ -171,10 +164,6 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
     // A frozen agent does not answer, so a request would only wait for the timeout.
     private static IEnumerable<SandboxNode> Awake(IReadOnlyDictionary<SandboxNode, NodeProcesses> processes) =>
         processes.Where(p => p.Value.Agents.Any(a => !a.Stopped)).Select(p => p.Key);
-
-    private static MemberView MemberAt(ClusterView view, SandboxNode node) =>
-        StatusDocument.MemberAt(view, node)
-        ?? throw new SandboxException(SandboxExit.Refused, $"the cluster does not know {node.Name} ({node.Ip}) yet");
 
     private static string? ErrorLog(SandboxNode node) =>
         Directory.EnumerateFiles(

@@ -14,13 +14,13 @@ public sealed record NodeAnswer(SandboxNode Node, ClusterView? View, string Sile
 public sealed class SandboxCensus(string? keyFile = null) : IDisposable
 {
     // A request goes to a node that has just answered, so only a busy machine can delay the handshake.
-    private const int ConnectSeconds = 15;
+    public const int ConnectSeconds = 15;
 
     // A frozen or isolated node accepts a connection, but does not answer.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     // If no node answers in that time, the machine is probably busy.
-    private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ClusterClient _reader = new([], new ClientAccess(null, null, null, plain: true), ConnectSeconds);
 
@@ -96,11 +96,11 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
         }
     }
 
-    /// <summary>Reads the view again with the ring's token if it lacks quotations of mysqld, which only such callers get.</summary>
+    /// <summary>Reads the view again with the ring's token if it has problems: only such callers get mysqld's words in them.</summary>
     public async Task<ClusterView?> WithQuotationsAsync(ClusterView? view, CancellationToken cancellation)
     {
         if (keyFile is null || view?.Member(view.Self) is not { Address: var address }
-            || !view.Members.SelectMany(m => m.Problems).Concat(view.Reasons).Any(r => r.Text.Contains("‹…›", StringComparison.Ordinal)))
+            || !view.Members.SelectMany(m => m.Problems).Concat(view.Reasons).Any())
         {
             return view;
         }
@@ -117,5 +117,5 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
         }
     }
 
-    private static PeerAddress AddressOf(SandboxNode node) => new(node.Address.Host, node.Address.HttpPort);
+    public static PeerAddress AddressOf(SandboxNode node) => new(node.Address.Host, node.Address.HttpPort);
 }

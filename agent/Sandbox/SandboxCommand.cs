@@ -12,12 +12,26 @@ public static class SandboxCommand
 {
     public const string Name = "sandbox";
 
-    private static readonly Option<string> BaseIp = new("--base-ip")
+    public static readonly Option<string> BaseIp = new("--base-ip")
     {
         Description = "Address of the first node; the others get the next ones. Each sandbox needs its own.",
         DefaultValueFactory = _ => SandboxPlace.DefaultBaseIp,
+        HelpName = "IP",
         Recursive = true,
     };
+
+    /// <summary>The sandbox's own commands. All others are those of mysqlha.</summary>
+    public static readonly IReadOnlyList<string> OwnNames =
+    [
+        "up", "status", "list", "mysql", "logs", "stop", "down",
+        "kill-node", "kill", "start", "restart-agent", "restart", "replace", "partition", "heal",
+    ];
+
+    internal static readonly WaitOptions ForCluster = new("the leader is writable and all followers are healthy", byDefault: true);
+
+    private static readonly WaitOptions ForNode = new("the node leads or follows", byDefault: false);
+
+    private static readonly Option<bool> Json = new("--json") { Description = "Print the state afterwards, as 'status --json' does" };
 
     public static Command Build(SandboxQuestion question)
     {
@@ -25,24 +39,24 @@ public static class SandboxCommand
             Name,
             """
             A cluster of real MySQL servers on this machine: three nodes on 127.0.0.11, .12 and .13, with the ports of production.
-            Exit codes: 0 done, 1 error, 2 wrong usage, 3 no leader or not writable, 4 refused with a reason;
+            Applications connect to port 6450 of any node. The commands of mysqlha work here without addresses or tokens.
+            Exit codes: 0 done, 1 error, 2 wrong usage, 3 no leader or not writable, 4 refused with a reason, 5 outcome unknown;
             'mysql' ends with the client's own code.
             """);
         command.Options.Add(BaseIp);
         command.Subcommands.Add(Up());
         command.Subcommands.Add(Status("status", "Shows the leader and the state of each node"));
-        command.Subcommands.Add(Status("list", "The same as status"));
+        command.Subcommands.Add(Status("list", "The same as status", hidden: true));
         command.Subcommands.Add(Mysql());
         command.Subcommands.Add(Logs());
-        command.Subcommands.Add(Switchover());
-        command.Subcommands.Add(Kill());
+        command.Subcommands.Add(Kill("kill-node"));
+        command.Subcommands.Add(Kill("kill").OlderNameOf("kill-node"));
         command.Subcommands.Add(Start());
-        command.Subcommands.Add(Restart());
+        command.Subcommands.Add(Restart("restart-agent"));
+        command.Subcommands.Add(Restart("restart").OlderNameOf("restart-agent"));
         command.Subcommands.Add(Replace(question));
         command.Subcommands.Add(Partition());
         command.Subcommands.Add(Heal());
-        command.Subcommands.Add(Reinit(question));
-        command.Subcommands.Add(RestoreSchema());
         command.Subcommands.Add(Stop());
         command.Subcommands.Add(Down(question));
         return command;
@@ -77,7 +91,7 @@ public static class SandboxCommand
             Description = "First address of another sandbox: this one joins its ring, with a service group of its own",
             HelpName = "IP",
         };
-        const string Purpose = "Starts all nodes that are not running, and waits for a writable leader and healthy followers";
+        const string Purpose = "Creates the cluster, or starts the nodes that are not running, and shows how to connect";
         var backup = Folder("--backup", "Folder to back the cluster up to: base copies, and each commit within a second");
         var from = Folder("--restore-from", "Folder with backups: a new sandbox is restored from them");
         var to = new Option<string?>("--to")
@@ -85,7 +99,7 @@ public static class SandboxCommand
             Description = "With --restore-from: latest, a time (2026-12-31T23:59:00Z) or a GTID (UUID:NUMBER). Default: latest",
             HelpName = "WHEN",
         };
-        var command = new Command("up", Purpose) { nodes, timing, mysqld, group, ringOf, backup, from, to };
+        var command = new Command("up", Purpose) { nodes, timing, mysqld, group, ringOf, backup, from, to, Json };
         command.Validators.Add(result =>
         {
             if (result.GetValue(to) is not null && result.GetValue(from) is null)
@@ -94,8 +108,8 @@ public static class SandboxCommand
             }
         });
         return WithAction(
-            command,
-            async (place, census, parsed, cancellation) => (int)await new SandboxUp(place, census, Console.Out).RunAsync(
+            ForCluster.AddTo(command),
+            async (place, census, parsed, cancellation) => (int)await new SandboxUp(place, census, Messages(parsed)).RunAsync(
                 new UpOptions(
                     parsed.GetValue(nodes),
                     parsed.GetValue(timing),
@@ -103,6 +117,7 @@ public static class SandboxCommand
                     parsed.GetValue(group),
                     parsed.GetValue(ringOf))
                 {
+                    Waits = ForCluster.Waits(parsed),
                     Backup = parsed.GetValue(backup) is { } folder ? Path.GetFullPath(folder) : null,
                     Restore = parsed.GetValue(from) is { } copies ? new RestoreFrom(Path.GetFullPath(copies), parsed.GetValue(to)) : null,
                 },
@@ -111,11 +126,11 @@ public static class SandboxCommand
         static Option<string?> Folder(string name, string what) => new(name) { Description = what, HelpName = "FOLDER" };
     }
 
-    private static Command Status(string name, string purpose)
+    private static Command Status(string name, string purpose, bool hidden = false)
     {
         var json = new Option<bool>("--json") { Description = "Print JSON for scripts: leader, nodes, client account" };
         return WithAction(
-            new Command(name, purpose) { json },
+            new Command(name, purpose) { Options = { json }, Hidden = hidden },
             async (place, census, parsed, cancellation) =>
                 (int)await Actions(place, census).StatusAsync(parsed.GetValue(json), cancellation));
     }
@@ -150,24 +165,11 @@ public static class SandboxCommand
                 place.Required().Node(parsed.GetRequiredValue(node)), parsed.GetValue(mysqld), parsed.GetValue(follow), cancellation));
     }
 
-    private static Command Switchover()
-    {
-        var to = new Argument<string?>("node")
-        {
-            Description = "The new leader: its number, name or address; else the best follower",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        return WithAction(
-            new Command("switchover", "Makes another node leader") { to },
-            async (place, census, parsed, cancellation) => (int)await Actions(place, census).SwitchoverAsync(
-                parsed.GetValue(to) is { } number ? place.Required().Node(number) : null, cancellation));
-    }
-
-    private static Command Kill()
+    private static Command Kill(string name)
     {
         var target = new Argument<string>("node")
         {
-            Description = "leader, or a node's number, name or address",
+            Description = "leader (default), or a node's number, name or address",
             DefaultValueFactory = _ => "leader",
         };
         var machine = new Option<bool>("--machine") { Description = "Agent and mysqld at once, like a power failure (default)" };
@@ -175,7 +177,7 @@ public static class SandboxCommand
         var mysqld = new Option<bool>("--mysqld") { Description = "Only mysqld" };
         var guard = new Option<bool>("--guard") { Description = "Only the guard" };
         var freeze = new Option<bool>("--freeze") { Description = "Freeze (SIGSTOP) instead; 'start' resumes it. The guard keeps running" };
-        var command = new Command("kill", "Kills a node with kill -9") { target, machine, agent, mysqld, guard, freeze };
+        var command = new Command(name, "Kills a node with kill -9") { target, machine, agent, mysqld, guard, freeze, Json };
         command.Validators.Add(result =>
         {
             if (new[] { machine, agent, mysqld, guard }.Count(result.GetValue) > 1)
@@ -191,7 +193,7 @@ public static class SandboxCommand
                 var only = parsed.GetValue(guard);
                 var what = new KillTargets(
                     !only && !parsed.GetValue(mysqld), !only && !parsed.GetValue(agent), parsed.GetValue(freeze), only);
-                return (int)await Faults(place, census).KillAsync(node, what);
+                return (int)await Faults(place, census, parsed).KillAsync(node, what);
             });
     }
 
@@ -199,7 +201,7 @@ public static class SandboxCommand
     {
         var node = Number();
         return WithAction(
-            new Command("start", "Starts a dead node, or resumes a frozen one") { node },
+            ForNode.AddTo(new Command("start", "Starts a dead node, or resumes a frozen one") { node, Json }),
             async (place, census, parsed, cancellation) =>
             {
                 if (place.Settings is null)
@@ -208,17 +210,19 @@ public static class SandboxCommand
                     place.Prepare(new SandboxSettings(3, "lan", Mysqld.Choose(null, null)));
                 }
 
-                return (int)await Faults(place, census).StartAsync(place.Node(parsed.GetRequiredValue(node)), cancellation);
+                var chosen = place.Node(parsed.GetRequiredValue(node));
+                _ = await Faults(place, census, parsed).StartAsync(chosen, cancellation);
+                return await WaitIfAskedAsync(place, census, parsed, chosen, cancellation);
             });
     }
 
-    private static Command Restart()
+    private static Command Restart(string name)
     {
         var node = Number();
         return WithAction(
-            new Command("restart", "Restarts a node's agent; its mysqld keeps running") { node },
+            new Command(name, "Restarts a node's agent; its mysqld keeps running") { node, Json },
             async (place, census, parsed, cancellation) =>
-                (int)await Faults(place, census).RestartAsync(place.Required().Node(parsed.GetRequiredValue(node)), cancellation));
+                (int)await Faults(place, census, parsed).RestartAsync(place.Required().Node(parsed.GetRequiredValue(node)), cancellation));
     }
 
     private static Command Replace(SandboxQuestion question)
@@ -226,11 +230,29 @@ public static class SandboxCommand
         var node = Number();
         const string Purpose = "Replaces a node as if its machine were new: its data is deleted and cloned from the others";
         return WithAction(
-            new Command("replace", Purpose) { node, question.Yes },
+            ForNode.AddTo(new Command("replace", Purpose) { node, question.Yes, Json }),
             async (place, census, parsed, cancellation) =>
-                place.Required().Node(parsed.GetRequiredValue(node)) is var chosen && question.MayDelete(parsed, chosen)
-                    ? (int)await Faults(place, census).ReplaceAsync(chosen, cancellation)
-                    : (int)SandboxExit.Refused);
+            {
+                var chosen = place.Required().Node(parsed.GetRequiredValue(node));
+                if (!question.MayDelete(parsed, chosen))
+                {
+                    return (int)SandboxExit.Refused;
+                }
+
+                _ = await Faults(place, census, parsed).ReplaceAsync(chosen, cancellation);
+                return await WaitIfAskedAsync(place, census, parsed, chosen, cancellation);
+            });
+    }
+
+    private static async Task<int> WaitIfAskedAsync(
+        SandboxPlace place, SandboxCensus census, ParseResult parsed, SandboxNode node, CancellationToken cancellation)
+    {
+        if (ForNode.Waits(parsed))
+        {
+            await new SandboxUp(place, census, Messages(parsed)).WaitForAsync(node, cancellation);
+        }
+
+        return (int)SandboxExit.Fine;
     }
 
     private static Command Partition()
@@ -238,60 +260,15 @@ public static class SandboxCommand
         var node = Number();
         var clients = new Option<bool>("--from-clients") { Description = "Cut it off from everything, including clients and this command" };
         return WithAction(
-            new Command("partition", "Cuts a node off from the other nodes (needs root)") { node, clients },
-            async (place, census, parsed, cancellation) => (int)await Faults(place, census).PartitionAsync(
+            new Command("partition", "Cuts a node off from the other nodes (needs root)") { node, clients, Json },
+            async (place, census, parsed, cancellation) => (int)await Faults(place, census, parsed).PartitionAsync(
                 place.Required().Node(parsed.GetRequiredValue(node)), parsed.GetValue(clients), cancellation));
     }
 
     private static Command Heal() =>
         WithAction(
-            new Command("heal", "Reconnects all nodes (needs root)"),
-            async (place, census, _, cancellation) => (int)await Faults(place.Required(), census).HealAsync(cancellation));
-
-    private static Command Reinit(SandboxQuestion question)
-    {
-        var node = Number();
-        return WithAction(
-            new Command("reinit", "Deletes a follower's data and clones it again from another member") { node, question.Yes },
-            async (place, census, parsed, cancellation) =>
-                place.Required().Node(parsed.GetRequiredValue(node)) is var chosen && question.MayDelete(parsed, chosen)
-                    ? (int)await Actions(place, census).ReinitAsync(chosen, cancellation)
-                    : (int)SandboxExit.Refused);
-    }
-
-    private static Command RestoreSchema()
-    {
-        var schema = new Argument<string>("schema") { Description = "Name of the schema in the backup" };
-        var tables = new Option<string[]>("--table")
-        {
-            Description = "Only this table, without its triggers. May be repeated", HelpName = "NAME",
-        };
-        var name = new Option<string?>("--as") { Description = "Name of the new schema. Default: SCHEMA_restored", HelpName = "NAME" };
-        var to = new Option<string?>("--to")
-        {
-            Description = "latest, a time (2026-12-31T23:59:00Z) or a GTID (UUID:NUMBER). Default: latest", HelpName = "WHEN",
-        };
-        var before = new Option<bool>("--before") { Description = "Stop just before the --to transaction" };
-        const string Purpose = "Restores one schema, or some of its tables, from the sandbox's backups, as a new schema";
-        return WithAction(
-            new Command("restore-schema", Purpose) { schema, tables, name, to, before },
-            async (place, _, parsed, cancellation) =>
-            {
-                var settings = place.Required().Settings!;
-                var folder = settings.Backup ?? throw new SandboxException(
-                    SandboxExit.Refused, $"the sandbox at {place.BaseIp} has no backups: enable them with 'up --backup FOLDER'");
-                return await OwnCommand.RunAsync(
-                    [
-                        "restore-schema", parsed.GetRequiredValue(schema), "--from", folder, "--key", place.BackupKeyFile,
-                        "--temp", Path.Combine(place.Directory, "restore"), "--mysqld", Mysqld.Choose(null, settings),
-                        "--to", parsed.GetValue(to) ?? "latest", .. parsed.GetValue(before) ? ["--before"] : Array.Empty<string>(),
-                        .. (parsed.GetValue(tables) ?? []).SelectMany(table => new[] { "--table", table }),
-                        .. parsed.GetValue(name) is { } other ? new[] { "--as", other } : [],
-                        .. place.Nodes.SelectMany(node => new[] { "--address", node.Ip }),
-                    ],
-                    cancellation);
-            });
-    }
+            new Command("heal", "Reconnects all nodes (needs root)") { Json },
+            async (place, census, parsed, cancellation) => (int)await Faults(place.Required(), census, parsed).HealAsync(cancellation));
 
     private static Command Stop() => WithAction(
         new Command("stop", "Stops every process of the sandbox; 'up' starts it again with its data"),
@@ -316,14 +293,18 @@ public static class SandboxCommand
             return (int)SandboxExit.Fine;
         }
 
-        return (int)await Faults(place, census).DownAsync(keepData, cancellation);
+        return (int)await new SandboxFaults(place, census, Console.Out).DownAsync(keepData, cancellation);
     }
 
     private static Argument<string> Number() => new("node") { Description = "A node's number, name or address: 2, node2, 127.0.0.12" };
 
     private static SandboxActions Actions(SandboxPlace place, SandboxCensus census) => new(place.Required(), census, Console.Out);
 
-    private static SandboxFaults Faults(SandboxPlace place, SandboxCensus census) => new(place, census, Console.Out);
+    private static SandboxFaults Faults(SandboxPlace place, SandboxCensus census, ParseResult parsed) =>
+        new(place, census, Messages(parsed));
+
+    /// <summary>Where text for people goes: with <c>--json</c>, not to standard output.</summary>
+    public static TextWriter Messages(ParseResult parsed) => parsed.GetValue(Json) ? Console.Error : Console.Out;
 
     private static Command WithAction(Command command, Func<SandboxPlace, SandboxCensus, ParseResult, CancellationToken, Task<int>> work)
     {
@@ -333,7 +314,13 @@ public static class SandboxCommand
             {
                 var place = SandboxPlace.At(parsed.GetRequiredValue(BaseIp), SandboxPlace.DefaultHome());
                 using var census = new SandboxCensus(place.RingKeyFile);
-                return await work(place, census, parsed, cancellation);
+                var code = await work(place, census, parsed, cancellation);
+                if (parsed.GetValue(Json))
+                {
+                    _ = await Actions(place, census).StatusAsync(json: true, cancellation);
+                }
+
+                return code;
             }
             catch (SandboxException e)
             {

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using MySqlHa.Backups;
 using MySqlHa.Model;
+using MySqlHa.Storage;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Sandbox;
@@ -201,11 +203,8 @@ public sealed class SandboxPlace
         : IsBase(ip) ? At(ip, Path.GetDirectoryName(Directory)!).Required()
         : throw new SandboxException(SandboxExit.Usage, $"--ring-of {ip}: a sandbox's first address is one of 127.x.y.2 to 127.x.y.246");
 
-    private static void WriteWhole(string path, string text)
-    {
-        File.WriteAllText(path + ".new", text);
-        File.Move(path + ".new", path, overwrite: true);
-    }
+    private static void WriteWhole(string path, string text) =>
+        AtomicFile.Replace(path, Encoding.UTF8.GetBytes(text), mode: null, FileSync.None);
 
     private string AgentYaml(SandboxNode node, SandboxSettings settings, SandboxPlace? ring) =>
         $"""

@@ -13,6 +13,9 @@ internal sealed record UpOptions(int? Nodes, string? Timing, string? Mysqld, str
 
     /// <summary>The backups with which a new cluster begins; null: it begins empty.</summary>
     public RestoreFrom? Restore { get; init; }
+
+    /// <summary>False: the command returns when the agents are started.</summary>
+    public bool Waits { get; init; } = true;
 }
 
 /// <summary>
@@ -46,6 +49,12 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             throw new SandboxException(
                 SandboxExit.Refused,
                 "--nodes 1: a cluster cannot shrink to one node; run 'down' first, or use another --base-ip");
+        }
+
+        var resizes = place.Settings is { } settings && options.Nodes is { } nodes && nodes != settings.Nodes;
+        if (resizes && !options.Waits)
+        {
+            throw new SandboxException(SandboxExit.Usage, "this command has to guide a change of --nodes to its end: leave --no-wait out");
         }
 
         var wasAlone = place.Settings is { Nodes: 1 } && options.Nodes > 1 && NodeProcesses.Of(place.Nodes[0]).Agents.Count > 0;
@@ -84,9 +93,34 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             started.Count == 0
                 ? $"all {place.Nodes.Count} nodes are already running"
                 : $"starting {string.Join(", ", started.Select(n => $"{n.Name} ({n.Ip})"))}, timing {place.Settings!.Timing}");
-        var view = await WaitAsync(cancellation);
-        await SummaryAsync(view);
+        if (options.Waits)
+        {
+            await SummaryAsync(await WaitAsync(cancellation));
+        }
+
         return SandboxExit.Fine;
+    }
+
+    /// <summary>Waits until one node is a healthy leader or follower. The others may be down.</summary>
+    public async Task WaitForAsync(SandboxNode node, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            var answers = await census.AskAsync(place.Nodes, cancellation);
+            var own = answers.Single(answer => answer.Node == node);
+            await PrintStatusAsync(own);
+
+            // The node's own id is used, because a replaced member at its address may still look healthy.
+            var view = SandboxCensus.Best(answers);
+            var member = own.View is null ? null : view?.Member(own.View.Self);
+            var serves = member is { Role: not MemberRole.None, Health: MemberHealth.Ok or MemberHealth.Warning, Readable: true };
+            if (serves && view is { LeaderServes: true } && member!.Epoch == view.Epoch)
+            {
+                return;
+            }
+
+            await PauseAsync([node], view, cancellation);
+        }
     }
 
     /// <summary>
@@ -103,7 +137,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
 
         try
         {
-            await restore.RunAsync(place, cancellation);
+            await restore.RunAsync(place, output, cancellation);
         }
         catch
         {
@@ -182,20 +216,22 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
                 return view;
             }
 
-            var processes = NodeProcesses.Of(place.Nodes);
-            if (place.Nodes.FirstOrDefault(n => processes[n].AgentPid == 0) is { } dead)
-            {
-                throw AgentStart.Ended(dead);
-            }
-
-            var deadline = _deadline * MachineLoad.Slowness();
-            if (_clock.Elapsed - _lastProgress > deadline || _clock.Elapsed > deadline * MostDeadlines)
-            {
-                throw TooLate(view);
-            }
-
-            await Task.Delay(Pause, cancellation);
+            await PauseAsync(place.Nodes, view, cancellation);
         }
+    }
+
+    /// <summary>Throws if an agent of these nodes has ended, or if the time is up.</summary>
+    private Task PauseAsync(IReadOnlyList<SandboxNode> nodes, ClusterView? view, CancellationToken cancellation)
+    {
+        var processes = NodeProcesses.Of(nodes);
+        if (nodes.FirstOrDefault(n => processes[n].AgentPid == 0) is { } dead)
+        {
+            throw AgentStart.Ended(dead);
+        }
+
+        var deadline = _deadline * MachineLoad.Slowness();
+        var isLate = _clock.Elapsed - _lastProgress > deadline || _clock.Elapsed > deadline * MostDeadlines;
+        return isLate ? throw TooLate(view) : Task.Delay(Pause, cancellation);
     }
 
     private SandboxException TooLate(ClusterView? view)
@@ -320,6 +356,15 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
                 """);
         }
 
+        if (view.Proxy?.Sessions is { } sessions)
+        {
+            await output.WriteLineAsync(
+                $"""
+                for apps:   {Client(follower, sessions.Port)}
+                            (use this port: on every node it leads to the leader, and keeps the connection through switchovers and crashes)
+                """);
+        }
+
         if (view.Proxy is { } proxy)
         {
             await output.WriteLineAsync(
@@ -327,15 +372,6 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
                 to write:   {Client(follower, proxy.ReadWrite.Port)}
                 to read:    {Client(follower, proxy.ReadOnly.Port)}
                             (on every node, these ports lead to the leader and to a follower; a single node serves both)
-                """);
-        }
-
-        if (view.Proxy?.Sessions is { } sessions)
-        {
-            await output.WriteLineAsync(
-                $"""
-                for apps:   {Client(follower, sessions.Port)}
-                            (leads to the leader too, and keeps the connection through switchovers and crashes)
                 """);
         }
     }

@@ -17,9 +17,11 @@ internal static class Credentials
 
     /// <summary>Throws <see cref="ClientException"/> if a given file cannot be used.</summary>
     public static ClientAccess Find(
-        string? tokenFile, string? authorityFile, string? keyFile, bool plain, IReadOnlyList<PeerAddress> addresses)
+        string? tokenFile, string? authorityFile, string? keyFile, bool plain, IReadOnlyList<PeerAddress> addresses,
+        bool useVariable = true)
     {
-        var token = tokenFile is null ? Environment.GetEnvironmentVariable(Variable) : FirstLine(tokenFile);
+        var usualToken = useVariable ? Environment.GetEnvironmentVariable(Variable) : null;
+        var token = tokenFile is null ? usualToken : FirstLine(tokenFile);
         if (token is not null && (token.Length is 0 or > LongestToken || !token.All(c => c is > ' ' and <= '~')))
         {
             var where = tokenFile is null ? Variable : $"--token-file {tokenFile}";

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Cli;
@@ -11,7 +13,10 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal static class RingCommand
 {
-    public static Command Build() => new("ring", "The ring key") { New(), Authority(), Show(), RingRotateCommand.Build() };
+    public static Command Build() => new("ring", "The ring key, which the nodes share, and its CA certificate")
+    {
+        New(), Authority(), Show(), RingRotateCommand.Build(),
+    };
 
     private static Command New()
     {
@@ -42,7 +47,7 @@ internal static class RingCommand
         command.SetAction(parse =>
         {
             var configuration = parse.InvocationConfiguration;
-            if ((parse.GetValue(path) ?? (NodeAddresses.File is { } file ? KnownNodes.RingKeyOf(file) : null)) is not { } from)
+            if ((parse.GetValue(path) ?? UsualFile(parse)) is not { } from)
             {
                 configuration.Error.WriteLine("mysqlha: no ring key is known: give --ring-key FILE");
                 return ExitCodes.Usage;
@@ -65,13 +70,13 @@ internal static class RingCommand
     private static Command Show()
     {
         var path = new Argument<string>("FILE") { Description = "A ring key's file" };
-        var command = new Command("show", "Shows the fingerprints of the keys in a file, and nothing secret") { path };
+        var command = new Command("show", "Shows the fingerprints of the keys in a file, and nothing secret") { path, ClientOptions.Json };
         command.SetAction(parse =>
         {
             var configuration = parse.InvocationConfiguration;
             try
             {
-                WriteKeys(RingKeys.Load(parse.GetRequiredValue(path)), configuration.Output);
+                PrintKeys(parse, RingKeys.Load(parse.GetRequiredValue(path)));
                 return ExitCodes.Ok;
             }
             catch (RingKeyException e)
@@ -83,15 +88,31 @@ internal static class RingCommand
         return command;
     }
 
-    internal static void WriteKeys(RingKeys keys, TextWriter output)
+    /// <summary>The key file of the sandbox, or of this machine's agent; null: there is none.</summary>
+    internal static string? UsualFile(ParseResult parse) =>
+        SandboxTarget.Of(parse)?.RingKeyFile ?? (NodeAddresses.File is { } file ? KnownNodes.RingKeyOf(file) : null);
+
+    internal static void PrintKeys(ParseResult parse, RingKeys keys)
     {
+        if (parse.GetValue(ClientOptions.Json))
+        {
+            var listed = keys.All.Select((key, index) => new JsonObject
+            {
+                ["name"] = key.NameAndRevision,
+                ["fingerprint"] = key.Fingerprint,
+                ["used"] = index == 0,
+            });
+            CommandOutput.PrintIfJson(parse, new JsonObject { ["keys"] = new JsonArray([.. listed]) });
+            return;
+        }
+
         var table = new TextTable("#", "KEY", "FINGERPRINT", "");
         for (var i = 0; i < keys.All.Length; i++)
         {
             table.Add($"{i + 1}", keys.All[i].NameAndRevision, keys.All[i].Fingerprint, i == 0 ? "used" : "accepted");
         }
 
-        table.WriteTo(output);
+        table.WriteTo(parse.InvocationConfiguration.Output);
     }
 
     private static int Make(ParseResult parse, string name, string? path)
@@ -112,7 +133,9 @@ internal static class RingCommand
         }
         catch (ArgumentException e)
         {
-            configuration.Error.WriteLine($"mysqlha: --name: {e.Message.Split(" (Parameter", 2)[0]}");
+            configuration.Error.WriteLine(e.ParamName == nameof(name)
+                ? $"mysqlha: --name: '{PlainText.OneLine(name)}' is not a valid ring name: use 1 to 48 letters, digits, '-' or '_'"
+                : "mysqlha: --out: this is not a path; name a new file");
             return ExitCodes.Usage;
         }
         catch (Exception e) when (e is RingKeyException or IOException or UnauthorizedAccessException)

@@ -21,7 +21,7 @@ internal static class RingRotateCommand
 
     public static Command Build()
     {
-        var path = new Option<string?>("--key")
+        var path = new Option<string?>("--ring-key", "--key")
         {
             Description = "This node's ring key file. Default: the one in ./agent.yaml or /etc/mysqlha/agent.yaml",
             HelpName = "FILE",
@@ -43,21 +43,17 @@ internal static class RingRotateCommand
             Description = "Do not check the members' progress; a member that missed the previous step is then refused",
         };
         const string Description = "Replaces the ring key while the cluster runs, in three steps; do each on all nodes before the next";
-        var command = new Command("rotate", Description) { path, next, step, unchecked_, ClientOptions.Address };
+        var command = new Command("rotate", Description) { path, next, step, unchecked_, ClientOptions.Json, ClientOptions.Address };
         command.SetAction(async (parse, cancellation) =>
         {
             var configuration = parse.InvocationConfiguration;
             try
             {
-                var file = parse.GetValue(path) ?? (NodeAddresses.File is { } known ? KnownNodes.RingKeyOf(known) : null)
-                    ?? throw new ClientException(ExitCodes.Usage, "no ring key is known: give --key FILE");
+                var file = parse.GetValue(path) ?? RingCommand.UsualFile(parse)
+                    ?? throw new ClientException(ExitCodes.Usage, "no ring key is known: give --ring-key FILE");
                 var wanted = Enum.Parse<RotationStep>(parse.GetRequiredValue(step), ignoreCase: true);
-                var given = await NodeAddresses.OfMembersAsync(
-                    parse.GetValue(ClientOptions.Address) ?? [],
-                    others => new ClusterClient(others, Credentials.Find(null, null, file, false, others)),
-                    cancellation);
-                var addresses = parse.GetValue(unchecked_) ? null : NodeAddresses.Of(given);
-                await RotateAsync(file, parse.GetRequiredValue(next), wanted, addresses, configuration.Output, cancellation);
+                var addresses = parse.GetValue(unchecked_) ? null : await AddressesAsync(parse, file, cancellation);
+                await RotateAsync(file, parse.GetRequiredValue(next), wanted, addresses, parse, cancellation);
                 return ExitCodes.Ok;
             }
             catch (ClientException e)
@@ -79,12 +75,25 @@ internal static class RingRotateCommand
         return command;
     }
 
+    private static async Task<IReadOnlyList<PeerAddress>> AddressesAsync(ParseResult parse, string file, CancellationToken cancellation)
+    {
+        if (SandboxTarget.Of(parse) is { } sandbox)
+        {
+            return SandboxTarget.Addresses(parse, sandbox);
+        }
+
+        return NodeAddresses.Of(await NodeAddresses.OfMembersAsync(
+            parse.GetValue(ClientOptions.Address) ?? [],
+            others => new ClusterClient(others, Credentials.Find(null, null, file, false, others)),
+            cancellation));
+    }
+
     private static async Task RotateAsync(
         string file,
         string newFile,
         RotationStep step,
         IReadOnlyList<PeerAddress>? addresses,
-        TextWriter output,
+        ParseResult parse,
         CancellationToken cancellation)
     {
         var (now, next) = (RingKeys.Load(file), RingKey.Load(newFile));
@@ -98,6 +107,7 @@ internal static class RingRotateCommand
             throw new ClientException(ExitCodes.Refused, $"ring key {file}: {e.Message}");
         }
 
+        var output = CommandOutput.Messages(parse);
         var word = step.ToString().ToLowerInvariant();
         if (after is null)
         {
@@ -114,7 +124,7 @@ internal static class RingRotateCommand
             output.WriteLine($"step {word} is done for {file}; its agent applies it within two seconds");
         }
 
-        RingCommand.WriteKeys(after ?? now, output);
+        RingCommand.PrintKeys(parse, after ?? now);
         output.WriteLine(RingRotation.Next(after ?? now, next) is { Length: > 0 } todo
             ? $"next, when all nodes have done this step: --step {todo}"
             : "nothing is left to do on this node");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
@@ -29,14 +30,15 @@ internal static class TokenCommand
         });
         const string Description =
             "Creates an API token and prints it once on standard output, and the line for the file api.tokens on standard error";
-        var command = new Command("new", Description) { name, role };
+        var command = new Command("new", Description) { name, role, ClientOptions.Json };
         command.SetAction(parse =>
         {
             var configuration = parse.InvocationConfiguration;
             var token = TokenText.Of(RandomNumberGenerator.GetBytes(32));
-            configuration.Output.WriteLine(token);
+            var line = TokenText.Line(parse.GetRequiredValue(name), parse.GetRequiredValue(role), token);
+            CommandOutput.Print(parse, token, new JsonObject { ["token"] = token, ["line"] = line });
             configuration.Error.WriteLine("add this line to the api.tokens file on every node; the token itself is not stored:");
-            configuration.Error.WriteLine(TokenText.Line(parse.GetRequiredValue(name), parse.GetRequiredValue(role), token));
+            configuration.Error.WriteLine(line);
             return ExitCodes.Ok;
         });
         return command;

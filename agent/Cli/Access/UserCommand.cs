@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
@@ -30,16 +31,9 @@ internal static class UserCommand
         Description = "End the old password for good; run this when all clients have the new one",
     };
 
-    static UserCommand() => _ = For.AcceptOnlyFromAmong([.. UserRules.Purposes]);
+    static UserCommand() => For.TakeOneOf([.. UserRules.Purposes]);
 
-    public static Command Build() => Build((command, run) => command.Client(run));
-
-    /// <summary><c>./sandbox user</c>: the same for the sandbox at <c>--base-ip</c>.</summary>
-    public static Command BuildForSandbox() => Build((command, run) => command.Client(NodeAddresses.OfSandbox, run));
-
-    private delegate Command Asking(Command command, Func<ParseResult, ClusterClient, CancellationToken, Task<int>> run);
-
-    private static Command Build(Asking asking)
+    public static Command Build()
     {
         var add = new Command("add", "Creates an account and prints its password, which is not stored anywhere") { Name, For, Schema };
         add.Validators.Add(result =>
@@ -90,7 +84,7 @@ internal static class UserCommand
                 command.Options.Add(Confirmation.Yes);
             }
 
-            return asking(command, async (parse, client, cancellation) =>
+            return command.Client(async (parse, client, cancellation) =>
                 agreed?.Invoke(parse) == false
                     ? ExitCodes.Refused
                     : await PrintAsync(parse, await client.AskAsync(requestOf(parse), cancellation)));

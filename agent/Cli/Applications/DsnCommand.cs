@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
@@ -20,11 +21,11 @@ internal static class DsnCommand
         HelpName = "NAME",
     };
 
-    private static readonly Option<bool> ReadOnly = new("--read-only") { Description = "Connect to a follower; default: to the leader" };
+    private static readonly Option<bool> ReadOnly = new("--read-only") { Description = "Use port 6447, which leads to a follower" };
 
     private static readonly Option<bool> Sessions = new("--sessions")
     {
-        Description = "Connect through the session proxy, which keeps connections open when the leader changes",
+        Description = "Use port 6450 (recommended), which keeps connections open when the leader changes. Default: port 6446",
     };
 
     private static readonly Option<string> User = new("--user")
@@ -43,11 +44,13 @@ internal static class DsnCommand
         HelpName = "FILE",
     };
 
+    static DsnCommand() => Driver.MayTakeOneOf([.. Forms.Select(d => d.Name)]);
+
     public static Command Build()
     {
-        const string Description = "Prints connection strings with every member's address; replace PASSWORD in them";
-        Driver.MayTakeOneOf([.. Forms.Select(d => d.Name)]);
-        var command = new Command("dsn", Description) { Driver, ReadOnly, Sessions, User, Schema, WriteAuthority };
+        const string Description = "Prints connection strings for your application; use --sessions for port 6450\n"
+            + "Replace PASSWORD in them with the one in client.cnf, in a node's data directory or from './sandbox status --json'.";
+        var command = new Command("dsn", Description) { Sessions, ReadOnly, Driver, User, Schema, WriteAuthority, ClientOptions.Json };
         command.Validators.Add(result =>
         {
             if (result.GetValue(Sessions) && result.GetValue(ReadOnly))
@@ -111,6 +114,20 @@ internal static class DsnCommand
             : null;
         var wanted = new DriverString.Wanted(hosts, port, parse.GetValue(User)!, parse.GetValue(Schema)!, authority);
         var output = parse.InvocationConfiguration.Output;
+        if (parse.GetValue(ClientOptions.Json))
+        {
+            var strings = Forms.Where(form => only is null || form.Name == only)
+                .Select(form => KeyValuePair.Create(form.Name, (JsonNode?)form.Of(wanted)));
+            CommandOutput.PrintIfJson(parse, new JsonObject
+            {
+                ["hosts"] = CommandOutput.ArrayOf(hosts),
+                ["port"] = port,
+                ["ca"] = authority,
+                ["strings"] = new JsonObject(strings),
+            });
+            return ExitCodes.Ok;
+        }
+
         if (only is not null)
         {
             await output.WriteLineAsync(Forms.Single(d => d.Name == only).Of(wanted));
@@ -124,12 +141,19 @@ internal static class DsnCommand
         }
 
         table.WriteTo(output);
+        var dsn = CommandTree.PathOf(parse.CommandResult.Command);
         await parse.InvocationConfiguration.Error.WriteLineAsync(
             authority is null ? $"These strings encrypt, but do not verify the servers: {DescribeUnverifiable(others)}"
-            : path is null ? $"These strings verify the servers with {UsualFile}: 'mysqlha dsn {WriteAuthority.Name} {UsualFile}' writes it"
+            : path is null ? $"These strings verify the servers with {UsualFile}: '{dsn} {WriteAuthority.Name} {UsualFile}' writes it"
             : $"These strings verify the servers with {authority}: copy this file to the clients");
         await parse.InvocationConfiguration.Error.WriteLineAsync(
             $"{Driver.Name} also takes: {string.Join(", ", FrameworkSettings.All.Select(f => f.Name))}");
+        if (port == proxy.ReadWrite.Port && proxy.Sessions is { } sessions)
+        {
+            await parse.InvocationConfiguration.Error.WriteLineAsync(
+                $"Prefer '{dsn} --sessions': port {sessions.Port} keeps connections open when the leader changes");
+        }
+
         return ExitCodes.Ok;
     }
 

@@ -7,7 +7,7 @@ using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
-/// <summary>The MySQL account for election commands: the given one, or one that an agent on this machine has stored.</summary>
+/// <summary>The MySQL account for a login on the leader: the given one, or one that an agent on this machine has stored.</summary>
 internal static class ElectionAccount
 {
     /// <summary>The file with the application's account, which may use elections.</summary>
@@ -18,8 +18,13 @@ internal static class ElectionAccount
 
     public static Option<string?> User { get; } = new("--user")
     {
-        Description = $"MySQL account to use on the leader. Default: the one in {Application} ({Installer} to install), "
-            + "which the agent on this machine or a sandbox keeps in its data directory",
+        Description = $"MySQL account to use on the leader. Default: the application's, from {Application} of the local agent or sandbox",
+        HelpName = "NAME",
+    };
+
+    public static Option<string?> InstallingUser { get; } = new("--user")
+    {
+        Description = $"MySQL account to use on the leader. Default: the schema's owner, from {Installer} of the local agent or sandbox",
         HelpName = "NAME",
     };
 
@@ -29,16 +34,19 @@ internal static class ElectionAccount
         HelpName = "FILE",
     };
 
+    public static Option<string?> UserFor(string file) => file == Installer ? InstallingUser : User;
+
     public static void RequireBoth(CommandResult result)
     {
-        if (result.GetValue(User) is null != result.GetValue(PasswordFile) is null)
+        var user = result.GetValue(User) ?? result.GetValue(InstallingUser);
+        if (user is null != result.GetValue(PasswordFile) is null)
         {
             result.AddError("--user and --password-file must be used together");
         }
     }
 
     /// <summary>Throws <see cref="ClientException"/> if no account is known, or a file cannot be read.</summary>
-    public static ClientAccount Of(ParseResult parse, MemberView leader, string file) => Of(parse, User, leader, file);
+    public static ClientAccount Of(ParseResult parse, MemberView leader, string file) => Of(parse, UserFor(file), leader, file);
 
     /// <param name="parse">The command line.</param>
     /// <param name="name">The command's own option for the account's name.</param>

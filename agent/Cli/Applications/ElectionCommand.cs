@@ -28,37 +28,25 @@ internal static class ElectionCommand
         HelpName = "TIME",
     };
 
-    public static Command Build() => Build(One);
-
-    /// <summary><c>./sandbox election</c>: the same for the sandbox at <c>--base-ip</c>.</summary>
-    public static Command BuildForSandbox() => Build((name, description, file, run, symbols) =>
-        Bare(name, description, symbols).Client(NodeAddresses.OfSandbox, Connected(file, run)));
-
-    private static Command Build(Maker one) => new(
+    public static Command Build() => new(
         "election", "Leader election for your own services: leases in SQL (docs/applications/election.md)")
     {
-        one("install", "Creates or upgrades the schema mysqlha_election; leases are kept", ElectionAccount.Installer, InstallAsync, []),
-        one("uninstall", "Removes the schema; needs --yes", ElectionAccount.Installer, UninstallAsync, [Yes]),
-        one("status", "Shows the leader of each service, its term, and how long its lease lasts", ElectionAccount.Application, StatusAsync,
-            [AnyService, ClientOptions.Json]),
-        one("force", "Makes a candidate leader now; the former one may act until its lease ends", ElectionAccount.Application,
-            ForceAsync, [Service, Candidate, Lease, ClientOptions.Json]),
-        one("reelect", "Stops renewals of the lease; when it ends, any candidate can win", ElectionAccount.Application, ReelectAsync,
+        One("install", "Creates or upgrades the schema mysqlha_election; leases are kept", ElectionAccount.Installer, InstallAsync, []),
+        One("uninstall", "Removes the schema; needs --yes", ElectionAccount.Installer, UninstallAsync, [Yes]),
+        One("status", "Shows the leader of each service, its term, and how long its lease lasts", ElectionAccount.Application, StatusAsync,
+            [AnyService]),
+        One("force", "Makes a candidate leader now; the former one may act until its lease ends", ElectionAccount.Application,
+            ForceAsync, [Service, Candidate, Lease]),
+        One("reelect", "Stops renewals of the lease; when it ends, any candidate can win", ElectionAccount.Application, ReelectAsync,
             [Service]),
-        one("resign", "Resigns for a leader that has stopped; another can win at once", ElectionAccount.Application, ResignAsync,
+        One("resign", "Resigns for a leader that has stopped; another can win at once", ElectionAccount.Application, ResignAsync,
             [Service, Candidate]),
     };
 
-    private delegate Command Maker(
-        string name, string description, string file, Func<ParseResult, ElectionSession, Task<int>> run, Symbol[] symbols);
-
     private static Command One(
-        string name, string description, string file, Func<ParseResult, ElectionSession, Task<int>> run, Symbol[] symbols) =>
-        Bare(name, description, symbols).Client(Connected(file, run));
-
-    private static Command Bare(string name, string description, Symbol[] symbols)
+        string name, string description, string file, Func<ParseResult, ElectionSession, Task<int>> run, Symbol[] symbols)
     {
-        var command = new Command(name, description) { ElectionAccount.User, ElectionAccount.PasswordFile };
+        var command = new Command(name, description) { ElectionAccount.UserFor(file), ElectionAccount.PasswordFile, ClientOptions.Json };
         foreach (var symbol in symbols)
         {
             if (symbol is Argument argument)
@@ -84,7 +72,7 @@ internal static class ElectionCommand
                 result.AddError($"--lease: '{PlainText.OneLine(text)}' is not allowed; allowed: {Leases}");
             }
         });
-        return command;
+        return command.Client(Connected(file, run));
     }
 
     /// <summary>Runs a command with a connection to the leader's mysqld.</summary>
@@ -110,7 +98,7 @@ internal static class ElectionCommand
     private static async Task<int> InstallAsync(ParseResult parse, ElectionSession session)
     {
         var made = await session.InstallAsync();
-        return await PrintAsync(parse, made
+        return CommandOutput.Done(parse, made
             ? $"elections are installed, version {ElectionSql.Version}, in {ElectionSql.Schema}; candidates need "
                 + $"EXECUTE and SELECT there, which the application account has"
             : $"elections are installed already, version {ElectionSql.Version}: nothing was changed");
@@ -119,7 +107,7 @@ internal static class ElectionCommand
     private static async Task<int> UninstallAsync(ParseResult parse, ElectionSession session)
     {
         await session.UninstallAsync();
-        return await PrintAsync(parse, $"the schema {ElectionSql.Schema} is removed");
+        return CommandOutput.Done(parse, $"the schema {ElectionSql.Schema} is removed");
     }
 
     private static async Task<int> StatusAsync(ParseResult parse, ElectionSession session)
@@ -164,7 +152,7 @@ internal static class ElectionCommand
     {
         var name = parse.GetRequiredValue(Service);
         await session.ReelectAsync(name);
-        return await PrintAsync(parse, await session.StatusAsync(name) is [{ Leader: { } leader } one]
+        return CommandOutput.Done(parse, await session.StatusAsync(name) is [{ Leader: { } leader } one]
             ? $"{leader} leads {name} for {Seconds(one.LeftMs)} at most; after that, or once it resigns, anybody may win"
             : $"{name} has no leader: the next candidate to campaign wins");
     }
@@ -178,7 +166,7 @@ internal static class ElectionCommand
         }
 
         await session.ResignAsync(name, candidate, one.Term);
-        return await PrintAsync(parse, $"{candidate} resigned from {name}; the next candidate to campaign begins term {one.Term + 1}");
+        return CommandOutput.Done(parse, $"{candidate} resigned from {name}; the next candidate to campaign begins term {one.Term + 1}");
     }
 
     private static string Remark(ServiceLease one) => (one.Anew, one.Closing && one.Leader is not null) switch

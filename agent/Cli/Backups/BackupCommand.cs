@@ -2,6 +2,7 @@ using System.CommandLine;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
@@ -13,74 +14,71 @@ internal static class BackupCommand
         Description = "Member whose data is copied, or compared; default: a follower", HelpName = "NODE",
     };
 
-    private static readonly Option<bool> NoWait = new("--no-wait") { Description = "Return when the copy has begun" };
+    private static readonly WaitOptions ForCopy = new("the copy is complete", byDefault: true);
+    private static readonly WaitOptions ForProof = new("the proof has ended; exit code 1 if it fails", byDefault: false);
 
     private static readonly Option<bool> Queue = new("--queue")
     {
         Description = "If the member is making a base copy or a proof, wait for its end instead of exiting with 4",
     };
 
-    private delegate Command Asking(Command command, Func<ParseResult, ClusterClient, CancellationToken, Task<int>> run);
-
-    public static Command Build()
+    public static Command Build(bool inSandbox) => new("backup", "Makes, lists and verifies backups, and finds a transaction to undo")
     {
-        var command = Build((command, run) => command.Client(run));
-        command.Subcommands.Add(FindCommand.Build());
-        command.Subcommands.Add(Key());
-        return command;
-    }
-
-    /// <summary><c>./sandbox backup</c>: the same for the sandbox at <c>--base-ip</c>.</summary>
-    public static Command BuildForSandbox()
-    {
-        var backup = Build((command, run) => command.Client(NodeAddresses.OfSandbox, run));
-        backup.Subcommands.Add(FindCommand.BuildForSandbox());
-        return backup;
-    }
-
-    private static Command Build(Asking asking) => new("backup", "Backups of the cluster")
-    {
-        asking(
-            new Command("now", "Makes a base copy now, and waits until it is complete") { Node, NoWait, Queue, ClientOptions.Json },
-            (parse, client, cancellation) => RunOnMemberAsync(
-                parse,
-                client,
-                member => parse.GetValue(NoWait)
-                    ? client.AskAsync(new BackupRequest(0, member.Id), cancellation)
-                    : AwaitedCopy.MakeAsync(client, member, parse.InvocationConfiguration.Error, cancellation),
-                cancellation)),
-        asking(
-            new Command("verify", "Restores the newest backup beside a follower and compares all tables; returns when it has begun")
-            {
-                Node, Queue, ClientOptions.Json,
-            },
-            (parse, client, cancellation) => RunOnMemberAsync(
-                parse, client, member => client.AskAsync(new VerifyBackupsRequest(0, member.Id), cancellation), cancellation)),
-        asking(
-            new Command("list", "Lists the base copies, and the moments that can be restored") { ClientOptions.Json },
-            async (parse, client, cancellation) =>
-            {
-                var view = await client.ViewAsync(cancellation);
-                var asked = view.Leader ?? view.Self;
-                var answer = await client.AskAsync(new ListBackupsRequest(0, asked), cancellation);
-                if (parse.GetValue(ClientOptions.Json) || answer.Backups is not { } backups)
-                {
-                    return await OperatorCall.PrintAsync(parse, answer);
-                }
-
-                Print(parse.InvocationConfiguration.Output, backups);
-                return ExitCodes.Ok;
-            }),
+        new Command("list", "Lists the base copies, and the moments that can be restored") { ClientOptions.Json }.Client(ListAsync),
+        inSandbox ? FindCommand.BuildForSandbox() : FindCommand.Build(),
+        ForCopy.AddTo(OnMember("now", "Makes a base copy now")).Client(CopyAsync),
+        ForProof.AddTo(OnMember("verify", "Restores the newest backup beside a follower and compares all tables")).Client(VerifyAsync),
+        Key(),
     };
 
-    private static async Task<int> RunOnMemberAsync(
+    private static Command OnMember(string name, string description) => new(name, description) { Node, Queue, ClientOptions.Json };
+
+    private static async Task<int> ListAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var view = await client.ViewAsync(cancellation);
+        var answer = await client.AskAsync(new ListBackupsRequest(0, view.Leader ?? view.Self), cancellation);
+        if (parse.GetValue(ClientOptions.Json) || answer.Backups is not { } backups)
+        {
+            return await OperatorCall.PrintAsync(parse, answer);
+        }
+
+        Print(parse.InvocationConfiguration.Output, backups);
+        return ExitCodes.Ok;
+    }
+
+    private static async Task<int> CopyAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        return await OperatorCall.PrintAsync(parse, await RunOnMemberAsync(parse, client, AskAsync, cancellation));
+
+        Task<OperatorAnswer> AskAsync(MemberView member) => ForCopy.Waits(parse)
+            ? new AwaitedBackup(client, member, parse.InvocationConfiguration.Error, cancellation).CopyAsync()
+            : client.AskAsync(new BackupRequest(0, member.Id), cancellation);
+    }
+
+    private static async Task<int> VerifyAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var answer = await RunOnMemberAsync(parse, client, AskAsync, cancellation);
+        var code = await OperatorCall.PrintAsync(parse, answer);
+        if (answer.Backups?.Proof is not { } proof)
+        {
+            return code;
+        }
+
+        Print(CommandOutput.Messages(parse), proof);
+        return proof.Holds ? ExitCodes.Ok : ExitCodes.Error;
+
+        Task<OperatorAnswer> AskAsync(MemberView member) => ForProof.Waits(parse)
+            ? new AwaitedBackup(client, member, parse.InvocationConfiguration.Error, cancellation).ProveAsync()
+            : client.AskAsync(new VerifyBackupsRequest(0, member.Id), cancellation);
+    }
+
+    private static async Task<OperatorAnswer> RunOnMemberAsync(
         ParseResult parse, ClusterClient client, Func<MemberView, Task<OperatorAnswer>> work, CancellationToken cancellation)
     {
         var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
-        var answer = parse.GetValue(Queue)
+        return parse.GetValue(Queue)
             ? await QueuedWork.RunAsync(client, member, () => work(member), parse.InvocationConfiguration.Error, cancellation)
             : await work(member);
-        return await OperatorCall.PrintAsync(parse, answer);
     }
 
     /// <summary>

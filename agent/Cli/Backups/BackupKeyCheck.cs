@@ -11,7 +11,10 @@ internal static class BackupKeyCheck
     public static Command Build()
     {
         var file = new Argument<string>("FILE") { Description = "Your copy of the backup key, from outside of the cluster" };
-        var command = new Command("check", "Checks that your copy of the backup key decrypts the backups, and records the check") { file };
+        var command = new Command("check", "Checks that your copy of the backup key decrypts the backups, and records the check")
+        {
+            file, ClientOptions.Json,
+        };
         return command.Client(async (parse, client, cancellation) =>
         {
             BackupKeys keys;
@@ -50,16 +53,10 @@ internal static class BackupKeyCheck
         });
     }
 
-    private static async Task<int> PrintAsync(ParseResult parse, string key, bool isKey)
+    private static Task<int> PrintAsync(ParseResult parse, string key, bool isKey)
     {
-        var configuration = parse.InvocationConfiguration;
-        if (isKey)
-        {
-            await configuration.Output.WriteLineAsync($"the file has the backup key {key}, which encrypts the backups now");
-            return ExitCodes.Ok;
-        }
-
-        await configuration.Error.WriteLineAsync($"mysqlha: the file does not have the backup key {key}, which encrypts the backups now");
-        return ExitCodes.Refused;
+        var text = $"the file {(isKey ? "has" : "does not have")} the backup key {key}, which encrypts the backups now";
+        var outcome = isKey ? OperatorOutcome.Done : OperatorOutcome.Refused;
+        return OperatorCall.PrintAsync(parse, new OperatorAnswer(outcome, new Reason("backups", text)));
     }
 }

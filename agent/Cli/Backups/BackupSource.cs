@@ -15,7 +15,7 @@ internal sealed class BackupSource : IAsyncDisposable
     public static readonly Option<string?> From = Place("--from");
 
     /// <summary>For commands whose --from is a time.</summary>
-    public static readonly Option<string?> Backups = Place("--backups");
+    public static readonly Option<string?> Backups = Place();
 
     private static readonly Option<string?> Key = new("--key")
     {
@@ -68,7 +68,7 @@ internal sealed class BackupSource : IAsyncDisposable
             var isFolder = result.GetValue(place) is { } from && !BackupAddress.MeansBucket(from);
             foreach (var only in isFolder ? (Option<string?>[])[Endpoint, Region, Credentials] : [])
             {
-                Check(result, only, _ => $"applies only to a bucket, but {place.Name} is a folder");
+                Check(result, only, _ => $"applies only to a bucket, but {result.TypedName(place)} is a folder");
             }
         });
     }
@@ -80,7 +80,7 @@ internal sealed class BackupSource : IAsyncDisposable
     public static IEnumerable<string> Given(ParseResult parse) =>
         from given in parse.CommandResult.Children.OfType<OptionResult>()
         from token in given.Option.ValueType == typeof(bool) ? [] : given.Tokens
-        from word in (string[])[given.Option.Name, token.Value]
+        from word in (string[])[parse.CommandResult.TypedName(given.Option), token.Value]
         select word;
 
     /// <summary>Throws <see cref="ClientException"/>, and the exceptions for backups that cannot be read.</summary>
@@ -140,7 +140,7 @@ internal sealed class BackupSource : IAsyncDisposable
     {
         if (result.GetResult(option) is not null && result.GetValue(option) is { } text && wrong(text) is { } why)
         {
-            result.AddError($"{option.Name}: '{PlainText.OneLine(text)}' {why}");
+            result.AddError($"{result.TypedName(option)}: '{PlainText.OneLine(text)}' {why}");
         }
     }
 
@@ -160,23 +160,32 @@ internal sealed class BackupSource : IAsyncDisposable
     private static BackupAddress AddressOf(string text) =>
         BackupAddress.Parse(text.Contains("://", StringComparison.Ordinal) || text.Length == 0 ? text : Path.GetFullPath(text));
 
-    private static Option<string?> Place(string name) => new(name)
+    private static Option<string?> Place(params string[] olderNames) => new("--backups", olderNames)
     {
         Description = "Where the backups are: s3://BUCKET/PREFIX, or a folder. Default: 'backup.to' of this machine's agent",
         HelpName = "ADDRESS",
     };
 
-    private static BackupSettings Own(ParseResult parse, ClusterView? view) =>
-        view?.Member(view.Self)?.Address.Host is { } host
-            && SandboxPlace.With(host, SandboxPlace.DefaultHome()).FirstOrDefault() is { } sandbox
-            ? new BackupSettings(
-                AddressOf(sandbox.Settings?.Backup ?? throw new ClientException(
-                    ExitCodes.Refused, $"the sandbox at {sandbox.BaseIp} has no backups: enable them with 'up --backup FOLDER'")),
-                sandbox.BackupKeyFile)
-            : (NodeAddresses.File is { } file ? KnownNodes.BackupOf(file) : null) ?? throw new ClientException(
-                ExitCodes.Usage,
-                "no agent with backups is configured on this machine; pass "
-                + $"{(parse.CommandResult.Command.Options.Contains(From) ? From : Backups).Name} ADDRESS and --key FILE");
+    /// <summary>The backups of the sandbox that the command addresses, or of this machine's agent.</summary>
+    private static BackupSettings Own(ParseResult parse, ClusterView? view)
+    {
+        var sandbox = SandboxTarget.Of(parse);
+        if (sandbox is null && view?.Member(view.Self)?.Address.Host is { } host)
+        {
+            sandbox = SandboxPlace.With(host, SandboxPlace.DefaultHome()).FirstOrDefault();
+        }
+
+        if (sandbox is not null)
+        {
+            var folder = sandbox.Settings?.Backup ?? throw new ClientException(
+                ExitCodes.Refused, $"the sandbox at {sandbox.BaseIp} has no backups: enable them with 'up --backup FOLDER'");
+            return new BackupSettings(AddressOf(folder), sandbox.BackupKeyFile);
+        }
+
+        var ofAgent = NodeAddresses.File is { } file ? KnownNodes.BackupOf(file) : null;
+        return ofAgent ?? throw new ClientException(
+            ExitCodes.Usage, "no agent with backups is configured on this machine; pass --backups ADDRESS and --key FILE");
+    }
 
     /// <summary>Returns the place of the named cluster, of the running one, or of the only one that has backups there.</summary>
     private static string Choose(BackupAddress address, List<string> places, string? named, string? running)

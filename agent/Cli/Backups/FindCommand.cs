@@ -5,18 +5,22 @@ using MySqlHa.Backups;
 using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
 /// <summary><c>mysqlha backup find</c>: lists archived transactions. It needs no node.</summary>
 internal static class FindCommand
 {
-    private static readonly Option<string?> From = new("--from")
+    private static readonly Option<string?> Since = new("--since", "--from")
     {
-        Description = "First moment, like '2026-03-01 14:15 UTC' or '10m ago'. Default: an hour before --to", HelpName = "TIME",
+        Description = "First moment, like '2026-03-01 14:15 UTC' or '10m ago'. Default: an hour before --until", HelpName = "TIME",
     };
 
-    private static readonly Option<string?> To = new("--to") { Description = "Last moment. Default: now", HelpName = "TIME" };
+    private static readonly Option<string?> Until = new("--until", "--to")
+    {
+        Description = "Last moment. Default: now", HelpName = "TIME",
+    };
 
     private static readonly Option<string?> Table = new("--table")
     {
@@ -32,13 +36,15 @@ internal static class FindCommand
     }
 
     public static Command BuildForSandbox() => Bare().Client(
-        NodeAddresses.OfSandbox, async (parse, client, cancellation) =>
-            await RunAsync(parse, await client.ViewAsync(cancellation), cancellation));
+        async (parse, client, cancellation) => await RunAsync(parse, await client.ViewAsync(cancellation), cancellation));
 
     private static Command Bare()
     {
-        var command = new Command("find", "Lists archived transactions with their tables and rows") { From, To, Table, ClientOptions.Json };
-        command.Validators.Add(result => Array.ForEach([From, To], option => BackupSource.Check(result, option, text =>
+        var command = new Command("find", "Lists archived transactions with their tables and rows, and the GTID for 'undo'")
+        {
+            Since, Until, Table, ClientOptions.Json,
+        };
+        command.Validators.Add(result => Array.ForEach([Since, Until], option => BackupSource.Check(result, option, text =>
             TimeOf(text) is not null ? null
             : $"{(TypedTime.LacksOffset(text) ? "lacks its offset from UTC" : "is not a time")}; allowed: {TypedTime.Allowed}")));
         return command;
@@ -53,12 +59,13 @@ internal static class FindCommand
     {
         var (output, error, isJson) =
             (parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error, parse.GetValue(ClientOptions.Json));
-        var (first, to) = (TimeOf(parse.GetValue(From)), TimeOf(parse.GetValue(To)) ?? DateTimeOffset.UtcNow);
+        var (first, to) = (TimeOf(parse.GetValue(Since)), TimeOf(parse.GetValue(Until)) ?? DateTimeOffset.UtcNow);
         var from = first ?? to.ToUniversalTime().AddTicks(-Math.Min(to.UtcTicks, TimeSpan.TicksPerHour));
         if (from > to)
         {
+            var name = parse.CommandResult.TypedName(Since);
             throw new ClientException(
-                ExitCodes.Usage, $"--from: '{parse.GetValue(From)}' is after {RestorePoint.TextOf(to)}; pass an earlier time");
+                ExitCodes.Usage, $"{name}: '{parse.GetValue(Since)}' is after {RestorePoint.TextOf(to)}; pass an earlier time");
         }
 
         await using var source = await BackupSource.OpenAsync(parse, view, cancellation);

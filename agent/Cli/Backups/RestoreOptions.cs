@@ -43,6 +43,9 @@ internal static class RestoreOptions
         RestorePoint.Parse(parse.GetValue(Moment) ?? "latest", parse.GetValue(Before), out _)!;
 
     /// <summary>The mysqld that restores the data. Throws <see cref="ClientException"/> if there is none.</summary>
-    public static string MysqldOf(ParseResult parse) => Path.GetFullPath(parse.GetValue(Mysqld) ?? StartChecks.FindMysqld()
+    public static string MysqldOf(ParseResult parse) => Path.GetFullPath(parse.GetValue(Mysqld) ?? UsualMysqld(parse)
         ?? throw new ClientException(ExitCodes.Usage, "--mysqld: is not given, and there is no mysqld in PATH, /usr/sbin or /usr/libexec"));
+
+    private static string? UsualMysqld(ParseResult parse) =>
+        SandboxTarget.Of(parse) is { } sandbox ? Sandbox.Mysqld.Choose(null, sandbox.Settings) : StartChecks.FindMysqld();
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Model;
@@ -31,12 +32,17 @@ internal static class RestoreSchemaCommand
         Description = "Directory for a temporary server with all data of the backup: empty, or new", HelpName = "DIR", Required = true,
     };
 
-    public static Command Build()
+    public static Command Build(bool inSandbox)
     {
         var command = new Command("restore-schema", Description)
         {
-            Schema, Tables, As, Work, ElectionAccount.User, ElectionAccount.PasswordFile,
+            Schema, Tables, As, ElectionAccount.User, ElectionAccount.PasswordFile, ClientOptions.Json,
         };
+        if (!inSandbox)
+        {
+            command.Options.Add(Work);
+        }
+
         RestoreOptions.AddTo(command);
         command.Validators.Add(result =>
         {
@@ -62,8 +68,11 @@ internal static class RestoreSchemaCommand
 
     private static async Task RestoreAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
-        var output = parse.InvocationConfiguration.Output;
-        var (mysqld, directory) = (RestoreOptions.MysqldOf(parse), Path.GetFullPath(parse.GetValue(Work)!));
+        var output = CommandOutput.Messages(parse);
+        var mysqld = RestoreOptions.MysqldOf(parse);
+        var directory = SandboxTarget.Of(parse) is { } sandbox
+            ? Path.Combine(sandbox.Directory, "restore")
+            : Path.GetFullPath(parse.GetValue(Work)!);
         RestoreRun.RequireEmpty(directory);
         var schema = parse.GetRequiredValue(Schema);
         var order = new SchemaOrder(schema, [.. (parse.GetValue(Tables) ?? []).Distinct()], NewName(schema, parse.GetValue(As)));
@@ -85,6 +94,13 @@ internal static class RestoreSchemaCommand
         await output.WriteLineAsync(FormattableString.Invariant(
             $"The cluster has the schema {Quoted.Of(order.As)} now. Its tables, {tables} in all, are the same as in the backup."));
         restore.Notes.ForEach(output.WriteLine);
+        CommandOutput.PrintIfJson(parse, new JsonObject
+        {
+            ["outcome"] = "done",
+            ["schema"] = order.As,
+            ["tables"] = tables,
+            ["notes"] = CommandOutput.ArrayOf(restore.Notes),
+        });
 
         async Task CopyAsync(ServerAccess server) => tables = await restore.RunAsync(server, cancellation);
     }

@@ -37,7 +37,7 @@ internal static class DrillCommand
 
     private static readonly Option<bool> Sessions = new("--sessions")
     {
-        Description = "Write through the session proxies with 64 connections that never retry, and compare every answer with the rows",
+        Description = "Write through port 6450 with 64 connections that never retry, and compare every answer with the rows",
     };
 
     private static readonly Option<int> Repeat = new("--repeat")
@@ -57,12 +57,7 @@ internal static class DrillCommand
         });
     }
 
-    public static Command Build() => Bare().Client(RunAsync);
-
-    /// <summary><c>./sandbox drill</c>: the same for the sandbox at <c>--base-ip</c>.</summary>
-    public static Command BuildForSandbox() => Bare().Client(NodeAddresses.OfSandbox, RunAsync);
-
-    private static Command Bare()
+    public static Command Build()
     {
         var command = new Command("drill", Description)
         {
@@ -75,7 +70,7 @@ internal static class DrillCommand
                 result.AddError("--user and --password-file must be used together");
             }
         });
-        return command;
+        return command.Client(RunAsync);
     }
 
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient cluster, CancellationToken cancellation)
@@ -151,7 +146,7 @@ internal static class DrillCommand
                 ? $"This kills mysqld on {DrillRun.Name(leader)}, which leads. Its clients lose their connections, and nobody can commit"
                     + " until another node leads."
                 : $"This makes {DrillRun.Name(leader)} hand over to another node. Its clients lose their connections once.",
-            what.Replace(". Nothing was changed", ".", StringComparison.Ordinal),
+            $"Result of a dry run: {what}.",
             .. parse.GetValue(Sessions) ? ["Clients of the session proxy keep their connections."] : Array.Empty<string>(),
             .. parse.GetValue(Repeat) is > 1 and var rounds ? [$"This is done {rounds} times, to each new leader."] : Array.Empty<string>(),
         ],

@@ -9,7 +9,7 @@ internal static class SwitchoverCommand
     public static Command Build()
     {
         var next = ClientOptions.Next();
-        const string Description = "Makes another node leader without losing an acknowledged commit; clients reconnect once";
+        const string Description = "Makes another node leader without losing an acknowledged commit; clients of port 6450 stay connected";
         var dryRun = new Option<bool>("--dry-run") { Description = "Only report whether it is possible now, and what prevents it" };
         var at = new Option<string?>("--at")
         {
@@ -36,9 +36,9 @@ internal static class SwitchoverCommand
             }
 
             if ((result.GetValue(cancel) || result.GetValue(dryRun) || result.GetValue(at) is not null)
-                && (result.GetValue(BusyClientOptions.Force) || result.GetValue(BusyClientOptions.Wait) is not null))
+                && BusyClientOptions.AreGiven(result))
             {
-                result.AddError("--wait and --force are for a switchover that begins now");
+                result.AddError("--grace and --force are for a switchover that begins now");
             }
 
             if (result.GetValue(at) is { } text && Appointment(text, out var why) is null)

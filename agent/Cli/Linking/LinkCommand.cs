@@ -3,6 +3,7 @@ using System.CommandLine.Invocation;
 using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 using static System.FormattableString;
 
 namespace MySqlHa.Cli;
@@ -15,29 +16,37 @@ internal static class LinkCommand
         Description = "Copy this server into the new sandbox and follow it, as 'link start' does", HelpName = "USER@HOST[:PORT]",
     };
 
-    private delegate Command Connect(Command command, Func<ParseResult, ClusterClient, CancellationToken, Task<int>> run);
+    private static readonly WaitOptions ForCopy = new("the copy is complete and the cluster follows the source", byDefault: false);
 
-    public static Command Build() => Build((command, run) => command.Client(run));
+    /// <summary>How long a node may still show the link as it was before a request.</summary>
+    private static readonly TimeSpan ViewDelay = TimeSpan.FromSeconds(3);
 
-    /// <summary>Adds <c>./sandbox link</c> and <c>./sandbox up --link-from</c>.</summary>
-    public static void AddTo(Command sandbox)
+    /// <summary>Adds <c>--link-from</c> to <c>./sandbox up</c>.</summary>
+    public static void AddToUp(Command sandbox)
     {
-        sandbox.Subcommands.Add(Build((command, run) => command.Client(NodeAddresses.OfSandbox, run)));
         var up = sandbox.Subcommands.Single(c => c.Name == "up");
         var start = (AsynchronousCommandLineAction)up.Action!;
         Array.ForEach([From, LinkOptions.PasswordFile, LinkOptions.Ca], up.Options.Add);
+        up.Validators.Add(result =>
+        {
+            if (result.GetValue(From) is not null && result.GetValue(SandboxCommand.ForCluster.NoWait))
+            {
+                result.AddError("--link-from needs a running cluster: leave --no-wait out");
+            }
+        });
         up.SetAction(async (parse, cancellation) =>
         {
             try
             {
                 var request = parse.GetValue(From) is { } from ? LinkOptions.Request(parse, LinkAction.Start, from) : null;
-                if (await start.InvokeAsync(parse, cancellation) is var code && (code != ExitCodes.Ok || request is null))
+                var code = await start.InvokeAsync(parse, cancellation);
+                if (code != ExitCodes.Ok || request is null)
                 {
                     return code;
                 }
 
-                var addresses = NodeAddresses.OfSandbox(parse, []);
-                using var client = new ClusterClient(addresses, Credentials.Find(null, null, null, plain: false, addresses));
+                parse.InvocationConfiguration.Output = SandboxCommand.Messages(parse);
+                using var client = await SandboxTarget.ConnectAsync(parse, SandboxTarget.Of(parse)!, cancellation);
                 return (await client.ViewAsync(cancellation)).Link is null ? await AskAsync(parse, client, request, cancellation)
                     : await StatusAsync(parse, client, cancellation);
             }
@@ -69,14 +78,13 @@ internal static class LinkCommand
         string Share(double share) => share >= 1 ? "all rows" : Invariant($"about {share * 100:0} % of the rows{left}");
     }
 
-    private static Command Build(Connect connect)
+    public static Command Build()
     {
         var source = new Argument<string?>("USER@HOST[:PORT]")
         {
             Description = "An administrator of the source, such as the master user of RDS", Arity = ArgumentArity.ZeroOrOne,
         };
         var transaction = new Argument<string>("TRANSACTION") { Description = "As 'link status' names it" };
-        var again = new Option<bool>("--again") { Description = "Drop the cluster's copy, and copy the linked source again" };
         var noWayBack = new Option<bool>("--no-way-back") { Description = "Do not let the source follow the cluster afterwards" };
         var unverified = new Option<bool>("--unverified") { Description = "Do not wait for a clean comparison" };
         var abandon = new Option<bool>("--abandon")
@@ -88,16 +96,9 @@ internal static class LinkCommand
             Asking(
                 new("check", "Names what is in the way of a link; only reads") { source, LinkOptions.PasswordFile, LinkOptions.Ca },
                 parse => LinkOptions.Request(parse, LinkAction.Check, parse.GetValue(source))),
-            Asking(
-                new("start", "Makes the empty cluster read-only, copies the source into it, and follows the source")
-                {
-                    source, LinkOptions.PasswordFile, LinkOptions.Ca, again,
-                },
-                parse => !parse.GetValue(again) ? LinkOptions.Request(parse, LinkAction.Start, parse.GetValue(source))
-                    : parse.GetValue(source) is null ? new LinkRequest(0, LinkAction.Recopy)
-                    : throw new ClientException(ExitCodes.Usage, "--again copies the source that is linked; name none")),
-            connect(new("status", "Shows progress, lag, the comparison, and what a switch would wait for") { ClientOptions.Json },
-                StatusAsync),
+            Start(source),
+            new Command("status", "Shows progress, lag, the comparison, and what a switch would wait for") { ClientOptions.Json }
+                .Client(StatusAsync),
             Asking(
                 new("switch", "Locks the source's accounts and moves the writes to the cluster") { noWayBack },
                 parse => new LinkRequest(0, LinkAction.Switch, Force: parse.GetValue(noWayBack))),
@@ -115,13 +116,54 @@ internal static class LinkCommand
                     : null),
         };
 
-        Command Asking(Command command, Func<ParseResult, LinkRequest?> requestOf)
+        static Command Asking(Command command, Func<ParseResult, LinkRequest?> requestOf)
         {
             command.Options.Add(ClientOptions.Json);
-            return connect(command, async (parse, client, cancellation) =>
+            return command.Client(async (parse, client, cancellation) =>
                 requestOf(parse) is { } request ? await AskAsync(parse, client, request, cancellation) : ExitCodes.Refused);
         }
     }
+
+    private static Command Start(Argument<string?> source)
+    {
+        var again = new Option<bool>("--again") { Description = "Drop the cluster's copy, and copy the linked source again" };
+        var command = new Command("start", "Makes the empty cluster read-only, copies the source into it, and follows the source")
+        {
+            source, LinkOptions.PasswordFile, LinkOptions.Ca, again, ClientOptions.Json, ProgressWait.Timeout,
+        };
+        return ForCopy.AddTo(command).Client(async (parse, client, cancellation) =>
+        {
+            if (parse.GetValue(again) && parse.GetValue(source) is not null)
+            {
+                throw new ClientException(ExitCodes.Usage, "--again copies the source that is linked; name none");
+            }
+
+            var request = parse.GetValue(again)
+                ? new LinkRequest(0, LinkAction.Recopy)
+                : LinkOptions.Request(parse, LinkAction.Start, parse.GetValue(source));
+            var code = await AskAsync(parse, client, request, cancellation);
+            if (code != ExitCodes.Ok || !ForCopy.Waits(parse))
+            {
+                return code;
+            }
+
+            if (request.Action == LinkAction.Recopy)
+            {
+                await Task.Delay(ViewDelay, cancellation);
+            }
+
+            return await ProgressWait.RunAsync(parse, client, CopyState, cancellation);
+        });
+    }
+
+    private static WorkState CopyState(ClusterView view) => view.Link switch
+    {
+        null => new WorkState("there is no link"),
+        { Phase: not (LinkPhase.Starting or LinkPhase.Copying) } link => new WorkState(link.Summary, IsDone: true),
+        { Problem: { } problem } => new WorkState(problem),
+        _ when ViewText.Leader(view) is null => new WorkState("there is no leader"),
+        var link => new WorkState(Invariant($"copied about {(link.Copied ?? 0) * 100:0} % of the rows"), IsAdvancing: true),
+    };
 
     private static async Task<int> AskAsync(ParseResult parse, ClusterClient client, LinkRequest request, CancellationToken cancellation)
     {

@@ -1,27 +1,25 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
 /// <summary>
-/// <c>mysqlha add ADDRESS</c>: adds a node and waits until it follows, or changes whether a member votes. The timeout starts again whenever
-/// the node makes progress, because a clone can take any time.
+/// <c>mysqlha add ADDRESS</c>: adds a node and waits until it follows, or changes whether a member votes.
 /// </summary>
 internal static class AddCommand
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
     private static readonly Option<bool> Voter = new("--voter")
     {
         Description = "The node votes. If there are enough voters, it takes the vote of one that was not requested as voter",
     };
 
     private static readonly Option<bool> Follower = new("--follower") { Description = "The node replicates but does not vote" };
-    private static readonly Option<bool> NoWait = new("--no-wait") { Description = "Do not wait for the node to follow or vote" };
+    private static readonly WaitOptions Waiting = new("the node follows, and votes as requested", byDefault: true);
 
     public static Command Build()
     {
@@ -29,22 +27,9 @@ internal static class AddCommand
         {
             Description = "IP address or name of the new node, with its ring port if not 9638; or a member, to change whether it votes",
         };
-        var timeout = new Option<string>("--timeout")
-        {
-            Description = "How long to wait without progress, like 30s or 5m",
-            HelpName = "DURATION",
-            DefaultValueFactory = _ => "60s",
-        };
-        timeout.Validators.Add(result =>
-        {
-            if (!Times.TryParse(result.GetValueOrDefault<string>(), out _))
-            {
-                result.AddError($"--timeout: '{result.GetValueOrDefault<string>()}' is not a duration; allowed: 30, 30s, 5m");
-            }
-        });
         var command = new Command("add", "Adds a node to the cluster, or changes whether a member votes")
         {
-            node, Voter, Follower, NoWait, timeout,
+            node, Voter, Follower, ProgressWait.Timeout,
         };
         command.Validators.Add(result =>
         {
@@ -54,13 +39,14 @@ internal static class AddCommand
             }
         });
         command.Options.Add(ClientOptions.Json);
-        return command.Client(async (parse, client, cancellation) =>
+        return Waiting.AddTo(command).Client(async (parse, client, cancellation) =>
         {
             var request = await RequestAsync(parse, await client.ViewAsync(cancellation), parse.GetRequiredValue(node), cancellation);
             var answer = await client.AskAsync(request, cancellation);
             var code = await OperatorCall.PrintAsync(parse, answer);
-            _ = Times.TryParse(parse.GetValue(timeout), out var limit);
-            return code != ExitCodes.Ok || parse.GetValue(NoWait) ? code : await WaitAsync(parse, client, request, limit, cancellation);
+            return code == ExitCodes.Ok && Waiting.Waits(parse)
+                ? await ProgressWait.RunAsync(parse, client, view => StateOf(view, request), cancellation)
+                : code;
         });
     }
 
@@ -108,57 +94,19 @@ internal static class AddCommand
         }
     }
 
-    private static async Task<int> WaitAsync(
-        ParseResult parse, ClusterClient client, OperatorRequest request, TimeSpan limit, CancellationToken cancellation)
+    private static WorkState StateOf(ClusterView view, OperatorRequest request)
     {
-        var quiet = parse.GetValue(ClientOptions.Json);
-        var (output, error) = (parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error);
-        var (since, last) = (Environment.TickCount64, "");
-        while (true)
+        var member = view.Members.FirstOrDefault(m => request switch
         {
-            var (name, waits) = await PollAsync(client, request, cancellation);
-            if (waits is null)
-            {
-                await (quiet ? error : output).WriteLineAsync($"{name} is ready");
-                return ExitCodes.Ok;
-            }
-
-            if (waits != last)
-            {
-                (last, since) = (waits, Environment.TickCount64);
-                await (quiet ? error : output).WriteLineAsync($"  {waits}");
-            }
-
-            if (Environment.TickCount64 - since >= limit.TotalMilliseconds)
-            {
-                var seconds = limit.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
-                await error.WriteLineAsync($"mysqlha: {name} made no progress for {seconds} s: {waits}; the cluster keeps trying");
-                return ExitCodes.Unknown;
-            }
-
-            await Task.Delay(Pause, cancellation);
-        }
+            AddRequest add => m.Address.Host == add.Host && m.Address.RingPort == add.Port && m.Standing != MemberStanding.Removed,
+            VotingRequest vote => m.Id == vote.Node,
+            _ => false,
+        });
+        return member is null ? new WorkState("the node is not listed yet") : StateOf(view, member, request);
     }
 
-    private static async Task<(string Name, string? Waits)> PollAsync(
-        ClusterClient client, OperatorRequest request, CancellationToken cancellation)
-    {
-        try
-        {
-            var view = await client.ViewAsync(cancellation);
-            var member = view.Members.FirstOrDefault(m => request switch
-            {
-                AddRequest add => m.Address.Host == add.Host && m.Address.RingPort == add.Port && m.Standing != MemberStanding.Removed,
-                VotingRequest vote => m.Id == vote.Node,
-                _ => false,
-            });
-            return member is null ? ("the node", "the node is not listed yet") : (member.Name, WaitReason(view, member, request));
-        }
-        catch (ClientException e)
-        {
-            return ("the node", PlainText.OneLine(e.Message));
-        }
-    }
+    internal static WorkState StateOf(ClusterView view, MemberView member, OperatorRequest request) =>
+        WaitReason(view, member, request) is { } reason ? new WorkState(reason) : new WorkState($"{member.Name} is ready", IsDone: true);
 
     /// <summary>Returns what the command is waiting for; null: nothing.</summary>
     internal static string? WaitReason(ClusterView view, MemberView member, OperatorRequest request)
@@ -175,6 +123,6 @@ internal static class AddCommand
             : null;
     }
 
-    private static string Reasons(ClusterView view) => string.Concat(view.Reasons
+    internal static string Reasons(ClusterView view) => string.Concat(view.Reasons
         .Where(r => r.Code is "voters-wait" or "leaving-waits" or "joining").Select(r => "; " + r.Text));
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
@@ -15,10 +16,10 @@ internal static class AdoptCheckCommand
         var user = Name("--user", "An administrator's account on that server", "root");
         var client = Name("--client-user", "The client-user setting of the future cluster", "app");
         const string Description = "Lists what would not work if a cluster adopted the data of a running server; changes nothing";
-        var command = new Command("adopt-check", Description) { socket, user, ElectionAccount.PasswordFile, client };
+        var command = new Command("adopt-check", Description) { socket, user, ElectionAccount.PasswordFile, client, ClientOptions.Json };
         command.SetAction(async parse =>
         {
-            var (output, error) = (parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error);
+            var error = parse.InvocationConfiguration.Error;
             string password;
             try
             {
@@ -44,19 +45,25 @@ internal static class AdoptCheckCommand
                 return ExitCodes.Error;
             }
 
-            return await PrintAsync(outcome.OrThrow(), output);
+            return Print(parse, outcome.OrThrow());
         });
         return command;
     }
 
-    private static async Task<int> PrintAsync(AdoptionCheck check, TextWriter output)
+    private static int Print(ParseResult parse, AdoptionCheck check)
     {
-        foreach (var line in check.Problems.Select(p => $"refused: {p}").Concat(check.Notes.Select(n => $"note: {n}")))
+        string[] lines =
+        [
+            .. check.Problems.Select(problem => $"refused: {problem}"),
+            .. check.Notes.Select(note => $"note: {note}"),
+            $"The data {(check.Problems.IsEmpty ? "can" : "cannot")} be adopted as it is. Nothing was changed.",
+        ];
+        CommandOutput.Print(parse, string.Join('\n', lines.Select(PlainText.OneLine)), new JsonObject
         {
-            await output.WriteLineAsync(PlainText.OneLine(line));
-        }
-
-        await output.WriteLineAsync($"The data {(check.Problems.IsEmpty ? "can" : "cannot")} be adopted as it is. Nothing was changed.");
+            ["outcome"] = check.Problems.IsEmpty ? "possible" : "refused",
+            ["problems"] = CommandOutput.ArrayOf(check.Problems),
+            ["notes"] = CommandOutput.ArrayOf(check.Notes),
+        });
         return check.Problems.IsEmpty ? ExitCodes.Ok : ExitCodes.Refused;
     }
 

@@ -7,6 +7,7 @@ using System.Text;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 using MySqlHa.Sessions;
 
 namespace MySqlHa.Cli;
@@ -31,7 +32,7 @@ internal static class ProxyCommand
         HelpName = "FILE",
     };
 
-    private static readonly Option<string> Wait = new("--wait")
+    private static readonly Option<string> Wait = new("--leader-timeout", "--wait")
     {
         Description = "How long a command waits for a leader",
         HelpName = "TIME",
@@ -58,7 +59,7 @@ internal static class ProxyCommand
 
     public static Command Build()
     {
-        var command = new Command("proxy", "Runs a proxy whose clients keep their connections through switchovers and crashes")
+        var command = new Command("proxy", "Runs the proxy of port 6450 beside an application, so that connections survive a lost node")
         {
             ClientOptions.Address, ClientOptions.Authority, ClientOptions.TokenFile, Listen, Socket, Certificate, Wait, MostClients,
             Replace, Data,
@@ -102,14 +103,21 @@ internal static class ProxyCommand
     private static SessionProxyOptions OptionsOf(ParseResult parse)
     {
         ClientException Invalid<T>(Option<T> option, string allowed) =>
-            new(ExitCodes.Usage, $"{option.Name} '{parse.GetValue(option)}' is not valid; allowed: {allowed}");
+            new(ExitCodes.Usage, $"{parse.CommandResult.TypedName(option)} '{parse.GetValue(option)}' is not valid; allowed: {allowed}");
 
         var listen = PeerAddress.TryParse(parse.GetRequiredValue(Listen), ProxySettings.SessionsPort, out var at)
             && ValueText.TryHttpAddress(at!.Host, out var ip)
                 ? new IPEndPoint(IPAddress.Parse(ip), at.Port)
                 : throw Invalid(Listen, "an IP address of this machine with an optional port, like 127.0.0.1:6450");
-        var (addresses, certificate) =
-            (NodeAddresses.Of(parse.GetValue(ClientOptions.Address) ?? []), CertificateIn(parse.GetValue(Certificate)));
+        var sandbox = SandboxTarget.Of(parse);
+        var addresses = sandbox is null
+            ? NodeAddresses.Of(parse.GetValue(ClientOptions.Address) ?? [])
+            : SandboxTarget.Addresses(parse, sandbox);
+        ClientAccess FindAccess() => sandbox is null
+            ? Credentials.Find(parse.GetValue(ClientOptions.TokenFile), parse.GetValue(ClientOptions.Authority), null, false, addresses)
+            : SandboxTarget.Access(parse, sandbox);
+
+        var certificate = CertificateIn(parse.GetValue(Certificate));
         var options = new SessionProxyOptions
         {
             Name = $"{Environment.MachineName}/{listen}",
@@ -118,9 +126,7 @@ internal static class ProxyCommand
                 : socket.Length > 0 && Path.GetFullPath(socket) is var path && Encoding.UTF8.GetByteCount(path) <= LongestSocketPath ? path
                 : throw Invalid(Socket, $"a path of at most {LongestSocketPath} bytes"),
             Agents = [.. addresses.Select(a => new DnsEndPoint(a.Host, a.Port))],
-            Access = () =>
-                Credentials.Find(parse.GetValue(ClientOptions.TokenFile), parse.GetValue(ClientOptions.Authority), null, false, addresses)
-                is { Token: { } token } access
+            Access = () => FindAccess() is { Token: { } token } access
                 ? new AgentAccess(token, access.ServerName, access.Tls())
                 : throw new ClientException(
                     ExitCodes.Usage, "a proxy needs a token; make one with 'mysqlha token new --role proxy', and pass --token-file"),

@@ -25,7 +25,7 @@ internal static class StopCommand
         };
         var command = new Command("stop", "Stops the node on this machine, agent and mysqld; if it leads, another node takes over first")
         {
-            config, Confirmation.Yes,
+            config, Confirmation.Yes, ClientOptions.Json,
         };
         // Only this machine's node may answer, because the process ids in the answer are valid only on its own machine.
         return command.Client(
@@ -41,13 +41,11 @@ internal static class StopCommand
     {
         var data = KnownNodes.DataOf(file)
             ?? throw new ClientException(ExitCodes.Usage, $"--config: '{file}' cannot be read, or names no 'data': nothing was stopped");
-        var output = parse.InvocationConfiguration.Output;
         var (view, me) = await SelfAsync(client, cancellation);
         var agent = AgentOf(file, me);
         if (agent is null && MysqldOf(data) is null && !LiveProcess.All().Any(p => p.IsProxyOf(data)))
         {
-            await output.WriteLineAsync("the node is not running");
-            return ExitCodes.Ok;
+            return CommandOutput.Done(parse, "the node is not running");
         }
 
         if (view is not null && me is not null && view.Leader == me.Id && !await HandsOverAsync(parse, client, view, me, cancellation))
@@ -85,8 +83,7 @@ internal static class StopCommand
             throw new ClientException(ExitCodes.Error, "the node's processes belong to another user: run this as that user or as root");
         }
 
-        await output.WriteLineAsync($"{me?.Name ?? "the node"} is stopped: agent and mysqld");
-        return ExitCodes.Ok;
+        return CommandOutput.Done(parse, $"{me?.Name ?? "the node"} is stopped: agent and mysqld");
     }
 
     private static async Task<(ClusterView? View, MemberView? Self)> SelfAsync(ClusterClient client, CancellationToken cancellation)
@@ -109,7 +106,7 @@ internal static class StopCommand
         var answer = await client.AskAsync(new StepDownRequest(view.Epoch), cancellation);
         if (answer.Outcome == OperatorOutcome.Done)
         {
-            await parse.InvocationConfiguration.Output.WriteLineAsync(answer.Reason.Text);
+            await CommandOutput.Messages(parse).WriteLineAsync(answer.Reason.Text);
             return true;
         }
 

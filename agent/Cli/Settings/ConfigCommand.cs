@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
@@ -24,7 +25,7 @@ internal static class ConfigCommand
 
     public static Command Build()
     {
-        var command = new Command("config", "The settings of mysqld for all nodes, and how far each node has applied them")
+        var command = new Command("config", "Shows and changes the settings of mysqld for all nodes")
         {
             BuildShow(), BuildGet(), BuildSet(), BuildUnset(), BuildApply(), ConfigEdit.Build(),
         };
@@ -33,14 +34,14 @@ internal static class ConfigCommand
     }
 
     private static Command BuildShow() =>
-        new Command("show", "The same as 'mysqlha config' alone") { ClientOptions.Json }.Client(ShowAsync);
+        new Command("show", "Shows the settings, and how far each node has applied them") { ClientOptions.Json }.Client(ShowAsync);
 
     private static Command BuildGet()
     {
         var name = new Argument<string>("KEY") { Description = "Name of a setting" };
         return new Command("get", "Prints only the value of one setting, for scripts; exit code 1 if it is not set for all nodes")
         {
-            name,
+            name, ClientOptions.Json,
         }.Client(async (parse, client, cancellation) =>
         {
             var key = Normal(parse.GetRequiredValue(name));
@@ -51,7 +52,7 @@ internal static class ConfigCommand
                 throw new ClientException(ExitCodes.Error, $"{key} is not set for all nodes; set: {there}");
             }
 
-            await parse.InvocationConfiguration.Output.WriteLineAsync(value);
+            CommandOutput.Print(parse, value, new JsonObject { ["name"] = key, ["value"] = value });
             return ExitCodes.Ok;
         });
     }

@@ -34,9 +34,9 @@ internal static partial class ConfigEdit
             var unset = known.Settings.Keys.Where(k => !wanted.ContainsKey(k)).ToImmutableSortedSet(StringComparer.Ordinal);
             if (set.IsEmpty && unset.IsEmpty)
             {
-                await parse.InvocationConfiguration.Output.WriteLineAsync("nothing was changed");
                 Directory.Delete(folder, recursive: true);
-                return ExitCodes.Ok;
+                var unchanged = new OperatorAnswer(OperatorOutcome.Done, new Reason("configuration", "nothing was changed"));
+                return await OperatorCall.PrintAsync(parse, unchanged);
             }
 
             var answer = await client.AskAsync(new ConfigRequest(0, set, unset, known.Version, DryRun: false), cancellation);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
@@ -31,14 +32,16 @@ internal static class RebootCommand
         HelpName = "TIME",
     };
 
+    private static readonly WaitOptions Waiting = BusyClientOptions.Waiting("all machines are back", byDefault: true);
+
     public static Command Build()
     {
         var command = new Command("reboot", "Reboots the machines that need it, one at a time")
         {
-            Rolling, All, DryRun, Cancel, Interrupt, Timeout,
+            Rolling, All, DryRun, Cancel, Interrupt, Timeout, ClientOptions.Json,
         };
         command.Validators.Add(Validate);
-        return BusyClientOptions.With(command).Client(RunAsync);
+        return BusyClientOptions.With(command, Waiting).Client(RunAsync);
     }
 
     private static void Validate(CommandResult result)
@@ -53,10 +56,14 @@ internal static class RebootCommand
             result.AddError($"--timeout: '{text}' is not allowed; allowed: {Timeouts}");
         }
 
-        Option[] starting = [All, DryRun, Interrupt, Timeout, BusyClientOptions.Wait, BusyClientOptions.Force];
+        Option[] starting = [All, DryRun, Interrupt, Timeout, Waiting.Wait];
         if (result.GetValue(Cancel) && starting.FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } other)
         {
             result.AddError($"--cancel cannot be used with {other.Name}; pass only one of them");
+        }
+        else if (result.GetValue(Cancel) && BusyClientOptions.AreGiven(result))
+        {
+            result.AddError("--cancel cannot be used with --grace or --force; pass only one of them");
         }
     }
 
@@ -75,9 +82,9 @@ internal static class RebootCommand
         // The named node will be down for a while, and it may be the only one that this command can reach.
         using var anyNode = client.WithMembers(await client.ViewAsync(cancellation));
         var away = timeout is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : RebootRequest.UsualTimeout;
-        var console = parse.InvocationConfiguration;
-        var watch = new RollingWatch(anyNode, console.Output, console.Error) { PollTimeout = away, QuorumTimeout = away };
-        return await watch.RunAsync(request, cancellation);
+        var error = parse.InvocationConfiguration.Error;
+        var watch = new RollingWatch(anyNode, CommandOutput.Messages(parse), error) { PollTimeout = away, QuorumTimeout = away };
+        return await watch.RunCommandAsync(parse, request, Waiting.Waits(parse), cancellation);
     }
 
     private static long? Milliseconds(string text) =>

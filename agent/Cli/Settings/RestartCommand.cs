@@ -1,13 +1,16 @@
 using System.CommandLine;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
-/// <summary><c>mysqlha restart N</c>, and <c>mysqlha restart --rolling</c>: one mysqld after another, if it needs a restart.</summary>
+/// <summary><c>mysqlha restart-mysqld</c>: restarts one mysqld, or with <c>--rolling</c> each one that needs it.</summary>
 internal static class RestartCommand
 {
-    public static Command Build()
+    private static readonly WaitOptions Waiting = BusyClientOptions.Waiting("each restarted mysqld is back", byDefault: true);
+
+    public static Command Build(string name)
     {
         var node = new Argument<string?>("N")
         {
@@ -31,7 +34,7 @@ internal static class RestartCommand
             Description = "Restart the leader N if no other node can lead; nobody can write until it leads again. "
                 + "Asks for confirmation, unless --yes is given",
         };
-        var command = new Command("restart", "Restarts the mysqld of a follower, or with --rolling every mysqld that needs it")
+        var command = new Command(name, "Restarts the mysqld of a follower, or with --rolling every mysqld that needs it")
         {
             node, rolling, all, dryRun, cancel, interrupt, Confirmation.Yes, ClientOptions.Json,
         };
@@ -40,6 +43,7 @@ internal static class RestartCommand
             if (result.GetValue(node) is null == !result.GetValue(rolling))
             {
                 result.AddError("pass either a member or --rolling");
+                BusyClientOptions.RequireMemberBeforeWait(result, node);
             }
 
             if (!result.GetValue(rolling) && (result.GetValue(all) || result.GetValue(dryRun) || result.GetValue(cancel)))
@@ -62,18 +66,17 @@ internal static class RestartCommand
                 result.AddError("--cancel cannot be used with --all or --dry-run");
             }
 
-            if ((result.GetValue(cancel) || result.GetValue(dryRun))
-                && (result.GetValue(BusyClientOptions.Force) || result.GetValue(BusyClientOptions.Wait) is not null))
+            if ((result.GetValue(cancel) || result.GetValue(dryRun)) && BusyClientOptions.AreGiven(result))
             {
-                result.AddError("--wait and --force cannot be used with --cancel or --dry-run");
+                result.AddError("--grace and --force cannot be used with --cancel or --dry-run");
             }
 
-            if (result.GetValue(rolling) && !result.GetValue(cancel) && result.GetValue(ClientOptions.Json))
+            if (!result.GetValue(rolling) && result.GetValue(Waiting.NoWait))
             {
-                result.AddError("--rolling has no --json: it prints its progress as text; use GET /v1/restart for JSON");
+                result.AddError("--no-wait requires --rolling: the restart of one member is answered within 30 s");
             }
         });
-        return BusyClientOptions.With(command).Client(async (parse, client, cancellation) =>
+        return BusyClientOptions.With(command, Waiting).Client(async (parse, client, cancellation) =>
         {
             if (parse.GetValue(cancel))
             {
@@ -83,9 +86,9 @@ internal static class RestartCommand
             var (wait, force) = (BusyClientOptions.Milliseconds(parse), parse.GetValue(BusyClientOptions.Force));
             if (parse.GetValue(rolling))
             {
-                var output = parse.InvocationConfiguration;
-                var wish = new RollingRequest(0, parse.GetValue(all), parse.GetValue(dryRun), wait, force);
-                return await new RollingWatch(client, output.Output, output.Error).RunAsync(wish, cancellation);
+                var watch = new RollingWatch(client, CommandOutput.Messages(parse), parse.InvocationConfiguration.Error);
+                var restarts = new RollingRequest(0, parse.GetValue(all), parse.GetValue(dryRun), wait, force);
+                return await watch.RunCommandAsync(parse, restarts, Waiting.Waits(parse), cancellation);
             }
 
             var view = await client.ViewAsync(cancellation);

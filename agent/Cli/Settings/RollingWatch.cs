@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Diagnostics;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
@@ -20,11 +21,33 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     private (int Step, string? Text) _clients;
     private string? _doing;
 
+    /// <summary>The outcome of the request; null: it is unknown.</summary>
+    private OperatorAnswer? _outcome;
+
     /// <summary>How long to retry if no node answers; a node that is only busy answers sooner.</summary>
     public TimeSpan PollTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long to continue while the nodes that answer have no majority. Elections take seconds.</summary>
     public TimeSpan QuorumTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Runs the request as a command does: with <c>--json</c>, the outcome is printed at the end.</summary>
+    public async Task<int> RunCommandAsync(ParseResult parse, OperatorRequest request, bool waits, CancellationToken cancellation)
+    {
+        if (!waits)
+        {
+            var view = await client.ViewAsync(cancellation);
+            return await OperatorCall.PrintAsync(parse, await client.AskAsync(request with { SeenEpoch = view.Epoch }, cancellation));
+        }
+
+        var code = await RunAsync(request, cancellation);
+        if (parse.GetValue(ClientOptions.Json))
+        {
+            var unknown = new OperatorAnswer(OperatorOutcome.Unknown, new Reason("no-answer", "check 'mysqlha status'"));
+            _ = await OperatorCall.PrintAsync(parse, _outcome ?? unknown);
+        }
+
+        return code;
+    }
 
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(OperatorRequest request, CancellationToken cancellation)
@@ -33,11 +56,13 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         var answer = await client.AskAsync(request with { SeenEpoch = before.Epoch }, cancellation);
         if (answer.Outcome == OperatorOutcome.Refused)
         {
+            _outcome = answer;
             return await StopAsync(ExitCodes.Refused, $"refused: {answer.Reason.Text} [{answer.Reason.Code}]");
         }
 
         if (answer.Outcome == OperatorOutcome.Done && (RequestText.IsDryRun(request) || answer.Reason.Code == "nothing-waits"))
         {
+            _outcome = answer;
             await output.WriteLineAsync(answer.Reason.Text);
             return ExitCodes.Ok;
         }
@@ -172,6 +197,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
 
     private async Task<int> EndAsync(RollingView rolling, OperatorAnswer end)
     {
+        _outcome = end;
         if (end.Outcome == OperatorOutcome.Done)
         {
             await output.WriteLineAsync(end.Reason.Text);
@@ -187,7 +213,8 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         };
         _ = await StopAsync(code, $"{end.Reason.Text} [{end.Reason.Code}]");
         var verb = rolling.Reboots ? "reboot" : "restart";
-        var again = $"'{verb} --rolling{(rolling.All ? " --all" : "")}' {RollingView.AskedAgain(rolling.All, verb)}";
+        var command = rolling.Reboots ? "reboot" : "restart-mysqld";
+        var again = $"'{command} --rolling{(rolling.All ? " --all" : "")}' {RollingView.AskedAgain(rolling.All, verb)}";
         await error.WriteLineAsync($"mysqlha: stopped here; if you run it again, {again}");
         return code;
     }

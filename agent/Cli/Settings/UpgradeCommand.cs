@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
@@ -29,11 +30,9 @@ internal static class UpgradeCommand
         Description = "Upgrade a single node, which takes no writes meanwhile",
     };
 
-    public static Command Build() => Declare().Client(RunAsync);
+    private static readonly WaitOptions Waiting = new("the upgrade has ended or needs you", byDefault: true);
 
-    public static Command BuildForSandbox() => Declare().Client(NodeAddresses.OfSandbox, RunAsync);
-
-    private static Command Declare()
+    public static Command Build()
     {
         var command = new Command("upgrade", "Changes the version of MySQL node by node; without options it shows the last upgrade")
         {
@@ -56,7 +55,7 @@ internal static class UpgradeCommand
                 result.AddError($"--mysqld '{PlainText.OneLine(path)}': name {UpgradeRequest.Paths}");
             }
         });
-        return command;
+        return Waiting.AddTo(command).Client(RunAsync);
     }
 
     private static string OnNodes(string path) => path.StartsWith('/') ? path : Path.GetFullPath(path);
@@ -84,7 +83,8 @@ internal static class UpgradeCommand
         }
 
         var answer = await client.AskAsync(request, cancellation);
-        return answer.Outcome != OperatorOutcome.Done ? await OperatorCall.PrintAsync(parse, answer)
+        return answer.Outcome != OperatorOutcome.Done || !Waiting.Waits(parse)
+            ? await OperatorCall.PrintAsync(parse, answer)
             : End(parse, await FollowAsync(client, answer, last, parse.InvocationConfiguration.Error.WriteLine, cancellation));
     }
 

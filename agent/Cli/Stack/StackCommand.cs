@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Globalization;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
@@ -47,7 +49,8 @@ internal static class StackCommand
         {
             Description = "The first round skips the leader; in the last one it hands over",
             Required = true,
-        }.AcceptOnlyFromAmong("first", "last");
+        };
+        round.TakeOneOf("first", "last");
         var installed = new Option<bool>("--installed") { Description = "The node runs the release already" };
         var mysqld = Mysqld(required: false);
         const string Description = "Prepares a restart of this node's agent. Exit code 0: go on; 3: go on, but no node leads; 4: later";
@@ -79,14 +82,16 @@ internal static class StackCommand
             Required = true,
             AllowMultipleArgumentsPerToken = true,
         };
-        var voters = new Option<int>("--voters")
+        var voters = new Option<string>("--voters")
         {
             Description = "How many members vote",
             Required = true,
-        }.AcceptOnlyFromAmong("1", "3", "5", "7");
+        };
+        voters.TakeOneOf("1", "3", "5", "7");
         return Step(
             new Command("members", "Removes all other members for good, and sets the number of voters") { keep, voters },
-            (parse, step) => MembersStep.RunAsync(step, parse.GetRequiredValue(keep), parse.GetRequiredValue(voters)));
+            (parse, step) => MembersStep.RunAsync(
+                step, parse.GetRequiredValue(keep), int.Parse(parse.GetRequiredValue(voters), CultureInfo.InvariantCulture)));
     }
 
     private static Command Upgrade()

@@ -16,11 +16,6 @@ internal static partial class CompareCommand
         Description = "What to compare; put a name with a dot in backticks. Default: all your schemas", Arity = ArgumentArity.ZeroOrOne,
     };
 
-    public static Command Build() => New().Client(RunAsync);
-
-    /// <summary><c>./sandbox compare</c>: the same for the sandbox at <c>--base-ip</c>.</summary>
-    public static Command BuildForSandbox() => New().Client(NodeAddresses.OfSandbox, RunAsync);
-
     /// <summary>The schema, and the table if there is one; empty: the text is not such a name.</summary>
     internal static string[] PartsOf(string text) =>
         [.. Name().Match(text).Groups["part"].Captures.Select(c => c.Value.Replace("``", "`", StringComparison.Ordinal))];
@@ -32,7 +27,7 @@ internal static partial class CompareCommand
         : answers.All(a => a.Outcome == OperatorOutcome.Refused) ? ExitCodes.Refused
         : ExitCodes.Unknown;
 
-    private static Command New()
+    public static Command Build()
     {
         var command =
             new Command("compare", "Compares the rows and definitions of all nodes while clients write; exit code 1 if they differ")
@@ -46,7 +41,7 @@ internal static partial class CompareCommand
                 result.AddError($"'{PlainText.OneLine(text)}' names no schema or table; allowed: shop, shop.orders, `a.b`.orders");
             }
         });
-        return command;
+        return command.Client(RunAsync);
     }
 
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)

@@ -2,10 +2,11 @@ using System.CommandLine;
 using System.Globalization;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
-/// <summary><c>mysqlha queries</c>: what a server is busy with; <c>mysqlha kill</c>: ends a session that blocks others.</summary>
+/// <summary><c>mysqlha queries</c>: what a server is busy with; <c>mysqlha kill-session</c>: ends a session.</summary>
 internal static class QueriesCommand
 {
     private const int LongestStatement = 300;
@@ -45,7 +46,7 @@ internal static class QueriesCommand
 
     static QueriesCommand()
     {
-        _ = By.AcceptOnlyFromAmong([.. ServerLoad.Orders]);
+        By.TakeOneOf([.. ServerLoad.Orders]);
         Top.Validators.Add(result =>
         {
             if (result.Tokens is [var token] && (!int.TryParse(token.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var top)
@@ -58,7 +59,7 @@ internal static class QueriesCommand
 
     public static Command Build()
     {
-        var command = new Command("queries", "Shows what a server runs now, what was expensive in the last minutes, and who waits")
+        var command = new Command("queries", "Shows slow and expensive queries, what a server runs now, and who waits for a lock")
         {
             Node, By, Top, Slow, ClientOptions.Json,
         };
@@ -87,12 +88,12 @@ internal static class QueriesCommand
                 return await OperatorCall.PrintAsync(parse, answer);
             }
 
-            Print(parse.InvocationConfiguration.Output, member.Name, load);
+            Print(parse.InvocationConfiguration.Output, member.Name, load, CommandTree.ProgramOf(parse));
             return ExitCodes.Ok;
         });
     }
 
-    public static Command BuildKill() => new Command("kill", "Ends a client's session; its open transaction is rolled back")
+    public static Command BuildKill(string name) => new Command(name, "Ends a client's session; its open transaction is rolled back")
     {
         Session, On,
     }.SendsRequest((parse, view) => new KillRequest(0, MemberOf(view, parse.GetValue(On)).Id, parse.GetValue(Session)));
@@ -102,7 +103,7 @@ internal static class QueriesCommand
         : view.Members.FirstOrDefault(m => m.Id == view.Leader)
             ?? throw new ClientException(ExitCodes.Refused, "there is no leader; name a member");
 
-    private static void Print(TextWriter output, string node, ServerLoad load)
+    private static void Print(TextWriter output, string node, ServerLoad load, string program)
     {
         if (load.Since is not { } since)
         {
@@ -147,7 +148,7 @@ internal static class QueriesCommand
 
         if (load.Blocked.Count > 0 || load.RunningCount > 0)
         {
-            output.WriteLine($"\n'mysqlha kill SESSION --node {PlainText.OneLine(node)}' ends a session");
+            output.WriteLine($"\n'{program} kill-session SESSION --node {PlainText.OneLine(node)}' ends a session");
         }
     }
 

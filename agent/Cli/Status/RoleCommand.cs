@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
@@ -13,10 +14,11 @@ internal static class RoleCommand
     public static Command Build()
     {
         const string Description = "Prints the role of the node that answers: leader, follower or none";
-        return new Command("role", Description).Client(async (parse, client, cancellation) =>
+        return new Command("role", Description) { ClientOptions.Json }.Client(async (parse, client, cancellation) =>
         {
             var view = await client.ViewAsync(cancellation);
-            parse.InvocationConfiguration.Output.WriteLine(Of(view));
+            var role = Of(view);
+            CommandOutput.Print(parse, role, new JsonObject { ["node"] = view.NameOf(view.Self), ["role"] = role });
             return ExitCodes.Ok;
         });
     }

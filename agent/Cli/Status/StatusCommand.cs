@@ -18,7 +18,7 @@ internal static class StatusCommand
     private static Command Build(string name, string description) =>
         new Command(name, description) { ClientOptions.Json }.Client(RunAsync);
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    internal static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
         var output = parse.InvocationConfiguration.Output;

@@ -31,8 +31,14 @@ internal static class TopCommand
             }
         });
         var once = new Option<bool>("--once") { Description = "Print the state once and exit" };
-        return new Command("top", "Shows the cluster live in the terminal; q quits") { every, once }.Client((parse, client, cancellation) =>
+        var command = new Command("top", "Shows the cluster live in the terminal; q quits") { every, once, ClientOptions.Json };
+        return command.Client((parse, client, cancellation) =>
         {
+            if (parse.GetValue(ClientOptions.Json))
+            {
+                return StatusCommand.RunAsync(parse, client, cancellation);
+            }
+
             var output = parse.InvocationConfiguration.Output;
             var live = !parse.GetValue(once) && !Console.IsOutputRedirected && ReferenceEquals(output, Console.Out);
             return live

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
@@ -45,7 +46,7 @@ internal static class WaitCommand
     {
         var timeout = TimeoutOption();
         const string Description = "Waits until the node that answers leads or has caught up with its leader, and a failover is possible";
-        return new Command("wait", Description) { timeout, Self, ClientOptions.Address }.Client(
+        return new Command("wait", Description) { timeout, Self, ClientOptions.Json, ClientOptions.Address }.Client(
             (_, given) => NodeAddresses.Here(given, NodeAddresses.File),
             (parse, client, cancellation) =>
                 RunAsync(parse, client, Times.TryParse(parse.GetValue(timeout), out var limit) ? limit : default, cancellation));
@@ -113,12 +114,13 @@ internal static class WaitCommand
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, TimeSpan limit, CancellationToken cancellation)
     {
         var (ready, text) = await UntilReadyAsync(client, parse.GetValue(Self), limit, cancellation);
+        CommandOutput.PrintIfJson(parse, new JsonObject { ["ready"] = ready, ["message"] = text });
         if (!ready)
         {
             throw new ClientException(ExitCodes.Error, text);
         }
 
-        await parse.InvocationConfiguration.Output.WriteLineAsync(text);
+        await CommandOutput.Messages(parse).WriteLineAsync(text);
         return ExitCodes.Ok;
     }
 

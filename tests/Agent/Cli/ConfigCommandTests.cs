@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Cli;
 using MySqlHa.Configuration;
@@ -165,7 +166,7 @@ public sealed class ConfigCommandTests
     [InlineData("restart")]
     [InlineData("restart 2 --rolling")]
     [InlineData("restart 2 --all")]
-    [InlineData("restart --rolling --json")]
+    [InlineData("restart 2 --no-wait")]
     [InlineData("restart 2 --cancel")]
     [InlineData("restart --rolling --cancel --all")]
     [InlineData("restart --rolling --interrupt-writes")]
@@ -234,6 +235,17 @@ public sealed class ConfigCommandTests
         Assert.Equal($"db2: its mysqld is restarted\n{(ended > 0 ? "db2: follows again after 2.0 s\n" : "")}", run.Output);
         Assert.Contains($"db2 is not restarted: of something [{code}]", run.Error, StringComparison.Ordinal);
         Assert.Contains("continues with the remaining nodes", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_rolling_restart_with_json_prints_its_steps_as_messages_and_its_end_as_the_document()
+    {
+        await using var api = await RunningApi.StartAsync(View);
+        api.OnAsked = _ => api.View = View with { Rolling = Rolling(1, 1) with { UnderWay = false, End = Done("rolled", "1 restarted") } };
+        var run = await CommandLineRun.AgainstAsync(api, "restart-mysqld", "--wait", "--rolling", "--json");
+        run.Expect(0);
+        Assert.Equal("rolled", (string?)JsonNode.Parse(run.Output)!["reason"]!["code"]);
+        Assert.Contains("db2: follows again", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

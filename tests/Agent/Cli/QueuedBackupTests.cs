@@ -47,6 +47,35 @@ public sealed class QueuedBackupTests
         Assert.Contains("it leads", run.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_earlier_error_counts_only_after_the_work_has_ended_whatever_its_wording()
+    {
+        var idle = Listed(doing: null).Backups!;
+        var working = Begun with { Backups = idle with { Doing = "any words", CopyError = "earlier" } };
+        var failed = Begun with { Backups = idle with { CopyError = "the disk is full" } };
+
+        var run = await RunAsync("now --wait", Listed(doing: null), Begun, working, failed);
+
+        run.Expect(4);
+        Assert.Contains("no base copy was made: the disk is full", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, 0, "4 tables are equal")]
+    [InlineData(false, 1, "RESTORED BACKUPS DIFFER")]
+    public async Task Verify_with_wait_reports_the_new_proof(bool holds, int code, string text)
+    {
+        var earlier = new ProofView(!holds, "db2", default, default, default, 4, 1, 1, [], [], "");
+        var backups = Listed("comparing").Backups! with { Proof = earlier };
+        var before = Begun with { Backups = backups };
+        var after = Begun with { Backups = backups with { Proof = earlier with { Holds = holds, Begun = DateTimeOffset.UnixEpoch } } };
+
+        var run = await RunAsync("verify --wait", before, Begun, before, after);
+
+        run.Expect(code);
+        Assert.Contains(text, run.Output, StringComparison.Ordinal);
+    }
+
     private static OperatorAnswer Listed(string? doing, params string[] ids)
     {
         var copies = ids.Select(id => new BaseCopyView(id, "db2", default, default, 1, GtidSet.Empty));

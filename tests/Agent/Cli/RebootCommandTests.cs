@@ -5,6 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Agent.Cli;
 
+[Collection(CommandLineRun.Collection)]
 public sealed class RebootCommandTests
 {
     [Theory]

@@ -37,11 +37,10 @@ internal static class CommandFacts
             foreach (var name in option.Aliases.Prepend(option.Name).Distinct())
             {
                 yield return Facts.Of($"{path} {name}", option.ValueType == typeof(bool) ? "a switch" : DescribeArity(option.Arity));
-            }
-
-            if (option.HasDefaultValue && option.GetDefaultValue() is string { Length: > 0 } or int or long)
-            {
-                yield return Facts.Of($"{path} {option.Name}, without it", option.GetDefaultValue());
+                if (option.HasDefaultValue && option.GetDefaultValue() is string { Length: > 0 } or int or long)
+                {
+                    yield return Facts.Of($"{path} {name}, without it", option.GetDefaultValue());
+                }
             }
 
             foreach (var word in option.ValueType == typeof(bool) ? [] : Words(option))

@@ -1,0 +1,100 @@
+using MySqlHa.ApiClient;
+using MySqlHa.Model;
+
+namespace MySqlHa.Cli;
+
+/// <summary>Asks a node for a base copy or a proof, and waits until the backups have it or the node has given up.</summary>
+internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextWriter progress, CancellationToken cancellation)
+{
+    /// <summary>For this many pauses the node may not show the work yet, or may not answer.</summary>
+    private const int Patience = 10;
+
+    /// <summary>While the node is busy, the backups are listed only after this many pauses, because a list reads the storage.</summary>
+    private const int PausesPerList = 20;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    public Task<OperatorAnswer> CopyAsync() => RunAsync(new BackupRequest(0, node.Id), "base copy", NewCopy, backups => backups.CopyError);
+
+    /// <summary>The answer's backups have the new proof, which may have failed.</summary>
+    public Task<OperatorAnswer> ProveAsync() => RunAsync(new VerifyBackupsRequest(0, node.Id), "proof", NewProof, _ => null);
+
+    private OperatorAnswer? NewCopy(OperatorAnswer begun, BackupsView before, BackupsView now)
+    {
+        var copy = now.Copies.ExceptBy(before.Copies.Select(c => c.Id), c => c.Id).FirstOrDefault(c => c.Node == node.Name);
+        return copy is null ? null : WithText(begun, $"the base copy {copy.Id} of {node.Name} is complete");
+    }
+
+    private OperatorAnswer? NewProof(OperatorAnswer begun, BackupsView before, BackupsView now)
+    {
+        var isNew = now.Proof is { } proof && proof.Node == node.Name && proof.Begun != before.Proof?.Begun;
+        return isNew ? WithText(begun, $"the proof on {node.Name} has ended") with { Backups = now } : null;
+    }
+
+    private static OperatorAnswer WithText(OperatorAnswer answer, string text) =>
+        answer with { Reason = answer.Reason with { Text = text } };
+
+    private async Task<OperatorAnswer> RunAsync(
+        OperatorRequest request,
+        string what,
+        Func<OperatorAnswer, BackupsView, BackupsView, OperatorAnswer?> resultOf,
+        Func<BackupsView, string?> errorOf)
+    {
+        var list = new ListBackupsRequest(0, node.Id);
+        var listed = await client.AskAsync(list, cancellation);
+        if (listed.Backups is not { } before)
+        {
+            return listed;
+        }
+
+        var begun = await client.AskAsync(request, cancellation);
+        if (begun.Outcome != OperatorOutcome.Done)
+        {
+            return begun;
+        }
+
+        var idleRounds = 0;
+        while (true)
+        {
+            var hasActivity = await PauseAsync();
+            listed = await client.AskAsync(list, cancellation);
+            var now = listed.Backups;
+            if (now is not null && resultOf(begun, before, now) is { } result)
+            {
+                return result;
+            }
+
+            // An older agent lists neither periods nor its work. Its activity is then the only sign of the work.
+            var isWorking = now?.Doing is not null || (now?.Periods is null && hasActivity);
+            idleRounds = isWorking ? 0 : idleRounds + 1;
+            var error = now is null || isWorking ? null : errorOf(now);
+            if (error is null && idleRounds <= Patience)
+            {
+                continue;
+            }
+
+            var reason = new Reason("backups", $"no {what} was made: {error ?? $"see the log of {node.Name}"}");
+            return now is null ? listed with { Outcome = OperatorOutcome.Unknown } : new OperatorAnswer(OperatorOutcome.Refused, reason);
+        }
+    }
+
+    /// <summary>Waits until the node's activity has ended, or the next list is due. Returns whether it still has an activity.</summary>
+    private async Task<bool> PauseAsync()
+    {
+        for (var pauses = 1; ; pauses++)
+        {
+            await Task.Delay(Pause, cancellation);
+            var member = (await client.ViewAsync(cancellation)).Member(node.Id);
+            if (member is not { Activity.Length: > 0, Liveness: MemberLiveness.Alive or MemberLiveness.Suspect })
+            {
+                return false;
+            }
+
+            if (pauses == PausesPerList)
+            {
+                await progress.WriteLineAsync(PlainText.OneLine(member.Activity));
+                return true;
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using MySqlHa.Model;
+
+namespace MySqlHa.Cli;
+
+/// <summary>Explains a command line that cannot be parsed.</summary>
+internal static class UsageErrors
+{
+    /// <summary>Shorter words get no suggestions, because they resemble too many others.</summary>
+    private const int ShortestTypo = 4;
+
+    public static string Hint(string program) => $"Run '{program} --help' for usage, or add --help to a command.";
+
+    /// <summary>The word that stands in the place of a subcommand and is none; null: there is no such word.</summary>
+    public static string? UnknownCommand(ParseResult parse) =>
+        parse.CommandResult.Command.Subcommands.Count > 0 && parse.UnmatchedTokens is [var word, ..] && !word.StartsWith('-')
+            ? word
+            : null;
+
+    public static string Describe(ParseResult parse)
+    {
+        var text = UnknownCommand(parse) is { } word ? DescribeUnknown(parse, word) : ParserReport(parse);
+        return $"{text.Trim()}\n{Hint(CommandTree.ProgramOf(parse))}";
+    }
+
+    private static string DescribeUnknown(ParseResult parse, string word)
+    {
+        var command = parse.CommandResult.Command;
+        var root = parse.RootCommandResult.Command;
+        if (CommandTree.IsSandbox(command) && root.Subcommands.Any(other => other.Name == word))
+        {
+            return $"'{word}' does not apply to a sandbox; on a machine of your own, run 'mysqlha {word}'.";
+        }
+
+        // The word is parsed alone, so that the words after it get no suggestions.
+        var path = CommandTree.SelfAndParents(command).Reverse().Skip(1).Select(c => c.Name);
+        var alone = root.Parse([.. path, word]);
+        var suggestions = ParserReport(alone);
+        foreach (var error in alone.Errors)
+        {
+            suggestions = suggestions.Replace(error.Message, "", StringComparison.Ordinal);
+        }
+
+        return $"'{PlainText.OneLine(word)}' is not a command of '{CommandTree.PathOf(command)}'.\n{suggestions.Trim()}";
+    }
+
+    /// <summary>The parser's errors, and its suggestions for mistyped words.</summary>
+    private static string ParserReport(ParseResult parse)
+    {
+        using var report = new StringWriter();
+        if (parse.Action is ParseErrorAction action)
+        {
+            action.ShowHelp = false;
+            action.ShowTypoCorrections = parse.UnmatchedTokens.All(token => token.Length >= ShortestTypo);
+            _ = parse.Invoke(new InvocationConfiguration { Output = report, Error = report });
+        }
+
+        return report.ToString();
+    }
+}

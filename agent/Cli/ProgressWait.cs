@@ -1,0 +1,68 @@
+using System.CommandLine;
+using System.Diagnostics;
+using MySqlHa.ApiClient;
+using MySqlHa.Model;
+
+namespace MySqlHa.Cli;
+
+/// <summary>How far the cluster is with work that a command has started.</summary>
+/// <param name="IsAdvancing">The work goes on even if the text stays the same.</param>
+internal sealed record WorkState(string Text, bool IsDone = false, bool IsAdvancing = false);
+
+/// <summary>
+/// Watches the cluster until work is done. The timeout starts again whenever the work makes progress, because a copy can take any time.
+/// </summary>
+internal static class ProgressWait
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
+
+    public static Option<string> Timeout { get; } = WaitCommand.TimeoutOption();
+
+    /// <summary>Prints each new state, and returns the exit code.</summary>
+    public static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, Func<ClusterView, WorkState> stateOf, CancellationToken cancellation)
+    {
+        _ = Times.TryParse(parse.GetValue(Timeout), out var limit);
+        var messages = CommandOutput.Messages(parse);
+        var stalled = Stopwatch.StartNew();
+        WorkState? shown = null;
+        while (true)
+        {
+            var state = await PollAsync(client, stateOf, cancellation);
+            if (state.IsDone)
+            {
+                await messages.WriteLineAsync(PlainText.OneLine(state.Text));
+                return ExitCodes.Ok;
+            }
+
+            if (state != shown)
+            {
+                await messages.WriteLineAsync($"  {PlainText.OneLine(state.Text)}");
+                shown = state;
+                stalled.Restart();
+            }
+
+            if (!state.IsAdvancing && stalled.Elapsed >= limit)
+            {
+                await parse.InvocationConfiguration.Error.WriteLineAsync(PlainText.OneLine(
+                    $"mysqlha: no progress for {limit.TotalSeconds:0} s: {state.Text}; the cluster keeps trying: see 'mysqlha status'"));
+                return ExitCodes.Unknown;
+            }
+
+            await Task.Delay(Pause, cancellation);
+        }
+    }
+
+    private static async Task<WorkState> PollAsync(
+        ClusterClient client, Func<ClusterView, WorkState> stateOf, CancellationToken cancellation)
+    {
+        try
+        {
+            return stateOf(await client.ViewAsync(cancellation));
+        }
+        catch (ClientException e)
+        {
+            return new WorkState(e.Message);
+        }
+    }
+}
