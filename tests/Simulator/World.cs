@@ -166,7 +166,7 @@ internal sealed class World
         {
             if (node.Id == to)
             {
-                if (Wire(message) is { } carried)
+                if (Wire(Sent.PartOf(message)) is { } carried)
                 {
                     var input = new FrameReceived(from.Id, carried);
                     // Without loss both copies arrive together, and the agent handles one.

@@ -29,7 +29,7 @@ internal sealed class BusyClients(NodeContext node)
         }
     }
 
-    /// <summary>Refuses a request if an older agent would ignore --wait or --force and end the sessions at once; otherwise null.</summary>
+    /// <summary>Refuses a request if an older agent would ignore --grace or --force and end the sessions at once; otherwise null.</summary>
     public OperatorAnswer? TooOldFor(OperatorRequest request)
     {
         if (request is not (RestartRequest or RollingRequest or ReinitRequest) || ClientGrace.Of(request) == ClientGrace.None)
@@ -44,7 +44,7 @@ internal sealed class BusyClients(NodeContext node)
             .Select(node.NameOf).ToList();
         return older.Count == 0 ? null : OperatorRequestHandler.Refused(
             "older-agent",
-            $"the agent of {string.Join(", ", older)} does not report, or is too old for --wait and --force; upgrade it first");
+            $"the agent of {string.Join(", ", older)} does not report, or is too old for --grace and --force; upgrade it first");
     }
 
     /// <summary>Whether the request waits for the target's clients. It is handled again when they are done or time is up.</summary>

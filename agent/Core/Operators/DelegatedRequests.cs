@@ -124,7 +124,7 @@ internal sealed class DelegatedRequests(NodeContext node)
             + (call.Held.IsEmpty ? "" : $"; already as requested: {string.Join(", ", call.Held)}")
             + (tried.AtStartOnly.IsEmpty
                 ? ""
-                : $"; {string.Join(", ", tried.AtStartOnly)}: mysqld applies that at its next start ('mysqlha restart --rolling')");
+                : $"; {string.Join(", ", tried.AtStartOnly)}: mysqld applies that at its next start ('mysqlha restart-mysqld --rolling')");
         if (config.DryRun)
         {
             Answer(call, OperatorRequestHandler.Done("can-be-set", $"nothing is in the way of {what}. Nothing was changed"));

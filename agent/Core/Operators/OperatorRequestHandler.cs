@@ -74,7 +74,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 {
                     return (Refused("clients-in-the-way", $"clients of the leader are busy: {Readers.Named(clients)}. A switchover"
                         + $" waits for them for {Readers.StatementTimeout.TotalSeconds:0} s and is then dropped;"
-                        + " --wait gives them longer, --force ends them"), null);
+                        + " --grace gives them longer, --force ends them"), null);
                 }
 
                 if (request is SwitchoverCheckRequest)

@@ -93,6 +93,7 @@ internal sealed class StatusReporter(NodeContext node)
             Status = mysqld.Status,
             Promise = local.Promise,
             Link = node.Link.Progress,
+            WaitingCommits = node.State.Link is null ? null : mysqld.Status?.UnderWay,
             Led = local.Led,
             Released = local.Released,
             RoleEpoch = mysqld.Role is MysqldRole.Following or MysqldRole.Leading ? mysqld.RoleEpoch : 0,

@@ -79,8 +79,8 @@ public static class LinkPolicy
         }
 
         var leader = input.ReportOf(open.Leader);
-        return leader is { Status: { } status } && leader.RoleEpoch == open.Number
-            ? status.UnderWay
+        return leader is { WaitingCommits: { } waiting } && leader.RoleEpoch == open.Number
+            ? waiting
             : GtidSet.Empty;
     }
 

@@ -224,9 +224,12 @@ internal static class OperatorPreferences
         if (input.Voters.Contains(node) && input.Voters.Count - away < majority)
         {
             var others = input.State.Maintenance.Keys.Where(n => n != node).Select(input.NameOf);
+            var without = others.Any()
+                ? $"{string.Join(", ", others)} in maintenance already: without {name} too, "
+                : $"without {name}, ";
             reasons.Add(new Reason(
                 "too-many-away",
-                $"{string.Join(", ", others)} in maintenance already: without {name} too, "
+                without
                     + $"{input.Voters.Count - away} of {input.Voters.Count} voters would be left,"
                     + $" and {majority} are needed"));
         }

@@ -301,7 +301,7 @@ public static class RollingPolicy
     private static Reason LeadsAlone(ControllerInput input, EpochRecord open) => new(
         "leads-alone",
         $"{input.NameOf(open.Leader)} is the only voter and cannot hand over;"
-            + $" 'mysqlha restart {Short(input.State, open.Leader)} --interrupt-writes'"
+            + $" 'mysqlha restart-mysqld {Short(input.State, open.Leader)} --interrupt-writes'"
             + " restarts its mysqld, and nothing can be written until it leads again");
 
     private static bool NeedsRestart(ControllerInput input, NodeId node) =>

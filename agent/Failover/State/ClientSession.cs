@@ -85,7 +85,7 @@ public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
 
         return [new Reason(
             "clients-in-the-way",
-            $"clients are busy: {atWork}. A longer --wait gives them more time, --force ends them")];
+            $"clients are busy: {atWork}. A longer --grace gives them more time, --force ends them")];
     }
 
     /// <summary>Whether the switchover waits for this session.</summary>

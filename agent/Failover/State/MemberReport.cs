@@ -45,6 +45,10 @@ public sealed record MemberReport
     public MysqldStatus? Status { get; init; }
     public Promise? Promise { get; init; }
     public LinkProgress? Link { get; init; }
+
+    /// <summary>R21: while there is a link, the commits that wait for acknowledgements on this server.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public GtidSet? WaitingCommits { get; init; }
     public long Led { get; init; }
     public long Released { get; init; }
 

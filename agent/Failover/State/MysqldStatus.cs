@@ -50,7 +50,7 @@ public sealed record MysqldStatus
     /// <summary>Sessions whose commit waits for an acknowledgement.</summary>
     public int WaitingSessions { get; init; }
 
-    /// <summary>The transactions in this leader's binary log that are not committed yet. No other node needs to know them.</summary>
+    /// <summary>The transactions in this leader's binary log that are not committed yet. Other nodes do not get this property.</summary>
     [JsonIgnore]
     public GtidSet UnderWay { get; init; } = GtidSet.Empty;
 

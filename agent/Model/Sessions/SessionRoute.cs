@@ -18,7 +18,7 @@ public enum DrainWait
     /// <summary>Running commands, and transactions that cannot be read again.</summary>
     Usual,
 
-    /// <summary>All that the switchover could cost an error, because an operator gave --wait.</summary>
+    /// <summary>All that the switchover could cost an error, because an operator gave --grace.</summary>
     All,
 
     /// <summary>The last hold. After <see cref="SessionRoute.ShortHold"/> it waits only until the sessions' state is saved.</summary>

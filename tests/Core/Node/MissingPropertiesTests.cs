@@ -38,6 +38,18 @@ public sealed class MissingPropertiesTests
         Assert.Equal("Reason.Text", MissingProperties.In(new ReportFrame(report with { Problems = [new Reason("code", null!)] })));
     }
 
+    /// <summary>The simulator has to remove the same properties, in <c>Sent.PartOf</c>.</summary>
+    [Fact]
+    public void The_encoding_of_messages_leaves_out_only_two_properties()
+    {
+        var types = new HashSet<Type>();
+        Collect(typeof(PeerMessage), types);
+
+        var leftOut = types.SelectMany(type => type.GetProperties().Where(p => p.CanWrite).Except(Written(type)));
+
+        Assert.Equal([nameof(MysqldStatus.ApplierTable), nameof(MysqldStatus.UnderWay)], leftOut.Select(p => p.Name).Order());
+    }
+
     private static string Line(Type type, string name, bool mayBeNull) => $"{type.Name}.{name.ToUpperInvariant()} {mayBeNull}";
 
     private static IEnumerable<PropertyInfo> Written(Type type) => type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
