@@ -244,7 +244,9 @@ internal sealed class LinkSteps(
         var comparison = await ComparisonAsync(both, link, isWayIn: true);
         var progress = comparison.AddTo(await WayIn.ProgressAsync(both, link));
         var wayBackObstacles = withWayBack ? await WayBack.ObstaclesAsync(both, _source) : [];
-        var noWayBack = wayBackObstacles.Select(why => $"{why}, or switch with --no-way-back");
+        var hasOtherRemedy = RdsLimits.NoWayBack(_source) is null;
+        var noWayBack = wayBackObstacles
+            .Select(why => hasOtherRemedy ? $"{why}, or switch with --no-way-back" : why);
         var longWork = await Writers.LongWorkAsync(both.Source, both.Cluster);
         var obstacles = await SourceCheck.BeforeSwitchAsync(both, _source, cluster);
         return progress with

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
 using MySqlHa.Packets;
@@ -117,11 +118,27 @@ internal sealed partial class StepRun(Step step, Plan plan)
         var result = await session.SendAsync(step.Sql);
         if (OkPacket.Read(result.Ok).Warnings > 0)
         {
-            RequireUnchanged(await session.OwnAsync("SHOW WARNINGS"));
+            var listed = await session.OwnAsync("SHOW WARNINGS");
+            var counted = await session.OwnAsync("SHOW COUNT(*) WARNINGS");
+            RequireUnchanged(listed);
+            RequireAllKnown(listed.Rows.Count, long.Parse(counted.Text(0), CultureInfo.InvariantCulture));
         }
 
         _mayBeDone = true;
         _ = await session.OwnAsync("COMMIT");
+    }
+
+    /// <summary>MySQL lists only max_error_count warnings. One of the others could report a changed value.</summary>
+    private void RequireAllKnown(int listed, long counted)
+    {
+        var areEmptyEnums = counted == step.Rows?.EmptyEnums;
+        if (counted > listed && !areEmptyEnums)
+        {
+            throw new ImportException(
+                step.Place,
+                $"only {listed} of {counted} warnings can be checked for changed values;"
+                + " dump shorter statements, for example with --net-buffer-length=16384");
+        }
     }
 
     private void RequireUnchanged(Result warnings)

@@ -46,6 +46,26 @@ public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServe
         Assert.Matches(@"a\.c +1 +1\na\.p +1 +1\n", said);
     }
 
+    [Theory]
+    [InlineData(2_000, "ab", ExitCodes.Error, "would change a value")]
+    [InlineData(70_000, "ab", ExitCodes.Error, "only 65535 of 70001 warnings")]
+    [InlineData(70_000, "a", ExitCodes.Ok, "70001")]
+    public async Task Harmless_warnings_do_not_hide_a_changed_value(int harmless, string last, int code, string expected)
+    {
+        var rows = string.Concat(Enumerable.Repeat("('',''),", harmless));
+        var dump = $"SET sql_mode = ''; CREATE TABLE t (e ENUM('y'), c CHAR(1)); INSERT t VALUES {rows}('y','{last}');";
+        await server.Node.AgentDoesAsync("SET GLOBAL lc_messages = 'de_DE'");
+        try
+        {
+            var said = await server.ImportAsync(code, dump, schema: $"warned_{harmless}_{last}");
+            Assert.Contains(expected, said, StringComparison.Ordinal);
+        }
+        finally
+        {
+            await server.Node.AgentDoesAsync("SET GLOBAL lc_messages = 'en_US'");
+        }
+    }
+
     [Fact]
     public async Task The_json_report_has_the_outcome_the_findings_and_the_tables()
     {
