@@ -1,0 +1,76 @@
+using System.Data.Common;
+using System.Diagnostics;
+using System.Globalization;
+using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
+
+namespace MySqlHa.Tests.Benchmarks;
+
+/// <summary>
+/// Sessions that create and drop tables on the leader, all at once. Followers apply such statements one after the other, so they fall
+/// behind. The load ends when the leader dies.
+/// </summary>
+internal sealed class SerialLoad : IAsyncDisposable
+{
+    private const int Sessions = 8;
+
+    /// <summary>Seconds that the best follower should lag.</summary>
+    private const double Enough = 5;
+
+    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);
+
+    private readonly IReadOnlyList<Task> _sessions;
+    private volatile bool _isOver;
+
+    private SerialLoad(IEnumerable<DbConnection> connections) =>
+        _sessions = [.. connections.Select((connection, number) => Task.Run(() => ChangeTablesAsync(connection, number)))];
+
+    public static async Task<SerialLoad> StartAsync(BenchmarkedCluster cluster, int leader) =>
+        new(await Task.WhenAll(Enumerable.Range(0, Sessions).Select(_ => cluster.ConnectAsync(leader, within: 10))));
+
+    /// <summary>Waits until the best follower lags enough or the time limit passes, and returns its lag in seconds.</summary>
+    public async Task<double> UntilBehindAsync(WritersProbe probe, IEnumerable<int> followers)
+    {
+        var since = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            var lags = await Task.WhenAll(followers.Select(probe.LagAsync));
+            if (lags.Min() >= Enough || Stopwatch.GetElapsedTime(since) >= Longest)
+            {
+                return lags.Min();
+            }
+
+            // If the load has stopped by itself, the measurement is meaningless.
+            if (_sessions.FirstOrDefault(session => session.IsCompleted) is { } ended)
+            {
+                await ended;
+            }
+
+            await Task.Delay(200);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _isOver = true;
+        // The sessions lose their connections when the leader dies.
+        await Task.WhenAll(_sessions).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task ChangeTablesAsync(DbConnection connection, int number)
+    {
+        var table = string.Create(CultureInfo.InvariantCulture, $"t.changed{number}");
+        try
+        {
+            while (!_isOver)
+            {
+                _ = await SandboxCluster.DoAsync(connection, $"CREATE TABLE {table} (id INT PRIMARY KEY)", within: 60);
+                _ = await SandboxCluster.DoAsync(connection, $"DROP TABLE {table}", within: 60);
+            }
+        }
+        finally
+        {
+            SandboxCluster.Abandon(connection);
+        }
+    }
+}
