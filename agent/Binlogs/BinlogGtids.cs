@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using System.Text;
 using MySqlHa.Model;
 
 namespace MySqlHa.Binlogs;
 
 /// <summary>Reads the GTIDs in a log's events, with tags (since 8.3) and without.</summary>
-internal static class BinlogGtids
+public static class BinlogGtids
 {
     private const int UuidLength = 16;
     private const int ChecksumLength = 4;
@@ -78,7 +79,7 @@ internal static class BinlogGtids
 
             if (hasChecksum)
             {
-                var sum = ~Crc32.Append(Crc32.Start, copy.AsSpan(..^ChecksumLength));
+                var sum = Crc32.HashToUInt32(copy.AsSpan(..^ChecksumLength));
                 BinaryPrimitives.WriteUInt32LittleEndian(copy.AsSpan(^ChecksumLength), sum);
             }
 

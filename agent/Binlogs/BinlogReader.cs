@@ -1,9 +1,10 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 
 namespace MySqlHa.Binlogs;
 
 /// <summary>The type of a binary or relay log event; the numbers are MySQL's. Only those that matter here have a name.</summary>
-internal enum BinlogEvent : byte
+public enum BinlogEvent : byte
 {
     Query = 2,
     Stop = 3,
@@ -25,7 +26,7 @@ internal enum BinlogEvent : byte
 }
 
 /// <summary>Walks over the events of one binary or relay log by their headers.</summary>
-internal sealed class BinlogReader : IDisposable
+public sealed class BinlogReader : IDisposable
 {
     /// <summary>In the format description: the log was not closed cleanly.</summary>
     public const ushort InUse = 1;
@@ -33,10 +34,11 @@ internal sealed class BinlogReader : IDisposable
     private const int HeaderLength = 19;
     private const int ChecksumLength = 4;
     private const int NextAt = 13;
-    internal const int FlagsAt = 17;
+    public const int FlagsAt = 17;
     private readonly Stream _file;
     private readonly byte[] _header = new byte[HeaderLength];
     private readonly byte[] _part = new byte[1 << 16];
+    private readonly Crc32 _crc = new();
     private int _read;
     private long _size;
 
@@ -161,18 +163,19 @@ internal sealed class BinlogReader : IDisposable
             header[FlagsAt] &= unchecked((byte)~InUse); // set and cleared in place, so the checksum treats it as cleared
         }
 
-        var crc = Crc32.Append(Crc32.Start, header);
+        _crc.Reset();
+        _crc.Append(header);
         _file.Position = Start + HeaderLength;
         while (left > 0)
         {
             var part = _part.AsSpan(0, (int)Math.Min(left, _part.Length));
             _file.ReadExactly(part);
-            crc = Crc32.Append(crc, part);
+            _crc.Append(part);
             left -= part.Length;
         }
 
         _file.ReadExactly(_part.AsSpan(0, ChecksumLength));
-        return ~crc == BinaryPrimitives.ReadUInt32LittleEndian(_part);
+        return _crc.GetCurrentHashAsUInt32() == BinaryPrimitives.ReadUInt32LittleEndian(_part);
     }
 
     /// <summary>Call this at the format description: the byte before its checksum names the algorithm; 1 is CRC-32.</summary>

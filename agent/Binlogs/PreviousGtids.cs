@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 
 namespace MySqlHa.Binlogs;
 
 /// <summary>
 /// The event after a log's format description that lists the transactions of earlier logs. mysqld opens no relay log without it.
 /// </summary>
-internal static class PreviousGtids
+public static class PreviousGtids
 {
     private const int HeaderLength = 19;
     private const int ChecksumLength = 4;
@@ -27,7 +28,7 @@ internal static class PreviousGtids
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(17), Ignorable);
         if (hasChecksum)
         {
-            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(body), ~Crc32.Append(Crc32.Start, bytes.AsSpan(0, body)));
+            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(body), Crc32.HashToUInt32(bytes.AsSpan(0, body)));
         }
 
         return bytes;

@@ -6,7 +6,7 @@ namespace MySqlHa.Replication;
 
 /// <summary>
 /// Everything that the agent does to its own mysqld by SQL. Effects use one connection that holds the effects lock. A new agent kills the
-/// holder of the lock, so late statements of an old agent find the lock gone. Status queries, fencing and markers have their own
+/// holder of the lock, so late statements of an old agent find the lock gone. Status queries, demotions and markers have their own
 /// connections and never wait for an effect that hangs. Every effect may be repeated. A cancelled call returns
 /// <see cref="Outcome{T}.Unknown"/> at once, and leaves its connection to the server.
 /// </summary>
@@ -15,7 +15,6 @@ public sealed class LocalServer : IAsyncDisposable
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(100);
     private readonly ServerAccess _access;
     private readonly MysqlSession _effects;
-    private readonly MysqlSession _fence;
     private readonly MysqlSession _demotion;
     private readonly MysqlSession _slow;
     private readonly MysqlSession _settings;
@@ -37,7 +36,7 @@ public sealed class LocalServer : IAsyncDisposable
     {
         _access = access;
         _effects = new MysqlSession(access) { OnOpen = _lock.RetakeAsync };
-        (_fence, _demotion, _slow, _settings) = (new(access), new(access), new(access), new(access));
+        (_demotion, _slow, _settings) = (new(access), new(access), new(access));
         (_clients, _busy, _inspections, _errant) = (new(access), new(access), new(access), new(access));
         _probe = new Probe(access);
         var readers = new ChangeReaders();
@@ -47,9 +46,9 @@ public sealed class LocalServer : IAsyncDisposable
         AccountGate = new AccountGate(access);
     }
 
-    internal AccountGate AccountGate { get; }
+    public AccountGate AccountGate { get; }
 
-    internal Loads Loads { get; } = new();
+    public Loads Loads { get; } = new();
 
     /// <summary>MySQL waits for each client's thread in turn, which takes long on a busy machine.</summary>
     public bool IsDisconnectingClients => _effects.LastSql == "SET GLOBAL offline_mode";
@@ -66,11 +65,7 @@ public sealed class LocalServer : IAsyncDisposable
         {
             await _lock.TakeAsync(connection, fromAnyone: true);
             _demotionHangs = false;
-            foreach (var ready in (MysqlSession[])[_fence, _demotion])
-            {
-                _ = await ready.UseAsync(own => own.RowAsync("SELECT 1 AS one"), cancellation);
-            }
-
+            _ = await _demotion.UseAsync(own => own.RowAsync("SELECT 1 AS one"), cancellation);
             await _markers.ReadyAsync(cancellation);
             return default(Nothing);
         }, cancellation);
@@ -158,14 +153,6 @@ public sealed class LocalServer : IAsyncDisposable
             var commit = await ServerSession.CommittingAsync(connection);
             return new ClientsAtWork(found, commit, await _branches.ListAsync(connection, atLeast));
         }, cancellation);
-
-    /// <summary>
-    /// Changes W on a leader. A lower W releases commits that have that many acknowledgements, so the replicated state must allow it first
-    /// (R3).
-    /// </summary>
-    public Task<Outcome<Nothing>> SetAcknowledgementsAsync(int count, CancellationToken cancellation) =>
-        RunAsync(_effects, connection =>
-            _demotionHangs ? throw DemotionHangs() : Leading.RequireAcknowledgementsAsync(connection, count), cancellation);
 
     /// <summary>
     /// On a leader whose semi-synchronous replication is off: switches it off and on again. No commit waits there, so this confirms none.
@@ -259,29 +246,6 @@ public sealed class LocalServer : IAsyncDisposable
         }
     }
 
-    /// <summary>The same, but waits for clients' statements until the deadline.</summary>
-    public Task<Outcome<Demoted>> DemoteAsync(TimeSpan deadline, CancellationToken cancellation) =>
-        DemoteAsync(deadline, deadline, cancellation);
-
-    /// <summary>
-    /// The first step of fencing: disconnects ordinary clients and lets no more in. This is safe while commits wait, because their clients
-    /// get no OK.
-    /// </summary>
-    public async Task<Outcome<Nothing>> CloseToClientsAsync(TimeSpan deadline, CancellationToken cancellation)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(deadline);
-        return await RunAsync(_fence, async connection =>
-        {
-            await connection.ExecuteAsync(Statements.CloseToClients);
-            return default(Nothing);
-        }, limit.Token);
-    }
-
-    /// <summary>R5: locks this account on this server only, and kills its connections.</summary>
-    public Task<Outcome<Nothing>> LockOutAsync(string user, CancellationToken cancellation) =>
-        RunAsync(_effects, connection => Leading.LockOutAsync(connection, [user]), cancellation);
-
     /// <summary>R5: sets which members may replicate from this writable server. Nothing is written to the binary log.</summary>
     public Task<Outcome<Nothing>> SetAccessAsync(
         IReadOnlyList<MysqlAccount> letIn, IReadOnlyList<string> lockedOut, CancellationToken cancellation) =>
@@ -300,16 +264,9 @@ public sealed class LocalServer : IAsyncDisposable
         Outcomes.OfAsync(() => request is UserRequest users
             ? _accounts.HandleUserAsync(users, order, cancellation) : Loads.HandleAsync(_access, request, cancellation), () => "a request");
 
-    /// <summary>Undoes <see cref="LockOutAsync"/>.</summary>
-    public Task<Outcome<Nothing>> LetInAsync(string user, CancellationToken cancellation) => RunAsync(_effects, async connection =>
-    {
-        await connection.ExecuteAsync(Statements.LockAccounts([user], locked: false));
-        return default(Nothing);
-    }, cancellation);
-
     /// <summary>
     /// Replaces this server's data by a clone of the donor's. mysqld ends afterwards and does not start again: the caller waits for its
-    /// exit, removes the server_uuid from the data directory, starts it and calls <see cref="CloneResultAsync"/>. After a failure the
+    /// exit, removes the server_uuid from the data directory, and starts it. After a failure the
     /// server is read-only again, and its old data may be gone; so the directory is marked as incomplete before.
     /// </summary>
     public Task<Outcome<Nothing>> CloneAsync(CloneOrder order, IProgress<CloneProgress> progress, CancellationToken cancellation) =>
@@ -317,10 +274,6 @@ public sealed class LocalServer : IAsyncDisposable
 
     /// <summary>Whether a failed clone has deleted old data.</summary>
     public bool CloneDroppedData => _cloning.DroppedData;
-
-    /// <summary>How the clone ended that created this data; null: there was none.</summary>
-    public Task<Outcome<CloneResult?>> CloneResultAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Cloning.ResultAsync, cancellation);
 
     /// <summary>
     /// Sets global variables, one by one; null: to the compiled default. The result names those that cannot be set while the server runs,
@@ -347,7 +300,7 @@ public sealed class LocalServer : IAsyncDisposable
         RunAsync(_errant, connection => Errant.PassKnownEndAsync(connection, endOf, force), cancellation);
 
     /// <summary>R21: starts the link's channel, unless a demotion has begun.</summary>
-    internal async Task StartLinkAsync(string statements, CancellationToken cancellation)
+    public async Task StartLinkAsync(string statements, CancellationToken cancellation)
     {
         await using var aside = new MysqlSession(_access);
         _ = await aside.UseAsync(connection => LinkChannel.StartAsync(connection, statements, _writing, cancellation), cancellation);
@@ -358,16 +311,9 @@ public sealed class LocalServer : IAsyncDisposable
         RunAsync<IReadOnlyList<string>>(
             _slow, async connection => [.. (await connection.QueryAsync(Statements.Schemas)).Select(r => r.Text("name"))], cancellation);
 
-    /// <summary>Returns when all transactions of the set are applied.</summary>
-    public Task<Outcome<Nothing>> WaitForAsync(GtidSet set, CancellationToken cancellation) => RunAsync(_slow, async connection =>
-    {
-        _ = await connection.RowAsync(Statements.WaitFor(set));
-        return default(Nothing);
-    }, cancellation);
-
     public async ValueTask DisposeAsync()
     {
-        foreach (var part in (IAsyncDisposable[])[AccountGate, _effects, _fence, _demotion, _slow, _settings, _clients, _busy, _errant,
+        foreach (var part in (IAsyncDisposable[])[AccountGate, _effects, _demotion, _slow, _settings, _clients, _busy, _errant,
             _probe, _markers, _cloning, _accounts, _inspections])
         {
             await part.DisposeAsync();
@@ -375,10 +321,10 @@ public sealed class LocalServer : IAsyncDisposable
     }
 
     /// <summary>Runs regular work that no effect waits for.</summary>
-    internal Task<Outcome<T>> InspectAsync<T>(Func<DbConnection, Task<T>> work, CancellationToken life) =>
+    public Task<Outcome<T>> InspectAsync<T>(Func<DbConnection, Task<T>> work, CancellationToken life) =>
         RunAsync(_inspections, work, life);
 
-    internal static Task<Outcome<T>> RunAsync<T>(MysqlSession session, Func<DbConnection, Task<T>> work, CancellationToken cancellation) =>
+    public static Task<Outcome<T>> RunAsync<T>(MysqlSession session, Func<DbConnection, Task<T>> work, CancellationToken cancellation) =>
         Outcomes.OfAsync(() => session.UseAsync(work, cancellation), () => session.LastSql);
 
     /// <summary>Uses a new connection, because the statement may wait for as long as a commit.</summary>

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>All SQL statements that agents use on a server. They contain secrets and are never logged.</summary>
-internal static class Statements
+public static class Statements
 {
     public const string LockName = "mysqlha";
 
@@ -380,10 +380,6 @@ internal static class Statements
         SELECT STAGE AS stage, STATE AS state, ESTIMATE AS estimate, DATA AS done FROM performance_schema.clone_progress
           WHERE BEGIN_TIME IS NOT NULL ORDER BY BEGIN_TIME
         """;
-
-    public const string CloneStatus =
-        "SELECT STATE AS state, ERROR_NO AS error_number, ERROR_MESSAGE AS error_text, SOURCE AS source"
-        + " FROM performance_schema.clone_status";
 
     public static string WaitFor(GtidSet set) => $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}) AS late";
 }

@@ -147,8 +147,7 @@ public static class AgentRunner
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var living = RunLoopAsync(loop, logger, ends.Token);
         var watching = Task.WhenAll(
-            DiskWatch.WatchAsync(options.Data, DiskWatch.Free, loop.PostOrWait, logger, ends.Token),
-            RoomWatch.WatchAsync(options.Data, RoomWatch.Measure, loop.PostOrWait, logger, ends.Token),
+            new DiskWatch(options.Data, DiskWatch.Measure, loop.PostOrWait).RunAsync(logger, ends.Token),
             SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostOrWait, logger, ends.Token),
             SyncWatch.WatchAsync(Path.Combine(options.StateDirectory, "sync-probe"), loop.PostOrWait, logger, ends.Token),
             ErrorLogWatch.WatchAsync(effects.ErrorLog, effects.Upkeep.ReopenErrorLog, logger, ends.Token),

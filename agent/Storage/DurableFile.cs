@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using MySqlHa.Model;
 
 namespace MySqlHa.Storage;
 
@@ -22,21 +21,9 @@ public static class DurableFile
     public static void WriteAtomically(string path, ReadOnlySpan<byte> bytes, UnixFileMode mode)
     {
         var full = Path.GetFullPath(path);
-        var directory = Path.GetDirectoryName(full)
-            ?? throw new ArgumentException($"'{path}' names no file in a directory", nameof(path));
-        var temporary = full + ".new";
         try
         {
-            // The mode is applied only when the file is created, and a file left by a crash may have another one.
-            File.Delete(temporary);
-            using (var file = Create(temporary, mode))
-            {
-                RandomAccess.Write(file.SafeFileHandle, bytes, 0);
-                RandomAccess.FlushToDisk(file.SafeFileHandle);
-            }
-
-            File.Move(temporary, full, overwrite: true);
-            DurableDirectory.Sync(directory);
+            AtomicFile.Replace(full, bytes, mode, FileSync.ContentAndName);
         }
         catch (Exception bad) when (bad is IOException or UnauthorizedAccessException)
         {
@@ -97,13 +84,4 @@ public static class DurableFile
             ? body
             : throw new StorageCorruptException(Path.GetFullPath(path), end + 1, "its content does not match its checksum");
     }
-
-    private static FileStream Create(string path, UnixFileMode mode) => new(path, new FileStreamOptions
-    {
-        Mode = FileMode.CreateNew,
-        Access = FileAccess.Write,
-        Share = FileShare.Read,
-        UnixCreateMode = mode,
-        BufferSize = 0,
-    });
 }

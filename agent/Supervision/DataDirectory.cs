@@ -115,8 +115,7 @@ public static class DataDirectory
     private static void WriteMark(string directory, Mark mark)
     {
         var file = Path.Combine(directory, MarkName);
-        SecretFile.Write(file + ".new", JsonSerializer.Serialize(mark, SupervisionJson.Default.Mark));
-        File.Move(file + ".new", file, overwrite: true);
+        SecretFile.Replace(file, JsonSerializer.Serialize(mark, SupervisionJson.Default.Mark));
         DurableDirectory.Sync(directory);
     }
 

@@ -194,8 +194,7 @@ public static class MysqldProcess
     private static void WriteRecord(MysqldOptions options, RunningMysqld mysqld)
     {
         var record = new ProcessRecord(mysqld.Pid, mysqld.StartTime, LinuxProcess.BootId());
-        SecretFile.Write(options.RecordFile + ".new", JsonSerializer.Serialize(record, SupervisionJson.Default.ProcessRecord));
-        File.Move(options.RecordFile + ".new", options.RecordFile, overwrite: true);
+        SecretFile.Replace(options.RecordFile, JsonSerializer.Serialize(record, SupervisionJson.Default.ProcessRecord));
     }
 
     private static ProcessRecord? ReadRecord(MysqldOptions options)

@@ -34,7 +34,7 @@ internal static class StartFailure
     };
 
     public static SupervisionException FromSystem(Exception e, MysqldOptions options) =>
-        (e.HResult & 0xffff) == NoSpace || e.Message.Contains("No space left", StringComparison.Ordinal)
+        (e.HResult & 0xffff) == NoSpace
             ? new SupervisionException(SupervisionError.DiskFull, $"The disk is full: {e.Message}", e)
             : new SupervisionException(
                 SupervisionError.Permissions, $"'{options.RunDirectory}' or '{options.ErrorLog}' cannot be written: {e.Message}", e);

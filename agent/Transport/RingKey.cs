@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
+using MySqlHa.Storage;
 
 namespace MySqlHa.Transport;
 
@@ -126,7 +127,7 @@ public sealed partial class RingKey
         var created = false;
         try
         {
-            using var file = RingKeyFile.Create(path);
+            using var file = AtomicFile.Create(path, RingKeyFile.OwnerOnly);
             created = true;
             file.Write(Encoding.ASCII.GetBytes(ToFileText()));
             file.Flush(flushToDisk: true);

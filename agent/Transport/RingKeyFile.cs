@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
 using MySqlHa.Model;
+using MySqlHa.Storage;
 
 namespace MySqlHa.Transport;
 
@@ -62,21 +63,9 @@ public static partial class RingKeyFile
         try
         {
             var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? Path.GetFullPath(path);
-            temporary = $"{target}.new";
-            File.Delete(temporary);
-            using (var file = Create(temporary))
-            {
-                var owner = OwnerOf(target);
-                if (owner != OwnerOf(temporary) && ChangeOwner(temporary, owner.User, owner.Group) != 0)
-                {
-                    throw new IOException($"it cannot be given to its owner, user {owner.User}: {Marshal.GetLastPInvokeErrorMessage()}");
-                }
-
-                file.Write(Encoding.ASCII.GetBytes(keys.ToFileText()));
-                file.Flush(flushToDisk: true);
-            }
-
-            File.Move(temporary, target, overwrite: true);
+            temporary = AtomicFile.TemporaryOf(target);
+            var bytes = Encoding.ASCII.GetBytes(keys.ToFileText());
+            AtomicFile.Replace(target, bytes, OwnerOnly, FileSync.Content, prepare: created => CopyOwner(target, created));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -87,18 +76,6 @@ public static partial class RingKeyFile
 
             throw new RingKeyException($"ring key {path} cannot be written: {FileTrouble.Of(e)}", e);
         }
-    }
-
-    /// <summary>Creates a file that only its owner can read.</summary>
-    internal static FileStream Create(string path)
-    {
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = OwnerOnly;
-        }
-
-        return new FileStream(path, options);
     }
 
     /// <summary>
@@ -118,6 +95,21 @@ public static partial class RingKeyFile
     }
 
     private static string Octal(UnixFileMode mode) => Convert.ToString((int)mode, 8).PadLeft(4, '0');
+
+    private static void CopyOwner(string from, string to)
+    {
+        var owner = OwnerOf(from);
+        if (owner == OwnerOf(to))
+        {
+            return;
+        }
+
+        var result = ChangeOwner(to, owner.User, owner.Group);
+        if (result != 0)
+        {
+            throw new IOException($"it cannot be given to its owner, user {owner.User}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+    }
 
     private static (uint User, uint Group) OwnerOf(string path)
     {

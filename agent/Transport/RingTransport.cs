@@ -49,9 +49,6 @@ public sealed class RingTransport : IAsyncDisposable
         RingLog.Listening(logger, bound, options.Keys.ToString());
     }
 
-    /// <summary>The longest payload of a frame: 8 MiB.</summary>
-    public static int MaxFrame => Frames.MaxPayload;
-
     /// <summary>The longest payload of a datagram: 1,400 bytes.</summary>
     public static int MaxDatagram => DatagramFormat.MaxPayload;
 

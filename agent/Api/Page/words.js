@@ -203,9 +203,9 @@ function notes(view) {
     found.push(`${name} has needed a reboot since ${moment(new Date(needsReboot.since))} (${needsReboot.why})`);
   }
   const said = answers(view).map(a => a[2]).join(" ");
-  const known = isAlone(view) ? ["paused", "no-failover-possible"] : ["paused"];
-  // The answer about a failover says the same without this beginning.
-  const core = reason => reason.text.replace(/^No failover is possible now: /, "");
-  for (const reason of view.reasons) if (!known.includes(reason.code) && !said.includes(core(reason))) found.push(reason.text);
+  const explained = view.explanation;
+  const obstaclesAreShown = explained?.epoch > 0 && !explained.failoverPossible && !view.paused;
+  const known = isAlone(view) || obstaclesAreShown ? ["paused", "no-failover-possible"] : ["paused"];
+  for (const reason of view.reasons) if (!known.includes(reason.code) && !said.includes(reason.text)) found.push(reason.text);
   return [...new Set(found)];
 }

@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
+using Nerdbank.Streams;
 
 namespace MySqlHa.Api;
 
@@ -56,7 +57,8 @@ internal sealed class TlsOrPlain(ServerCertificate certificate)
     private async Task OverTlsAsync(ConnectionContext connection, Func<Task> next)
     {
         var raw = connection.Transport;
-        await using var stream = new SslStream(new PipeStream(raw), leaveInnerStreamOpen: false);
+        var duplex = FullDuplexStream.Splice(raw.Input.AsStream(leaveOpen: true), raw.Output.AsStream(leaveOpen: true));
+        await using var stream = new SslStream(duplex, leaveInnerStreamOpen: false);
         using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
         {
             timeout.CancelAfter(Handshake);

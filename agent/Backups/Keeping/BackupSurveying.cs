@@ -1,6 +1,6 @@
+using System.IO.Hashing;
 using System.Text;
 using Microsoft.Extensions.Logging;
-using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
@@ -25,7 +25,7 @@ internal sealed class BackupSurveying(
 
     /// <summary>Whether an object's minute of the week is after the first of these, and not after the second.</summary>
     internal static bool IsAudited(string name, long after, long until) =>
-        (until + Crc32.Append(Crc32.Start, Encoding.ASCII.GetBytes(name))) % AuditMinutes < until - after;
+        (until + ~Crc32.HashToUInt32(Encoding.ASCII.GetBytes(name))) % AuditMinutes < until - after;
 
     public async Task CheckAsync(CancellationToken cancellation)
     {

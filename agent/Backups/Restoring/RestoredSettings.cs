@@ -26,7 +26,7 @@ public static class RestoredSettings
         {
             SecretFile.Write(PathIn(directory), Text(plan.DataSettings, '\n'));
             notes.Add($"the data depends on {Text(plan.DataSettings, ' ')}, which the new cluster takes over; "
-                + "run 'mysqlha restart --rolling' there before clients write");
+                + "run 'mysqlha restart-mysqld --rolling' there before clients write");
         }
 
         if (plan.Copy.Copy.Configured?.Where(s => !DataSettings.Has(s.Key)).ToList() is [_, ..] others)

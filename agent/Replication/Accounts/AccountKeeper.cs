@@ -83,7 +83,7 @@ internal sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) 
         {
             return ReportOnce(
                 "the accounts of this cluster keep the rights of an earlier version until each mysqld has been restarted once:"
-                + " mysqlha restart --rolling --all");
+                + " mysqlha restart-mysqld --rolling --all");
         }
 
         // A session keeps the rights that its account had when the session began.

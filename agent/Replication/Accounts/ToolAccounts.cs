@@ -160,7 +160,7 @@ internal static class ToolAccounts
         if (seen.Number("rights") < Rights.Version)
         {
             throw new RefusedException(RefusalReason.NotInForce, "the cluster's accounts still have the rights of an earlier version: "
-                + "restart each mysqld once (mysqlha restart --rolling --all), or try again in a moment");
+                + "restart each mysqld once (mysqlha restart-mysqld --rolling --all), or try again in a moment");
         }
 
         if (!seen.Flag("acknowledged"))

@@ -64,11 +64,6 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         return outcome;
     }
 
-    public static async Task<CloneResult?> ResultAsync(DbConnection connection) =>
-        (await connection.QueryAsync(Statements.CloneStatus)).LastOrDefault() is { } row
-            ? new CloneResult(row.Text("state") == "Completed", (int)row.Number("error_number"), row.Text("error_text"), row.Text("source"))
-            : null;
-
     public async ValueTask DisposeAsync()
     {
         await _clone.DisposeAsync();

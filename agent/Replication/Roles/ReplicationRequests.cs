@@ -107,6 +107,3 @@ public sealed record CloneOrder(string DonorHost, int DonorPort, string User, st
 
 /// <summary>The progress of a clone. <paramref name="Stage"/> is MySQL's name for the stage.</summary>
 public sealed record CloneProgress(string Stage, long DoneBytes, long EstimatedBytes);
-
-/// <summary>How the last clone into this data directory ended; read after mysqld was started again.</summary>
-public sealed record CloneResult(bool Succeeded, int ErrorNumber, string ErrorText, string Source);

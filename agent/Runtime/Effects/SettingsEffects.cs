@@ -42,8 +42,8 @@ internal sealed class SettingsEffects(MysqldSetup setup)
 
         var asked = good.Count == 0 && against.Count > 0
             ? new EffectResult()
-            : ResultOf(await server.CheckSettingsAsync(good, ServerCalls.Within(CheckTimeout, life)), []);
-        var result = asked with { NotTaken = [.. against, .. asked.NotTaken.Select(r => WithValue(r, good))] };
+            : ResultOf(await server.CheckSettingsAsync(good, ServerCalls.Within(CheckTimeout, life)), [], given: good);
+        var result = asked with { NotTaken = [.. against, .. asked.NotTaken] };
         if (!result.Ok || !result.NotTaken.IsEmpty)
         {
             return result;
@@ -54,19 +54,20 @@ internal sealed class SettingsEffects(MysqldSetup setup)
         return result with { NotTaken = [.. wrong.Select(w => new Reason("bad-value", w))] };
     }
 
-    private static EffectResult ResultOf(Outcome<SettingsOutcome> outcome, IEnumerable<Reason> besides) =>
+    private static EffectResult ResultOf(
+        Outcome<SettingsOutcome> outcome, IEnumerable<Reason> besides, Dictionary<string, string>? given = null) =>
         outcome is Outcome<SettingsOutcome>.Done { Value: var done }
             ? new EffectResult
             {
                 AtStartOnly = done.AtStartOnly,
-                NotTaken = [.. done.NotTaken.Select(n => SettingRules.NotTaken(n.Key, n.Value)), .. besides],
+                NotTaken = [.. done.NotTaken.Select(n => NotTaken(n.Key, n.Value, given?.GetValueOrDefault(n.Key))), .. besides],
             }
             : EffectResults.Of(outcome);
 
     /// <summary>Not every message of a server names the value, so it is added.</summary>
-    private static Reason WithValue(Reason reason, Dictionary<string, string> asked) =>
-        asked.FirstOrDefault(a => reason.Text.StartsWith($"{a.Key}: ", StringComparison.Ordinal)) is { Key: not null, Value: var value }
-        && !reason.Text.Contains($"'{value}'", StringComparison.Ordinal)
-            ? reason with { Text = $"{reason.Text}; given: '{value}'" }
-            : reason;
+    private static Reason NotTaken(string name, string why, string? value)
+    {
+        var lacksValue = value is not null && !why.Contains($"'{value}'", StringComparison.Ordinal);
+        return SettingRules.NotTaken(name, lacksValue ? $"{why}; given: '{value}'" : why);
+    }
 }

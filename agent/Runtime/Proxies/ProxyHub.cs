@@ -113,7 +113,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
     {
         var text = Sentence("Proxies would close these, whose state cannot move", r => r.Pinned, r => r.View.Pinned)
             + Sentence("These transactions may get error 1213", r => r.Open ?? [], r => r.OpenCount);
-        return text.Length == 0 ? null : PlainText.OneLine($"{text}Use --wait to give them time");
+        return text.Length == 0 ? null : PlainText.OneLine($"{text}Use --grace to give them time");
 
         string Sentence(string subject, Func<ProxyReport, IEnumerable<string>> sessions, Func<ProxyReport, double> count)
         {

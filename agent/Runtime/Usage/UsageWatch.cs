@@ -74,7 +74,7 @@ internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, Nod
 
         var directory = new DirectoryInfo(options.MysqldDirectory);
         var logs = directory.Exists ? directory.EnumerateFiles("binlog.*").Sum(file => file.Exists ? file.Length : 0) : 0;
-        var (free, size) = RoomWatch.Measure(options.Data);
+        var (free, size) = DiskWatch.Measure(options.Data);
         if (now >= _growth.Due)
         {
             _growth = (now + GrowthEvery, DiskGrowth.PerDay(history.Last(TrendHistory.Week, DateTimeOffset.UtcNow), free));

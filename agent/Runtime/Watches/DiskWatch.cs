@@ -1,13 +1,15 @@
 using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
+using MySqlHa.Failover;
 
 namespace MySqlHa.Runtime;
 
 /// <summary>
 /// Watches the free space of the disk with the node's data. On a full disk mysqld blocks in the middle of a commit, and its clients wait.
 /// So the agent has to notice it early, and not only when a write of its own fails, which may be hours later.
+/// Low room is reported long before that, so that old logs can be purged in time.
 /// </summary>
-internal static class DiskWatch
+internal sealed class DiskWatch(string directory, Func<string, DiskSpace> measure, Action<CoreInput> report)
 {
     private const long MiB = 1 << 20;
 
@@ -19,14 +21,24 @@ internal static class DiskWatch
     /// </summary>
     private const long Enough = 64 * MiB;
 
+    // Room is low below a tenth of the disk, within these bounds, and scarce below half of that.
+    private const long MinLow = 128 * MiB;
+    private const long MaxLow = 16 * 1024 * MiB;
+    private const int ReadingsPerRoomCheck = 5;
+
     private const int NoSpace = 28;
     private const int QuotaExceeded = 122;
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
 
+    private long _readings;
+    private bool _isFull;
+    private long _leastFree = long.MaxValue;
+    private RoomNoted _reported = new(DiskRoom.Enough, "");
+
     /// <summary>Throws <see cref="IOException"/> if there is too little space to start a mysqld.</summary>
     public static void RequireRoom(string data)
     {
-        var free = Free(data);
+        var free = Measure(data).Free;
         if (free < MinFree)
         {
             throw new IOException($"{Sentence(data, free)}; a start needs {MinFree / MiB} MiB");
@@ -54,32 +66,77 @@ internal static class DiskWatch
         {
             await Task.Delay(Every, cancellation);
         }
-        while (Free(data) < Enough);
+        while (Measure(data).Free < Enough);
     }
 
-    /// <summary>Reports each change, until cancelled.</summary>
-    /// <param name="free">Returns the free bytes of the data's disk.</param>
-    public static Task WatchAsync(
-        string data, Func<string, long> free, Action<DiskNoted> report, ILogger logger, CancellationToken cancellation)
+    /// <summary>Measures the disk with this folder.</summary>
+    public static DiskSpace Measure(string data)
     {
-        var (full, least) = (false, long.MaxValue);
-        return Watching.UntilCancelledAsync($"the free space on the disk of {data}", Every, Check, logger, cancellation);
+        var disk = new DriveInfo(data);
+        return new DiskSpace(disk.AvailableFreeSpace, disk.TotalSize);
+    }
 
-        void Check()
+    /// <summary>After a shortage the disk needs a quarter more than the limit, so that the state does not change with each log.</summary>
+    public static DiskRoom RoomOf(long free, long size, DiskRoom before)
+    {
+        var low = Math.Clamp(size / 10, MinLow, MaxLow);
+        long Needed(DiskRoom room, long least) => before >= room ? least / 4 * 5 : least;
+        return free < Needed(DiskRoom.Scarce, low / 2) ? DiskRoom.Scarce
+            : free < Needed(DiskRoom.Low, low) ? DiskRoom.Low
+            : DiskRoom.Enough;
+    }
+
+    /// <summary>Reports each change of a state, and each change by a hundredth of the disk, until cancelled.</summary>
+    public Task RunAsync(ILogger logger, CancellationToken cancellation) =>
+        Watching.UntilCancelledAsync($"the free space on the disk of {directory}", Every, Check, logger, cancellation);
+
+    private void Check()
+    {
+        var disk = measure(directory);
+        CheckFull(disk.Free);
+        if (_readings % ReadingsPerRoomCheck == 0)
         {
-            var now = free(data);
-            least = Math.Min(least, now);
-            if (full ? now >= Enough : now < MinFree)
-            {
-                full = !full;
-                report(new DiskNoted(full ? Sentence(data, now) : "", RanOut: least < MiB));
-                least = full ? least : long.MaxValue;
-            }
+            CheckRoom(disk);
+        }
+
+        _readings++;
+    }
+
+    private void CheckFull(long free)
+    {
+        _leastFree = Math.Min(_leastFree, free);
+        var isFull = free < (_isFull ? Enough : MinFree);
+        if (isFull == _isFull)
+        {
+            return;
+        }
+
+        _isFull = isFull;
+        report(new DiskNoted(isFull ? Sentence(directory, free) : "", RanOut: _leastFree < MiB));
+        if (!isFull)
+        {
+            _leastFree = long.MaxValue;
         }
     }
 
-    /// <summary>The free bytes of the disk with this folder.</summary>
-    public static long Free(string data) => new DriveInfo(data).AvailableFreeSpace;
+    private void CheckRoom(DiskSpace disk)
+    {
+        var room = RoomOf(disk.Free, disk.Size, _reported.Room);
+        var spaceChanged = _reported.Disk is not { } before
+            || before.Size != disk.Size
+            || Math.Abs(before.Free - disk.Free) >= disk.Size / 100;
+        if (room != _reported.Room)
+        {
+            var shortage = $"the disk of {directory} has {disk.Free / MiB} of {disk.Size / MiB} MiB free";
+            _reported = new RoomNoted(room, room == DiskRoom.Enough ? "" : shortage, disk);
+            report(_reported);
+        }
+        else if (spaceChanged)
+        {
+            _reported = _reported with { Disk = disk };
+            report(_reported);
+        }
+    }
 
     private static string Sentence(string data, long free) => $"the disk of {data} is full ({free / MiB} MiB free)";
 }

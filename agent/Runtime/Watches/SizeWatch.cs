@@ -31,7 +31,7 @@ internal static class SizeWatch
                 || file.Name.StartsWith("undo_", StringComparison.Ordinal) ? bytes : 0;
         }
 
-        var disk = new DriveInfo(Directory.Exists(directory) ? directory : Path.GetDirectoryName(directory)!);
-        return new DataMeasured(data, disk.AvailableFreeSpace + all);
+        var disk = DiskWatch.Measure(Directory.Exists(directory) ? directory : Path.GetDirectoryName(directory)!);
+        return new DataMeasured(data, disk.Free + all);
     }
 }

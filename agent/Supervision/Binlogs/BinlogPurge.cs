@@ -7,7 +7,7 @@ namespace MySqlHa.Supervision;
 /// follows. If that is interrupted, <see cref="Complete"/> does the rest before mysqld starts. The last log always stays: crash recovery, a
 /// promise and a rewind read no other one.
 /// </summary>
-internal static class BinlogPurge
+public static class BinlogPurge
 {
     /// <summary>Throws <see cref="SupervisionException"/> if a server uses the data.</summary>
     /// <param name="had">A log is deleted only if all its transactions are in this set.</param>
@@ -42,9 +42,7 @@ internal static class BinlogPurge
         }
 
         RequireUnused(directory);
-        var next = IndexOf(directory) + ".next";
-        SecretFile.Write(next, string.Concat(left.Select(l => l + "\n")));
-        File.Move(next, IndexOf(directory), overwrite: true);
+        SecretFile.Replace(IndexOf(directory), string.Concat(left.Select(l => l + "\n")));
         DurableDirectory.Sync(directory);
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.IO.Hashing;
 using MySqlHa.Backups;
 using MySqlHa.Binlogs;
 using MySqlHa.Model;
@@ -62,7 +63,7 @@ public sealed class LogCutterTests : IDisposable
         bytes[4] = (byte)type;
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(9), bytes.Length);
         body.CopyTo(bytes, 19);
-        var sum = ~Crc32.Append(Crc32.Start, bytes.AsSpan(0, bytes.Length - 4));
+        var sum = Crc32.HashToUInt32(bytes.AsSpan(0, bytes.Length - 4));
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(bytes.Length - 4), sum);
         return bytes;
     }

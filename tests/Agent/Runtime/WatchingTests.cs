@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using MySqlHa.Core;
+using MySqlHa.Failover;
 using MySqlHa.Runtime;
 using MySqlHa.Tests.Fixtures.Transport;
 using MySqlHa.Tests.Support;
@@ -43,15 +44,17 @@ public sealed class WatchingTests
     {
         var log = new RecordedLog();
         using var ends = new CancellationTokenSource();
-        var reports = new ConcurrentQueue<DiskNoted>();
+        var inputs = new ConcurrentQueue<CoreInput>();
         var free = new ConcurrentQueue<long>([100 * MiB, -1, 20 * MiB, -1, 40 * MiB]);
-        var watching = DiskWatch.WatchAsync("/srv", Free, reports.Enqueue, log, ends.Token);
-        await Eventually.HoldsAsync("the full disk and its recovery are reported", () => reports.Count == 2, seconds: 30);
+        var watching = new DiskWatch("/srv", _ => new DiskSpace(Free(), 1000 * MiB), inputs.Enqueue).RunAsync(log, ends.Token);
+        await Eventually.HoldsAsync(
+            "the full disk and its recovery are reported", () => inputs.OfType<DiskNoted>().Count() == 2, seconds: 30);
         await ends.CancelAsync();
         await watching.WaitAsync(TimeSpan.FromSeconds(15));
-        Assert.Equal(["the disk of /srv is full (20 MiB free)", ""], reports.Select(t => t.Problem));
+        Assert.Equal(["the disk of /srv is full (20 MiB free)", ""], inputs.OfType<DiskNoted>().Select(t => t.Problem));
+        Assert.Equal("the disk of /srv has 100 of 1000 MiB free", inputs.OfType<RoomNoted>().First().Sentence);
         Assert.Equal(2, log.Lines.Count);
 
-        long Free(string data) => !free.TryDequeue(out var now) ? 64 * MiB : now >= 0 ? now : throw new IOException("Input/output error");
+        long Free() => !free.TryDequeue(out var now) ? 64 * MiB : now >= 0 ? now : throw new IOException("Input/output error");
     }
 }

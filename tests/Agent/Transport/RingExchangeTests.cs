@@ -103,7 +103,7 @@ public sealed class RingExchangeTests
         await using var two = new RingPeer(Key, "127.0.31.2");
         await one.ReachAsync(two);
 
-        int[] lengths = [0, 1, 65531, 65532, 65533, 200_000, RingTransport.MaxFrame, 3];
+        int[] lengths = [0, 1, 65531, 65532, 65533, 200_000, Frames.MaxPayload, 3];
         var texts = lengths.Select((length, i) => new string((char)('a' + i), length)).ToList();
         texts.ForEach(text => one.Send(two, text));
 
@@ -137,7 +137,7 @@ public sealed class RingExchangeTests
         one.Transport.SendDatagram("127.0.31.2", 9, new byte[RingTransport.MaxDatagram]);
         var datagram = Assert.Throws<ArgumentException>(() => one.Transport.SendDatagram("127.0.31.2", 9, new byte[1401]));
         Assert.Contains("1401", datagram.Message, StringComparison.Ordinal);
-        var frame = new byte[RingTransport.MaxFrame + 1];
+        var frame = new byte[Frames.MaxPayload + 1];
         _ = Assert.Throws<ArgumentException>(() => one.Transport.Send(RingPeer.NewId(), "127.0.31.2", 9, frame));
     }
 

@@ -20,7 +20,7 @@ public sealed class PlannedChangeTests(SandboxCluster cluster) : SessionStory(cl
         var (moving, idle, elsewhere) = (await AfterAsync("SET @a = 1", "DO GET_LOCK('moves', 0)"), await OpenAsync(), await OpenAsync(2));
         string[] ids = [await table.AskAsync("SELECT CONNECTION_ID()"), await reading.AskAsync("SELECT CONNECTION_ID()")];
         var named = $"cannot move: session {ids[0]} of ‹app@127.0.0.1› (temporary-table)."
-            + $" These transactions may get error 1213: session {ids[1]} of ‹app@127.0.0.1›. Use --wait";
+            + $" These transactions may get error 1213: session {ids[1]} of ‹app@127.0.0.1›. Use --grace";
         await Eventually.HoldsAsync($"the dry run says '{named}'", async () =>
             (await MysqlhaAsync("switchover", "--dry-run")).Contains(named, StringComparison.Ordinal));
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using MySqlHa.Model;
@@ -47,8 +46,9 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
         DataDirectory.ForgetReplacedData(node.Options.DataDirectory);
         DataDirectory.MarkComplete(node.Options.DataDirectory);
         await node.StartAgainAsync();
-        var result = (await node.Server.CloneResultAsync(TestNode.Within(40))).OrThrow();
-        Assert.True(result is { Succeeded: true, ErrorNumber: 0 }, $"{result}");
+        const string Status = "SELECT STATE, ERROR_NO FROM performance_schema.clone_status";
+        var result = (await node.Server.InspectAsync(connection => connection.RowAsync(Status), TestNode.Within(40))).OrThrow();
+        Assert.Equal(("Completed", 0L), (result.Text("STATE"), result.Number("ERROR_NO")));
         var after = await node.StatusAsync();
         Assert.NotEqual(before.ServerUuid, after.ServerUuid);
         Assert.Equal((await donor.StatusAsync()).Executed, after.Executed);
@@ -168,11 +168,7 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
         Assert.True(File.Exists(Path.Combine(directory, "manifest.json")));
         string[] arguments = ["--no-defaults", "--verbose", "--base64-output=decode-rows", $"--include-gtids={extra}",
             .. manifest.Files.Select(f => Path.Combine(directory, f.Name))];
-        using var reader = Process.Start(
-            new ProcessStartInfo(MysqldOnThisMachine.Mysqlbinlog, arguments) { RedirectStandardOutput = true })!;
-        var text = await reader.StandardOutput.ReadToEndAsync(TestNode.Within(40));
-        await reader.WaitForExitAsync(TestNode.Within(40));
-        Assert.Equal(0, reader.ExitCode);
+        var text = await new ProgramCall(MysqldOnThisMachine.Mysqlbinlog, arguments) { Within = TimeSpan.FromSeconds(40) }.RunAsync();
         Assert.Contains("to be undone", text, StringComparison.Ordinal);
         Assert.Equal(3, text.Split("GTID_NEXT= '").Length - 1 - text.Split("GTID_NEXT= 'AUTOMATIC'").Length + 1);
     }

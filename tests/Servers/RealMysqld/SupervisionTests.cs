@@ -196,7 +196,7 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
             Assert.True(Stopwatch.GetElapsedTime(started) < TimeSpan.FromSeconds(3));
         }
 
-        var fence = await node.Server.CloseToClientsAsync(TimeSpan.FromSeconds(0.1), CancellationToken.None);
+        var fence = await node.Server.CloseToClientsAsync(TestNode.Within(0.1));
         Assert.IsType<Outcome<Nothing>.Unknown>(fence);
         await SignalAsync(node, "-CONT");
         var deadline = TestNode.Within(40);
@@ -213,12 +213,8 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
         Assert.True(binary.Version >= MysqldBinary.Oldest);
     }
 
-    private static async Task SignalAsync(TestNode node, string signal)
-    {
-        using var kill = Process.Start("kill", [signal, $"{node.Mysqld.Pid}"]);
-        await kill.WaitForExitAsync();
-        Assert.Equal(0, kill.ExitCode);
-    }
+    private static async Task SignalAsync(TestNode node, string signal) =>
+        await new ProgramCall("kill", signal, $"{node.Mysqld.Pid}").RunAsync();
 
     private static Task<SupervisionException> RefusedAsync(MysqldOptions options) =>
         Assert.ThrowsAsync<SupervisionException>(() => MysqldProcess.StartAsync(options, TestNode.Within(30)));

@@ -26,7 +26,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
         Assert.False(commit.IsCompleted);
 
         // The fencing step returns too.
-        _ = (await leader.Server.CloseToClientsAsync(TimeSpan.FromSeconds(10), CancellationToken.None)).OrThrow();
+        _ = (await leader.Server.CloseToClientsAsync(TestNode.Within(10))).OrThrow();
         _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(40)));
         await leader.KillAsync();
     }
@@ -55,7 +55,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
     {
         await using var leader = await TestNode.StartAsync(template, 1);
         var commit = await LeaveOneCommitWaitingAsync(leader);
-        _ = (await leader.Server.CloseToClientsAsync(TimeSpan.FromSeconds(10), CancellationToken.None)).OrThrow();
+        _ = (await leader.Server.CloseToClientsAsync(TestNode.Within(10))).OrThrow();
         var lost = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(40)));
         Assert.False(MysqlSession.IsServersAnswer(lost), lost.Message);
         await leader.KillAsync();

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Agent.Runtime;
 
-public sealed class RoomWatchTests
+public sealed class DiskWatchTests
 {
     private const long GiB = 1L << 30;
 
@@ -20,5 +20,5 @@ public sealed class RoomWatchTests
     [InlineData(17, 1000, DiskRoom.Enough, DiskRoom.Enough)]
     [InlineData(15, 1000, DiskRoom.Enough, DiskRoom.Low)]
     public void Free_space_is_low_below_a_tenth_and_scarce_below_half_of_that(long free, long size, DiskRoom before, DiskRoom now) =>
-        Assert.Equal(now, RoomWatch.RoomOf(free * GiB, size * GiB, before));
+        Assert.Equal(now, DiskWatch.RoomOf(free * GiB, size * GiB, before));
 }
