@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -56,18 +55,15 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
             $"architecture={(isX64 ? "x64" : "arm64")}", $"instanceType={(isX64 ? "t3" : "t4g")}.small", "instanceProfile=own",
             "dataGbMax=15", "alarmsTo=arn:aws:sns:eu-central-1:123456789012:own",
         ];
-        var start = new ProcessStartInfo(Path.Combine(Repository.Root, "tools", "first-run"), arguments);
-        start.RedirectStandardOutput = start.RedirectStandardError = true;
-        start.Environment["PATH"] = $"{pulumi.Bin}:{start.Environment["PATH"]}";
-        using var run = Process.Start(start)!;
-        var printed = await Task.WhenAll(run.StandardOutput.ReadToEndAsync(), run.StandardError.ReadToEndAsync());
-        await run.WaitForExitAsync();
+        var firstRun = new ProgramCall(Path.Combine(Repository.Root, "tools", "first-run"), arguments);
+        firstRun.Variables["PATH"] = $"{pulumi.Bin}:{Environment.GetEnvironmentVariable("PATH")}";
+        var (exit, printed, errors) = await firstRun.TryAsync();
 
-        output.WriteLine(printed[0]);
-        Assert.True(run.ExitCode == 0, string.Concat(printed));
-        Assert.Equal(11, printed[0].Split('\n').Count(line => line.StartsWith("ok ", StringComparison.Ordinal)));
-        Assert.Matches("730th of this:.*USD", printed[1]);
-        Assert.DoesNotContain("PRIVATE KEY", string.Concat(printed), StringComparison.Ordinal);
+        output.WriteLine(printed);
+        Assert.True(exit == 0, printed + errors);
+        Assert.Equal(11, printed.Split('\n').Count(line => line.StartsWith("ok ", StringComparison.Ordinal)));
+        Assert.Matches("730th of this:.*USD", errors);
+        Assert.DoesNotContain("PRIVATE KEY", printed + errors, StringComparison.Ordinal);
         Assert.Empty(room.Machines);
         Assert.True(_grown.StartsWith("15 GiB", StringComparison.Ordinal), _grown);
         Assert.Contains("1 1 0 0", _reports); // a leader, a possible failover, no defect, sound backups

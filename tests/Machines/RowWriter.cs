@@ -9,13 +9,11 @@ using Xunit;
 namespace MySqlHa.Tests.Machines;
 
 /// <summary>An application that inserts rows at a steady rate, reconnects after errors, and records acknowledgements and errors.</summary>
-internal sealed class RowWriter(Func<Task<DbConnection>> leader) : IAsyncDisposable
+internal sealed class RowWriter(Func<Task<DbConnection>> leader) : WriterGroup
 {
-    private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentQueue<long> _acknowledged = [];
     private readonly ConcurrentQueue<string> _failures = [];
     private readonly Stopwatch _clock = new();
-    private Task _writing = Task.CompletedTask;
     private long _last;
 
     public int Count => _acknowledged.Count;
@@ -55,17 +53,9 @@ internal sealed class RowWriter(Func<Task<DbConnection>> leader) : IAsyncDisposa
         Assert.Equal(_acknowledged.Order(), rows.Order());
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _stop.CancelAsync();
-        await _writing;
-        _stop.Dispose();
-    }
-
     private async Task<List<long>> StopAndReadAsync()
     {
-        await _stop.CancelAsync();
-        await _writing;
+        await StopAsync();
         _clock.Stop();
         await using var connection = await leader();
         return await Column.ReadAsync(connection, "SELECT id FROM story.line", id => (long)id);
@@ -78,20 +68,20 @@ internal sealed class RowWriter(Func<Task<DbConnection>> leader) : IAsyncDisposa
             "CREATE DATABASE IF NOT EXISTS story; CREATE TABLE IF NOT EXISTS story.line (id BIGINT PRIMARY KEY); TRUNCATE story.line");
         _clock.Start();
         var interval = TimeSpan.FromSeconds(clients / perSecond);
-        _writing = Task.WhenAll(Enumerable.Range(0, clients).Select(_ => Task.Run(() => WriteAsync(connect, interval, within))));
+        StartWriters(clients, _ => WriteAsync(connect, interval, within));
         return this;
     }
 
     private async Task WriteAsync(Func<Task<DbConnection>> connect, TimeSpan interval, int within)
     {
-        while (!_stop.IsCancellationRequested)
+        while (!IsStopped)
         {
             DbConnection? connection = null;
             try
             {
                 var due = _clock.Elapsed; // late writes are made up for
                 connection = await connect();
-                while (!_stop.IsCancellationRequested)
+                while (!IsStopped)
                 {
                     var id = Interlocked.Increment(ref _last);
                     _ = await SandboxCluster.DoAsync(connection, $"INSERT INTO story.line VALUES ({id})", within);

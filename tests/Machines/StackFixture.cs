@@ -191,11 +191,7 @@ public sealed class StackFixture : IAsyncLifetime
     internal string AnotherVersion()
     {
         var whole = Path.Combine(_home, "another");
-        using (var unpacked = Process.Start("dpkg-deb", ["--extract", AgentArchive, whole]))
-        {
-            unpacked.WaitForExit();
-            Assert.Equal(0, unpacked.ExitCode);
-        }
+        _ = new ProgramCall("dpkg-deb", "--extract", AgentArchive, whole).Run();
 
         var folder = Path.Combine(whole, "usr", "lib", "mysqlha");
         File.WriteAllText(Path.Combine(folder, "another-version"), Guid.NewGuid().ToString());

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Tests.Support;
 
@@ -22,13 +21,11 @@ internal sealed record TestCase(string Id, string DisplayName, string Class, IRe
     public static async Task<TestCase[]> ListAsync(string project)
     {
         string[] words = [AssemblyOf(project), "-noColor", "-list", "full/json", "-preEnumerateTheories"];
-        var start = new ProcessStartInfo("dotnet", words) { RedirectStandardOutput = true };
-        start.Environment["XUNIT_PRINT_MAX_STRING_LENGTH"] = "0"; // a name has the whole arguments
-        using var process = Process.Start(start)!;
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
+        var call = new ProgramCall("dotnet", words);
+        call.Variables["XUNIT_PRINT_MAX_STRING_LENGTH"] = "0"; // a name has the whole arguments
+        var (_, output, errors) = await call.TryAsync();
         var list = output.Split('\n').FirstOrDefault(line => line.StartsWith("[{", StringComparison.Ordinal))
-            ?? throw new InvalidOperationException($"tests/{project} lists no test: '{output.Trim()}'; build it first");
+            ?? throw new InvalidOperationException($"tests/{project} lists no test: '{(output + errors).Trim()}'; build it first");
         var cases = JsonSerializer.Deserialize<TestCase[]>(list, JsonSerializerOptions.Web)!;
         return [.. cases.OrderBy(test => test.Id, StringComparer.Ordinal).GroupBy(test => test.DisplayName).SelectMany(Numbered)];
     }

@@ -54,6 +54,8 @@ internal static class Programs
     public static string? Tool(string command) => Answers.GetOrAdd(command, new Lazy<string?>(() =>
     {
         var words = command.Split(' ');
+
+        // Unlike a ProgramCall, the tool inherits standard error, so that its progress shows while it fetches or builds.
         var start = new ProcessStartInfo(Path.Combine(Repository.Root, "tools", words[0]), words[1..]) { RedirectStandardOutput = true };
         using var tool = Process.Start(start)!;
         var output = tool.StandardOutput.ReadToEnd().Trim();

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.IO.Enumeration;
 using System.Xml.Linq;
 using Xunit;
@@ -59,20 +58,11 @@ internal static class Repository
             return null; // a .git in a parent folder belongs to another repository
         }
 
-        var start = new ProcessStartInfo("git") { WorkingDirectory = Root, RedirectStandardOutput = true, RedirectStandardError = true };
-        foreach (var word in new[] { "ls-files", "-z", "--cached", "--others", "--exclude-standard" })
-        {
-            start.ArgumentList.Add(word);
-        }
-
+        var git = new ProgramCall("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard") { Folder = Root };
         try
         {
-            using var git = Process.Start(start)!;
-            var errors = git.StandardError.ReadToEndAsync();
-            var files = git.StandardOutput.ReadToEnd().Split('\0', StringSplitOptions.RemoveEmptyEntries);
-            git.WaitForExit();
-            _ = errors.Result;
-            return git.ExitCode == 0 ? files : null;
+            var (exit, files, _) = git.Try();
+            return exit == 0 ? files.Split('\0', StringSplitOptions.RemoveEmptyEntries) : null;
         }
         catch (Win32Exception)
         {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using MySqlHa.Backups;
 using MySqlHa.Tests.Fixtures.Acceptance;
@@ -150,8 +149,7 @@ public sealed class StorageFolderTests : IDisposable
         using var disk = new SmallDisk(_directory.File("disk"), 1);
         var storage = new FolderStorage(disk.Directory);
         Assert.True(await storage.PutAsync("c/1", new byte[1], default));
-        using var mount = Process.Start("mount", ["-o", "remount,ro", disk.Directory]);
-        await mount.WaitForExitAsync();
+        _ = await new ProgramCall("mount", "-o", "remount,ro", disk.Directory).RunAsync();
         var error = await Assert.ThrowsAsync<BackupStorageException>(() => storage.PutAsync("c/2", new byte[1], default));
         Assert.Equal(StorageProblem.Denied, error.Problem);
         Assert.Contains("is read-only", error.Message, StringComparison.Ordinal);

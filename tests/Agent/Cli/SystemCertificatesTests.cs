@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MySqlHa.Api;
 using MySqlHa.Configuration;
 using MySqlHa.Tests.Fixtures.Api;
@@ -66,17 +65,13 @@ public sealed class SystemCertificatesTests : IDisposable
             _ = change.Name == "last" && seen.TrySetResult();
         };
         watcher.EnableRaisingEvents = true;
-        using var program = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "mysqlha.dll"), .. words])
+        var (exit, _, _) = await new ProgramCall("dotnet", [Path.Combine(AppContext.BaseDirectory, "mysqlha.dll"), .. words])
         {
-            WorkingDirectory = _directory.Path,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { ["SSL_CERT_FILE"] = _directory.File("system.pem") },
-        })!;
-        _ = await Task.WhenAll(program.StandardOutput.ReadToEndAsync(), program.StandardError.ReadToEndAsync());
-        await program.WaitForExitAsync();
+            Folder = _directory.Path,
+            Variables = { ["SSL_CERT_FILE"] = _directory.File("system.pem") },
+        }.TryAsync();
         _ = await File.ReadAllTextAsync(_directory.File("last"));
         await seen.Task.WaitAsync(TimeSpan.FromSeconds(30));
-        return (program.ExitCode, read);
+        return (exit, read);
     }
 }

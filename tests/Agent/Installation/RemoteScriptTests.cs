@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using MySqlHa.Installation;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Installation;
@@ -19,10 +19,9 @@ public sealed class RemoteScriptTests
         const string Harmless = "\nmain() { cat; }\nflush() { echo synced; }\nunused() {";
         Assert.Contains(Main, script, StringComparison.Ordinal);
 
-        using var bash = Process.Start(new ProcessStartInfo("bash", "-s") { RedirectStandardInput = true, RedirectStandardOutput = true })!;
-        await bash.StandardInput.WriteAsync(script.Replace(Main, Harmless, StringComparison.Ordinal) + "the input\n");
-        bash.StandardInput.Close();
+        var input = script.Replace(Main, Harmless, StringComparison.Ordinal) + "the input\n";
+        var (_, output, _) = await new ProgramCall("bash", "-s") { Input = input }.TryAsync();
 
-        Assert.Equal("the input\nsynced\n", await bash.StandardOutput.ReadToEndAsync());
+        Assert.Equal("the input\nsynced\n", output);
     }
 }

@@ -1,9 +1,9 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Sandbox;
@@ -83,9 +83,8 @@ public sealed class SandboxPlaceTests
     public void Printed_commands_are_quoted_correctly_for_a_shell()
     {
         string[] words = ["/home of ann's/mysql", "--defaults-file=/a b/$HOME/`id`/c.cnf", "-P", "3306", "", "*"];
-        var start = new ProcessStartInfo("/bin/sh", ["-c", $"printf '%s\\n' {ShellWords.Of(words)}"]) { RedirectStandardOutput = true };
-        using var shell = Process.Start(start)!;
-        Assert.Equal(string.Join('\n', words) + "\n", shell.StandardOutput.ReadToEnd());
+        var printed = new ProgramCall("/bin/sh", "-c", $"printf '%s\\n' {ShellWords.Of(words)}").Run();
+        Assert.Equal(string.Join('\n', words) + "\n", printed);
         Assert.Equal("mysql --defaults-file=/a/c.cnf -P 3306", ShellWords.Of("mysql", "--defaults-file=/a/c.cnf", "-P", "3306"));
     }
 
@@ -127,7 +126,7 @@ public sealed class SandboxPlaceTests
 
         string OfNobody()
         {
-            Process.Start("chown", ["nobody", sandbox.Place.Directory]).WaitForExit();
+            _ = new ProgramCall("chown", "nobody", sandbox.Place.Directory).Run();
             return sandbox.Place.Directory;
         }
     }

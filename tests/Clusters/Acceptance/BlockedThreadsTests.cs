@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Backups;
 using MySqlHa.Tests.Fixtures.Acceptance;
@@ -43,8 +42,7 @@ public sealed class BlockedThreadsTests : OwnAgents
         // A read from a named pipe waits for as long as the pipe is open for writing.
         var parts = Directory.GetFiles(Path.GetDirectoryName(Manifests()[0])!, "0*").Order().Take(Readers).ToList();
         parts.ForEach(File.Delete);
-        using var made = Process.Start("mkfifo", parts);
-        await made.WaitForExitAsync();
+        _ = await new ProgramCall("mkfifo", parts).RunAsync();
         var pipes = parts.ConvertAll(part => File.OpenHandle(part, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite));
         try
         {

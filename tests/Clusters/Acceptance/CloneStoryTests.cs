@@ -84,8 +84,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         await node.UntilAsync("it reports the pid of its mysqld", async () => (pid = (await node.ViewAsync()).GetProperty("members")
             .EnumerateArray().Single(m => m.GetProperty("address").GetProperty("host").GetString() == node.Host)
             .GetProperty("mysqldPid").GetInt32()) > 0, within: 60);
-        using var kill = Process.Start("kill", ["-KILL", pid.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync();
+        _ = await new ProgramCall("kill", "-KILL", $"{pid}").TryAsync();
     }
 
     /// <summary>Uses a long timeout: the test checks only that writes resume, however slow the machine is.</summary>

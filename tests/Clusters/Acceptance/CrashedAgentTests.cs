@@ -34,11 +34,7 @@ public sealed class CrashedAgentTests : OwnAgents
         var epoch = await leader.EpochAsync();
 
         var crashed = Stopwatch.GetTimestamp();
-        using (var kill = Process.Start("kill", ["-KILL", $"{leader.Pid}"]))
-        {
-            await kill.WaitForExitAsync();
-        }
-
+        _ = await new ProgramCall("kill", "-KILL", $"{leader.Pid}").TryAsync();
         _ = await leader.WaitForExitAsync(within: 10);
         leader.Start();
         await leader.UntilAsync("it still leads", async () => await leader.LeaderAsync() == leader.Host, within: 60);

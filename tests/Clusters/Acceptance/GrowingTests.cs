@@ -104,8 +104,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
     private static async Task CrashAsync(AgentNode node)
     {
         var pid = (await node.ViewAsync()).GetProperty("members")[0].GetProperty("mysqldPid").GetInt32();
-        using var kill = Process.Start("kill", ["-KILL", pid.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync();
+        _ = await new ProgramCall("kill", "-KILL", $"{pid}").TryAsync();
     }
 
     private async Task UntilVotersAsync(params AgentNode[] nodes) => await nodes[0].UntilAsync(

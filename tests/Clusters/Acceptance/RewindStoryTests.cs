@@ -98,21 +98,14 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
 
         var log = Assert.Single(Directory.GetFiles(path, "binlog.*"));
         string[] arguments = ["--no-defaults", "--verify-binlog-checksum", "--verbose", log];
-        using var reader = Process.Start(
-            new ProcessStartInfo(MysqldOnThisMachine.Mysqlbinlog, arguments) { RedirectStandardOutput = true })!;
-        var read = reader.StandardOutput.ReadToEndAsync();
-        await reader.WaitForExitAsync();
-        Assert.Equal(0, reader.ExitCode);
-        Assert.Contains(_unacknowledged, await read, StringComparison.Ordinal);
+        var text = await new ProgramCall(MysqldOnThisMachine.Mysqlbinlog, arguments).RunAsync();
+        Assert.Contains(_unacknowledged, text, StringComparison.Ordinal);
     }
 
     /// <summary>The inode of ibdata1. It changes with a clone, which replaces the files.</summary>
     internal static string FileNumber(string data)
     {
-        string[] arguments = ["-c", "%i", Path.Combine(data, "ibdata1")];
-        using var stat = Process.Start(new ProcessStartInfo("stat", arguments) { RedirectStandardOutput = true })!;
-        var number = stat.StandardOutput.ReadToEnd();
-        stat.WaitForExit();
+        var number = new ProgramCall("stat", "-c", "%i", Path.Combine(data, "ibdata1")).Run();
         Assert.NotEmpty(number);
         return number;
     }

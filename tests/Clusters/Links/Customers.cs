@@ -11,17 +11,15 @@ namespace MySqlHa.Tests.Clusters.Links;
 /// Writes dependent transactions through port 6446 of all nodes. Two more writers keep to the old server and to the nodes' own ports, so
 /// that a side that is wrongly writable gets rows which the other one lacks.
 /// </summary>
-internal sealed class Customers : IAsyncDisposable
+internal sealed class Customers : WriterGroup
 {
     private const int Writers = 10;
-    private readonly CancellationTokenSource _end = new();
     private readonly ConcurrentQueue<(long Token, TimeSpan At)> _acknowledged = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private readonly Task _writing;
     private long _token;
 
-    public Customers(int perSecond) => _writing = Task.WhenAll(Enumerable.Range(0, Writers + 2).Select(
-        writer => Task.Run(() => WriteAsync(writer, TimeSpan.FromSeconds((double)Writers / perSecond)))));
+    public Customers(int perSecond) =>
+        StartWriters(Writers + 2, writer => WriteAsync(writer, TimeSpan.FromSeconds((double)Writers / perSecond)));
 
     public IEnumerable<long> Acknowledged => _acknowledged.Select(a => a.Token);
 
@@ -34,30 +32,18 @@ internal sealed class Customers : IAsyncDisposable
         return times.Zip(times.Skip(1), (before, after) => after - before).Max();
     }
 
-    public async Task StopAsync()
-    {
-        await _end.CancelAsync();
-        await _writing;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync();
-        _end.Dispose();
-    }
-
     private async Task WriteAsync(int writer, TimeSpan every)
     {
         await Task.Delay(every * writer / Writers);
         using var pace = new PeriodicTimer(every);
-        for (var turn = writer; !_end.IsCancellationRequested; turn++)
+        for (var turn = writer; !IsStopped; turn++)
         {
             var host = writer == Writers ? OldServer.Host : SandboxCluster.AddressOf(1 + (turn % 3));
             try
             {
                 await using var connection = MysqlDriver.Remote(host, writer < Writers ? 6446 : 3306, "shop", "shop");
                 await connection.OpenAsync();
-                while (!_end.IsCancellationRequested && await pace.WaitForNextTickAsync())
+                while (!IsStopped && await pace.WaitForNextTickAsync())
                 {
                     var token = Interlocked.Increment(ref _token);
                     await connection.ExecuteAsync(

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Rolling;
@@ -79,22 +80,12 @@ internal sealed class InstalledNode : IAsyncDisposable
         return output;
     }
 
-    public async Task<(int Exit, string Output, string Errors)> TryAsync(string line)
-    {
-        var start = new ProcessStartInfo("/bin/sh", ["-c", line.Replace("/opt/mysqlha", _opt, StringComparison.Ordinal)])
+    public Task<(int Exit, string Output, string Errors)> TryAsync(string line) =>
+        new ProgramCall("/bin/sh", "-c", line.Replace("/opt/mysqlha", _opt, StringComparison.Ordinal))
         {
-            WorkingDirectory = Agent.Directory, // where its agent.yaml is
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.Environment["DOTNET_ROOT"] = DotnetRoot;
-        start.Environment["PATH"] = $"{_opt}/bin:{Environment.GetEnvironmentVariable("PATH")}";
-        using var shell = Process.Start(start)!;
-        var errors = shell.StandardError.ReadToEndAsync();
-        var output = await shell.StandardOutput.ReadToEndAsync();
-        await shell.WaitForExitAsync();
-        return (shell.ExitCode, output, await errors);
-    }
+            Folder = Agent.Directory, // where its agent.yaml is
+            Variables = { ["DOTNET_ROOT"] = DotnetRoot, ["PATH"] = $"{_opt}/bin:{Environment.GetEnvironmentVariable("PATH")}" },
+        }.TryAsync();
 
     /// <summary>Identifies the running mysqld by its pid and start time.</summary>
     public async Task<string> MysqldAsync()

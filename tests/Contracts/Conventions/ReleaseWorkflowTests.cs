@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -110,25 +109,19 @@ public sealed partial class ReleaseWorkflowTests : IDisposable
     /// <summary>Runs the script as a CI runner does. Returns the exit code, and stdout merged with stderr.</summary>
     private (int Code, string Said) Run(string script, params (string Name, string Value)[] environment)
     {
-        var start = new ProcessStartInfo("bash", ["-e", "-c", $"exec 2>&1\n{script}"])
-        {
-            WorkingDirectory = _folder.FullName,
-            RedirectStandardOutput = true,
-        };
-        start.Environment["PATH"] = $"{_folder.FullName}/bin:{Environment.GetEnvironmentVariable("PATH")}";
-        start.Environment["HOME"] = _folder.FullName;
-        start.Environment["TMPDIR"] = _folder.FullName;
-        start.Environment["GITHUB_REF_NAME"] = Tag;
-        start.Environment["GITHUB_REPOSITORY"] = "owner/name";
+        var bash = new ProgramCall("bash", "-e", "-c", $"exec 2>&1\n{script}") { Folder = _folder.FullName };
+        bash.Variables["PATH"] = $"{_folder.FullName}/bin:{Environment.GetEnvironmentVariable("PATH")}";
+        bash.Variables["HOME"] = _folder.FullName;
+        bash.Variables["TMPDIR"] = _folder.FullName;
+        bash.Variables["GITHUB_REF_NAME"] = Tag;
+        bash.Variables["GITHUB_REPOSITORY"] = "owner/name";
         foreach (var (name, value) in environment)
         {
-            start.Environment[name] = value;
+            bash.Variables[name] = value;
         }
 
-        using var bash = Process.Start(start)!;
-        var said = bash.StandardOutput.ReadToEnd();
-        bash.WaitForExit();
-        return (bash.ExitCode, said);
+        var (exit, output, _) = bash.Try();
+        return (exit, output);
     }
 
     [GeneratedRegex("^actions/[a-z-]+@[0-9a-f]{40}$")]

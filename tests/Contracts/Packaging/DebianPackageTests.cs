@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using MySqlHa.Packaging;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Contracts.Packaging;
@@ -116,12 +116,8 @@ public sealed class DebianPackageTests : IDisposable
 
     private static string Dpkg(params string[] arguments)
     {
-        var start = new ProcessStartInfo("dpkg-deb", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var dpkg = Process.Start(start)!;
-        var stdout = dpkg.StandardOutput.ReadToEnd();
-        var stderr = dpkg.StandardError.ReadToEnd();
-        dpkg.WaitForExit();
-        Assert.True(dpkg.ExitCode == 0 && stderr.Length == 0, stderr);
+        var (exit, stdout, stderr) = new ProgramCall("dpkg-deb", arguments).Try();
+        Assert.True(exit == 0 && stderr.Length == 0, stderr);
         return stdout.Trim();
     }
 }

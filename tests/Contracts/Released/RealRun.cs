@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using MySqlHa.Consensus;
@@ -118,8 +117,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
         var epoch = view.GetProperty("epoch").GetInt64();
         var pid = view.GetProperty("members").EnumerateArray()
             .Single(m => m.GetProperty("address").GetProperty("host").GetString() == leader.Host).GetProperty("mysqldPid").GetInt32();
-        using var kill = Process.Start("kill", ["-KILL", $"{pid}"]);
-        await kill.WaitForExitAsync();
+        _ = await new ProgramCall("kill", "-KILL", $"{pid}").TryAsync();
         await leader.UntilAsync(
             "another epoch", async () => (await leader.ViewAsync()).GetProperty("epoch").GetInt64() > epoch, within: 60);
     }

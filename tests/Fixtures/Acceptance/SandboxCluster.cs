@@ -101,19 +101,9 @@ public class SandboxCluster : IAsyncLifetime
     internal static async Task<(int Exit, string Output, string Errors)> TryAtAsync(string baseIp, string[] words, int within)
     {
         // Use a login's limit of open files. The .NET runtime has raised this process's limit, which a child would inherit.
-        var start = new ProcessStartInfo("/bin/sh") { RedirectStandardOutput = true, RedirectStandardError = true };
         string[] login = ["-c", "ulimit -S -n 1024; exec \"$0\" \"$@\" </dev/null", Path.Combine(Repository.Root, "sandbox")];
-        foreach (var word in (string[])[.. login, words[0], "--base-ip", baseIp, .. words.Skip(1)])
-        {
-            start.ArgumentList.Add(word);
-        }
-
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEndAsync();
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(within));
-        await process.WaitForExitAsync(deadline.Token);
-        return (process.ExitCode, await output, await errors);
+        string[] arguments = [.. login, words[0], "--base-ip", baseIp, .. words.Skip(1)];
+        return await new ProgramCall("/bin/sh", arguments) { Within = TimeSpan.FromSeconds(within) }.TryAsync();
     }
 
     internal async Task<SandboxStatus> StatusAsync()

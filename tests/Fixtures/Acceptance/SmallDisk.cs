@@ -1,6 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
-using Xunit;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Fixtures.Acceptance;
 
@@ -44,10 +43,5 @@ internal sealed class SmallDisk : IDisposable
 
     public void Dispose() => Run("umount", "--lazy", Directory);
 
-    private static void Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(program, arguments);
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}");
-    }
+    private static void Run(string program, params string[] arguments) => new ProgramCall(program, arguments).Run();
 }

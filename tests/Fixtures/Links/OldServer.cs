@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Fixtures.Links;
 
@@ -74,11 +75,7 @@ internal sealed class OldServer : IAsyncDisposable
     public async Task StartAsync(string mysqld, bool isRds, bool gtids, params string[] flags)
     {
         string[] common = ["--no-defaults", $"--user={Environment.UserName}", $"--datadir={_home}/data", $"--log-error={_home}/plain.err"];
-        using (var making = Process.Start(mysqld, [.. common, "--initialize-insecure"]))
-        {
-            await making.WaitForExitAsync();
-        }
-
+        _ = await new ProgramCall(mysqld, [.. common, "--initialize-insecure"]).TryAsync();
         var is80 = !File.Exists($"{_home}/data/mysql_upgrade_history");
         string[] defaults = ["--performance-schema=OFF", "--event-scheduler=OFF", $"--binlog-format={(is80 ? "MIXED" : "ROW")}"];
         var start = new ProcessStartInfo(mysqld,

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Fixtures.RealMysqld;
@@ -64,9 +64,7 @@ public sealed class MysqldTemplate : IAsyncLifetime
         }
 
         _ = Directory.CreateDirectory(Path.GetDirectoryName(options.DataDirectory)!);
-        using var copy = Process.Start("cp", ["-a", "--reflink=auto", Options.DataDirectory, options.DataDirectory]);
-        copy.WaitForExit();
-        Assert.Equal(0, copy.ExitCode);
+        _ = new ProgramCall("cp", "-a", "--reflink=auto", Options.DataDirectory, options.DataDirectory).Run();
         DataDirectory.ForgetServerUuid(options.DataDirectory);
     }
 

@@ -1,5 +1,4 @@
-using System.Diagnostics;
-using Xunit;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Fixtures.Supervision;
 
@@ -12,10 +11,7 @@ internal static class ShellScript
     /// </summary>
     internal static void Write(string path, string lines)
     {
-        using var writer = Process.Start(new ProcessStartInfo(
-            "/bin/sh",
-            ["-c", "printf '#!/bin/sh\\n%s\\n' \"$1\" > \"$2.new\" && chmod 700 \"$2.new\" && mv \"$2.new\" \"$2\"", "sh", lines, path]))!;
-        writer.WaitForExit();
-        Assert.Equal(0, writer.ExitCode);
+        const string Writer = "printf '#!/bin/sh\\n%s\\n' \"$1\" > \"$2.new\" && chmod 700 \"$2.new\" && mv \"$2.new\" \"$2\"";
+        _ = new ProgramCall("/bin/sh", "-c", Writer, "sh", lines, path).Run();
     }
 }

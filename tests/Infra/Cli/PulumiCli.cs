@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -94,16 +93,8 @@ internal sealed class PulumiCli : IAsyncDisposable
 
     private async Task<string> RunAsync(string command, string[] values, bool succeeds)
     {
-        var start = new ProcessStartInfo(Path.Combine(Bin, "pulumi"), [.. command.Split(' '), .. values])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var cli = Process.Start(start)!;
-        var printed = await Task.WhenAll(cli.StandardOutput.ReadToEndAsync(), cli.StandardError.ReadToEndAsync());
-        await cli.WaitForExitAsync();
-        Assert.True(cli.ExitCode == 0 == succeeds,
-            $"pulumi {command} ended with {cli.ExitCode}:\n{printed[1]}{printed[0].Split("Diagnostics:")[^1]}");
-        return succeeds ? printed[0].Trim() : printed[0] + printed[1];
+        var (exit, output, errors) = await new ProgramCall(Path.Combine(Bin, "pulumi"), [.. command.Split(' '), .. values]).TryAsync();
+        Assert.True(exit == 0 == succeeds, $"pulumi {command} ended with {exit}:\n{errors}{output.Split("Diagnostics:")[^1]}");
+        return succeeds ? output.Trim() : output + errors;
     }
 }

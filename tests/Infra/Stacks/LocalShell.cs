@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Infra.Stacks;
 
@@ -9,23 +9,13 @@ internal static class LocalShell
     public static async Task<(int Code, string Output)> RunAsync(
         string option, string text, IReadOnlyDictionary<string, string>? environment = null)
     {
-        var start = new ProcessStartInfo("bash")
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.ArgumentList.Add(option);
+        var bash = new ProgramCall("bash", option) { Input = text };
         foreach (var (name, value) in environment ?? new Dictionary<string, string>())
         {
-            start.Environment[name] = value;
+            bash.Variables[name] = value;
         }
 
-        using var bash = Process.Start(start)!;
-        var texts = Task.WhenAll(bash.StandardOutput.ReadToEndAsync(), bash.StandardError.ReadToEndAsync());
-        await bash.StandardInput.WriteAsync(text);
-        bash.StandardInput.Close();
-        await bash.WaitForExitAsync();
-        return (bash.ExitCode, string.Concat(await texts));
+        var (exit, output, errors) = await bash.TryAsync();
+        return (exit, output + errors);
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Provisioning;
 using MySqlHa.Tests.Support;
@@ -167,27 +166,6 @@ public sealed class ProvisioningPackageTests : IDisposable
 
     private static Task<string> DotnetAsync(string folder, params string[] words) => RunAsync(folder, "dotnet", words);
 
-    private static async Task<string> RunAsync(string folder, string program, params string[] words)
-    {
-        var start = new ProcessStartInfo(program, words)
-        {
-            WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true,
-        };
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        using var process = Process.Start(start)!;
-        using var late = new CancellationTokenSource(Timeout);
-        var (stdout, stderr) = (process.StandardOutput.ReadToEndAsync(late.Token), process.StandardError.ReadToEndAsync(late.Token));
-        try
-        {
-            await process.WaitForExitAsync(late.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            throw;
-        }
-
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', words)}: {await stdout}{await stderr}");
-        return await stdout;
-    }
+    private static Task<string> RunAsync(string folder, string program, params string[] words) =>
+        new ProgramCall(program, words) { Folder = folder, Variables = { ["MSBUILDDISABLENODEREUSE"] = "1" }, Within = Timeout }.RunAsync();
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using MySqlHa.Infra.Build;
 using MySqlHa.Tests.Support;
@@ -50,9 +49,7 @@ public sealed class SshKeyTests
 
     private static async Task<(int Code, string Text)> RunAsync(string[] words)
     {
-        using var process = Process.Start(new ProcessStartInfo(words[0], words[1..]) { RedirectStandardOutput = true })!;
-        var text = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return (process.ExitCode, text.TrimEnd('\n'));
+        var (exit, text, _) = await new ProgramCall(words[0], words[1..]).TryAsync();
+        return (exit, text.TrimEnd('\n'));
     }
 }

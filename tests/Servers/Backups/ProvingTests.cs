@@ -182,10 +182,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
         Assert.True(Directory.Exists(Scratch)); // not marked as a proof's directory
         await File.WriteAllTextAsync(Path.Combine(Scratch, "proof"), "");
         Directory.Delete(Path.Combine(Scratch, "data"));
-        using (var copying = System.Diagnostics.Process.Start("cp", ["-a", template.Options.DataDirectory, Path.Combine(Scratch, "data")]))
-        {
-            await copying.WaitForExitAsync();
-        }
+        _ = await new ProgramCall("cp", "-a", template.Options.DataDirectory, Path.Combine(Scratch, "data")).RunAsync();
 
         var left = await PrivateMysqld.StartAsync(
             new ScratchOptions

@@ -40,19 +40,12 @@ public sealed class GeneratedMoveTests(MysqldTemplate template, ITestOutputHelpe
 
     private static async Task RunAsync(string script, params string[] login)
     {
-        var start = new ProcessStartInfo(MysqldOnThisMachine.Mysql, ["--no-defaults", "--comments", "--force", .. login])
+        var (_, _, errors) = await new ProgramCall(MysqldOnThisMachine.Mysql, ["--no-defaults", "--comments", "--force", .. login])
         {
-            RedirectStandardInput = true, RedirectStandardError = true, StandardInputEncoding = Encoding.Latin1,
-        };
-        using var client = Process.Start(start)!;
-        var errors = client.StandardError.ReadToEndAsync();
-        _ = await Record.ExceptionAsync(async () =>
-        {
-            await using var input = client.StandardInput;
-            await input.WriteAsync(script);
-        });
-        await client.WaitForExitAsync();
-        Assert.False((await errors).Contains("ERROR", StringComparison.Ordinal), await errors);
+            Input = script,
+            InputEncoding = Encoding.Latin1,
+        }.TryAsync();
+        Assert.False(errors.Contains("ERROR", StringComparison.Ordinal), errors);
     }
 
     private ServerAccess AccessOf(MysqlAccount account) => ServerAccess.At(_leader.Node.Options.Host, _leader.Node.Options.Port, account);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
@@ -47,10 +48,5 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         Assert.Equal("another", await follower.ClientReadsAsync("body FROM t.big WHERE id = 1"));
     }
 
-    private static void Signal(string signal, int pid)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", pid.ToString(CultureInfo.InvariantCulture)]);
-        kill.WaitForExit();
-        Assert.Equal(0, kill.ExitCode);
-    }
+    private static void Signal(string signal, int pid) => new ProgramCall("kill", $"-{signal}", $"{pid}").Run();
 }

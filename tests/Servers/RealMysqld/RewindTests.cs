@@ -379,15 +379,6 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     {
         var log = Assert.Single(Directory.GetFiles(cut.Archive, "binlog.*"));
         string[] arguments = ["--no-defaults", "--verbose", "--base64-output=decode-rows", "--verify-binlog-checksum", log];
-        using var reader = Process.Start(new ProcessStartInfo(MysqldOnThisMachine.Mysqlbinlog, arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        var errors = reader.StandardError.ReadToEndAsync(TestNode.Within(40));
-        var text = await reader.StandardOutput.ReadToEndAsync(TestNode.Within(40));
-        await reader.WaitForExitAsync(TestNode.Within(40));
-        Assert.True(reader.ExitCode == 0, await errors);
-        return text;
+        return await new ProgramCall(MysqldOnThisMachine.Mysqlbinlog, arguments) { Within = TimeSpan.FromSeconds(40) }.RunAsync();
     }
 }

@@ -1,8 +1,8 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -203,15 +203,7 @@ internal sealed partial class LoopDisk : IDisposable
             ? exit
             : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} ended with {exit}");
 
-    private static int Try(string program, params string[] arguments)
-    {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true };
-        using var process = Process.Start(start)!;
-        _ = process.StandardError.ReadToEndAsync();
-        _ = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode;
-    }
+    private static int Try(string program, params string[] arguments) => new ProgramCall(program, arguments).Try().Exit;
 
     private static bool IsInstalled(string program)
     {

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 
@@ -46,8 +45,7 @@ internal sealed class NodeClock : IDisposable
     {
         var library = Path.Combine(AppContext.BaseDirectory, "node-clock.so");
         var source = Path.Combine(Repository.Root, "tests", "Clusters", "Acceptance", "Faults", "node-clock.c");
-        using var compiler = Process.Start(Compiler!, ["-O2", "-shared", "-fPIC", "-o", library, source, "-ldl", "-pthread"]);
-        compiler.WaitForExit();
-        return compiler.ExitCode == 0 ? library : throw new InvalidOperationException($"{Compiler} does not compile {source}");
+        _ = new ProgramCall(Compiler!, "-O2", "-shared", "-fPIC", "-o", library, source, "-ldl", "-pthread").Run();
+        return library;
     }
 }

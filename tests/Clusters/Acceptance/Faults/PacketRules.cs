@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -69,12 +69,7 @@ internal sealed class PacketRules
 
     private static async Task NftAsync(string commands)
     {
-        var start = new ProcessStartInfo("nft", ["-f", "-"]) { RedirectStandardInput = true, RedirectStandardError = true };
-        using var nft = Process.Start(start)!;
-        await nft.StandardInput.WriteAsync(commands);
-        nft.StandardInput.Close();
-        var errors = await nft.StandardError.ReadToEndAsync();
-        await nft.WaitForExitAsync();
-        Assert.True(nft.ExitCode == 0, $"nft refuses: {errors}\n{commands}");
+        var (exit, _, errors) = await new ProgramCall("nft", "-f", "-") { Input = commands }.TryAsync();
+        Assert.True(exit == 0, $"nft refuses: {errors}\n{commands}");
     }
 }

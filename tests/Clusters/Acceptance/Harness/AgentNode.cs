@@ -7,6 +7,7 @@ using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;
 
@@ -156,8 +157,7 @@ internal sealed class AgentNode : IAsyncDisposable
     /// <summary>Sends SIGTERM, as systemd does; mysqld keeps running.</summary>
     public async Task StopAsync()
     {
-        using var kill = Process.Start("kill", ["-TERM", $"{_agent!.Id}"]);
-        await kill.WaitForExitAsync();
+        _ = await new ProgramCall("kill", "-TERM", $"{_agent!.Id}").TryAsync();
         _ = await WaitForExitAsync(within: 20);
     }
 

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -34,18 +34,10 @@ internal static class MysqlClient
                 file, $"[client]\nuser={user}\npassword=\"{password}\"\nhost={host}\nport={port}\nprotocol=tcp\n"
                     + (authority is null ? "ssl-mode=REQUIRED\n" : $"ssl-mode=VERIFY_IDENTITY\nssl-ca={authority}\n"));
             string[] words = [$"--defaults-file={file}", "--batch", "--skip-column-names", "--connect-timeout=5", "-e", sql];
-            var start = new ProcessStartInfo(Program, words)
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            };
-            using var client = Process.Start(start)!;
-            var errors = client.StandardError.ReadToEndAsync();
-            var printed = await client.StandardOutput.ReadToEndAsync();
-            await client.WaitForExitAsync();
-            return client.ExitCode == 0
+            var (exit, printed, errors) = await new ProgramCall(Program, words).TryAsync();
+            return exit == 0
                 ? printed.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                : throw new IOException($"{host}:{port}: {await errors}");
+                : throw new IOException($"{host}:{port}: {errors}");
         }
         finally
         {

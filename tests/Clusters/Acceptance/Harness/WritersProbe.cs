@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// any error or a timeout (one second by default). No id is sent twice, so a duplicate row was applied twice. All results are recorded, and
 /// <see cref="RowCheck"/> compares them with the final rows on each node.
 /// </summary>
-internal sealed class WritersProbe : IAsyncDisposable
+internal sealed class WritersProbe : WriterGroup
 {
     private const int Unknown = -1;
 
@@ -32,11 +32,9 @@ internal sealed class WritersProbe : IAsyncDisposable
     private static long _lastId; // shared, so that a row from an earlier probe matches no write
 
     private readonly ConcurrentQueue<Write> _writes = [];
-    private readonly CancellationTokenSource _stop = new();
     private readonly Func<int, double, Task<DbConnection>> _connect;
     private readonly Func<DbConnection, Task<int>>? _nodeOf;
     private readonly IReadOnlyList<int> _nodes;
-    private readonly Task[] _writers;
     private readonly double _timeout;
     private long _pauseTicks;
     private TimeSpan _retryDelay = Pause;
@@ -51,8 +49,7 @@ internal sealed class WritersProbe : IAsyncDisposable
         Func<DbConnection, Task<int>>? nodeOf, double timeout)
     {
         (_connect, _nodes, _pauseTicks, _nodeOf, _timeout) = (connect, nodes, pause.Ticks, nodeOf, timeout);
-        _writers =
-            [.. Enumerable.Range(0, writers).Select(_ => Task.Run(() => standing ? WriteStandingAsync(leader) : WriteAsync(leader)))];
+        StartWriters(writers, _ => standing ? WriteStandingAsync(leader) : WriteAsync(leader));
     }
 
     /// <summary>Recreates the table, and writes until the probe is stopped or disposed.</summary>
@@ -90,9 +87,6 @@ internal sealed class WritersProbe : IAsyncDisposable
 
     /// <summary>Acknowledged rows.</summary>
     public int Count => Volatile.Read(ref _acknowledged);
-
-    /// <summary>When each row was acknowledged, and by which node.</summary>
-    public IEnumerable<(long At, int Node)> Acknowledgements => Acknowledged.Select(w => (w.Ended, w.Node));
 
     private IEnumerable<Write> Acknowledged => _writes.Where(w => w.WriteStatus == WriteStatus.Done);
 
@@ -164,12 +158,6 @@ internal sealed class WritersProbe : IAsyncDisposable
             .Select(w => Stopwatch.GetElapsedTime(w.Ended, now).TotalSeconds).DefaultIfEmpty().Max();
     }
 
-    public async Task StopAsync()
-    {
-        await _stop.CancelAsync();
-        await Task.WhenAll(_writers);
-    }
-
     /// <summary>The nodes that acknowledged writes sent after this instant.</summary>
     public IReadOnlyList<int> Leaders(long after) => [.. Acknowledged.Where(w => w.Sent > after).Select(w => w.Node).Distinct()];
 
@@ -211,17 +199,11 @@ internal sealed class WritersProbe : IAsyncDisposable
         return Acknowledged.Count(w => !there.Contains(w.Id));
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync();
-        _stop.Dispose();
-    }
-
     private async Task WriteAsync(int node)
     {
         DbConnection? connection = null;
         var (session, at) = (0L, node);
-        while (!_stop.IsCancellationRequested)
+        while (!IsStopped)
         {
             try
             {
@@ -263,7 +245,7 @@ internal sealed class WritersProbe : IAsyncDisposable
     private async Task WriteStandingAsync(int node)
     {
         var links = _nodes.ToDictionary(n => n, Link);
-        while (!_stop.IsCancellationRequested)
+        while (!IsStopped)
         {
             var link = links[node];
             try

@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using System.Data.Common;
-using System.Diagnostics;
-using System.Globalization;
 using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
@@ -160,10 +159,5 @@ internal sealed class ArchivedServer : IAsyncDisposable
         await CopyManifests.WriteAsync(Vault(), id, copy, TestNode.Within(60));
     }
 
-    private static void Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(program, arguments);
-        process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
-    }
+    private static void Run(string program, params string[] arguments) => new ProgramCall(program, arguments).Run();
 }
