@@ -235,6 +235,58 @@ tests:
         eval_time: 60s
         exp_samples:
           - { labels: '{cluster="p",instance="a"}', value: 1 }
+  - name: 'MysqlhaSessionsClosed: the first and later sessions of a reason, but not those that the server ended'
+    interval: 1m
+    input_series:
+      - series: 'mysqlha_sessions_clients{cluster="p",instance="a",proxy="web"}'
+        values: '9x40'
+      - series: 'mysqlha_sessions_closed_total{cluster="p",instance="a",proxy="web",reason="xa"}'
+        values: '_x20 1x20'
+      - series: 'mysqlha_sessions_closed_total{cluster="p",instance="a",proxy="web",reason="user-lock"}'
+        values: '4x19 5x20'
+      - series: 'mysqlha_sessions_closed_total{cluster="p",instance="a",proxy="web",reason="ended-by-server"}'
+        values: '1+1x40'
+    promql_expr_test:
+      - expr: 'count by (cluster,proxy) (ALERTS{alertname="MysqlhaSessionsClosed",alertstate="firing"})'
+        eval_time: 1m
+      - expr: 'count by (cluster,proxy) (ALERTS{alertname="MysqlhaSessionsClosed",alertstate="firing"})'
+        eval_time: 19m
+      - expr: 'count by (cluster,proxy) (ALERTS{alertname="MysqlhaSessionsClosed",alertstate="firing"})'
+        eval_time: 21m
+        exp_samples:
+          - { labels: '{cluster="p",proxy="web"}', value: 2 }
+      - expr: 'count by (cluster,proxy) (ALERTS{alertname="MysqlhaSessionsClosed",alertstate="firing"})'
+        eval_time: 36m
+  - name: 'MysqlhaSessionsClosed: old counts that another leader reports raise no alert'
+    interval: 1m
+    input_series:
+      - series: 'mysqlha_sessions_clients{cluster="p",instance="a",proxy="web"}'
+        values: '9x19 stale'
+      - series: 'mysqlha_sessions_clients{cluster="p",instance="b",proxy="web"}'
+        values: '_x20 9x5'
+      - series: 'mysqlha_sessions_closed_total{cluster="p",instance="a",proxy="web",reason="xa"}'
+        values: '4x19 stale'
+      - series: 'mysqlha_sessions_closed_total{cluster="p",instance="b",proxy="web",reason="xa"}'
+        values: '_x20 4x5'
+    promql_expr_test:
+      - expr: 'count by (cluster,proxy) (ALERTS{alertname="MysqlhaSessionsClosed",alertstate="firing"})'
+        eval_time: 21m
+  - name: 'MysqlhaSessionsPinned: for an hour without a break'
+    interval: 1m
+    input_series:
+      - series: 'mysqlha_sessions_pinned{cluster="p",instance="a",proxy="web"}'
+        values: '2x62 0x5'
+      - series: 'mysqlha_sessions_pinned{cluster="p",instance="a",proxy="db1"}'
+        values: '1x30 0 1x35'
+    promql_expr_test:
+      - expr: 'count by (cluster,proxy) (ALERTS{alertname="MysqlhaSessionsPinned",alertstate="firing"})'
+        eval_time: 59m
+      - expr: 'count by (cluster,proxy) (ALERTS{alertname="MysqlhaSessionsPinned",alertstate="firing"})'
+        eval_time: 61m
+        exp_samples:
+          - { labels: '{cluster="p",proxy="web"}', value: 1 }
+      - expr: 'count by (cluster,proxy) (ALERTS{alertname="MysqlhaSessionsPinned",alertstate="firing"})'
+        eval_time: 64m
   - name: 'MysqlhaClientsRefused: either kind of refusal'
     interval: 5s
     input_series:

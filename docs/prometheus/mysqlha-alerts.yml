@@ -176,6 +176,28 @@ groups:
           description: "Clients of port 6450 hang or are refused there. Read proxy.log below its 'data'."
           runbook: docs/operations.md#mysqlhasessionsdown
 
+      # Not increase(): a reason's series begins with its first event, and the series of an application's proxy move with the leader.
+      - alert: MysqlhaSessionsClosed
+        expr: >-
+          max by (cluster, proxy, reason) (mysqlha_sessions_closed_total{reason!~"ended-by-server|proxy-stops"}) > 0
+          unless max by (cluster, proxy, reason) (mysqlha_sessions_closed_total)
+          == max by (cluster, proxy, reason) (mysqlha_sessions_closed_total offset 15m)
+          and on (cluster, proxy) mysqlha_sessions_clients offset 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The proxy {{ $labels.proxy }} closed sessions: {{ $labels.reason }}"
+          description: "Clients of port 6450 lost their connections in the last 15 minutes. The proxy's log names the sessions."
+          runbook: docs/operations.md#mysqlhasessionsclosed
+
+      - alert: MysqlhaSessionsPinned
+        expr: max by (cluster, proxy) (mysqlha_sessions_pinned) > 0
+        for: 1h
+        labels: { severity: info }
+        annotations:
+          summary: "A change of leader would close {{ $value }} sessions of the proxy {{ $labels.proxy }}"
+          description: "These sessions of port 6450 have state that cannot move. `mysqlha switchover --dry-run` names them."
+          runbook: docs/operations.md#mysqlhasessionspinned
+
       - alert: MysqlhaRebootStopped
         expr: max by (cluster) (mysqlha_alarm{code="reboot-stopped"}) == 1
         labels: { severity: critical }

@@ -41,12 +41,16 @@ public sealed class PageStoryTests(Chromium browser)
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#verdict-text", "database-1 leads and takes writes");
         await tab.ShowsAsync("#answers", "A failover would work now – database-2 would lead next; no acknowledged commit would be lost");
+        await tab.ShootAsync("page-members", whole: true);
 
         door.Api.View = view.WithoutLeader();
         await tab.ShowsAsync("#verdict-text", "No leader: epoch 7 is closed");
         await tab.ShowsAsync("#answers", "Clients cannot write");
         await tab.ShowsAsync("#reasons", "waiting for a quorum");
         Assert.Empty(await tab.TextsAsync("#topology .link.flows"));
+
+        door.Api.View = view.WithoutLeader() with { Reasons = [] };
+        await tab.UntilAsync("the reason is gone", "!document.querySelector('#reasons').textContent.includes('quorum')");
         await tab.ShootAsync("page-failover");
 
         door.Api.View = Led(view, new EpochPhases

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MySqlHa.Api;
 using MySqlHa.Tests.Fixtures.Api;
@@ -75,22 +74,22 @@ public sealed partial class PromtoolTests
         });
     }
 
+    [Fact]
+    public void Each_alert_is_in_the_index_of_the_runbooks()
+    {
+        var index = string.Join('\n', Repository.Lines("docs/operations.md").Where(line => line.StartsWith('|')));
+        Assert.All(AlertRules.All, alert => Assert.Contains($"[{alert.Name}](#", index, StringComparison.Ordinal));
+    }
+
     private static async Task<(int Exit, string Said)> RunAsync(string[] words, string input = "", string? within = null)
     {
-        var start = new ProcessStartInfo(Programs.Promtool!, words)
+        var (exit, output, errors) = await new ProgramCall(Programs.Promtool!, words)
         {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = within ?? AlertRules.Folder,
-        };
-        using var tool = Process.Start(start)!;
-        var said = Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
-        await tool.StandardInput.WriteAsync(input);
-        tool.StandardInput.Close();
-        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(5));
-        await tool.WaitForExitAsync(deadline.Token);
-        return (tool.ExitCode, string.Concat(await said));
+            Folder = within ?? AlertRules.Folder,
+            Input = input,
+            Within = TimeSpan.FromMinutes(5),
+        }.TryAsync();
+        return (exit, output + errors);
     }
 
     // Also matches YAML's folding indicator, which would be invalid after the inserted mutation.

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>The commands of docs/operations.md after which no other test could use the cluster.</summary>
+/// <summary>The commands of the runbooks after which no other test could use the cluster.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class LastResortTests : IAsyncLifetime

@@ -50,7 +50,8 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
     private async Task EveryExpressionAsync(RunningPrometheus prometheus)
     {
         // These panels may have no data while two of three nodes are healthy.
-        string[] mayBeEmpty = ["Alerts and reasons", "Changes of leader", "Time until the disk is full"];
+        string[] mayBeEmpty =
+            ["Alerts and reasons", "Changes of leader", "Time until the disk is full", "Closed sessions", "Interrupted commands"];
         foreach (var (title, expression) in Dashboard.Expressions(RunningPrometheus.Cluster))
         {
             var found = await prometheus.QueryAsync(expression);

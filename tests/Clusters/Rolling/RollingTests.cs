@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 
 /// <summary>
 /// Upgrades a cluster from a released version to the current agent, node by node and under write load, with the commands from
-/// docs/operations.md. The leader changes while the versions are mixed. A script's results before and after are compared.
+/// the manual. The leader changes while the versions are mixed. A script's results before and after are compared.
 /// </summary>
 [Collection(AgentCollection.Name)]
 [Trait(Lane.Name, Lane.Alone)] // a leader's agent has only seconds for its restart
@@ -184,10 +184,10 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         Note($"{node.Agent.Host} runs {version}");
     }
 
-    /// <summary>The commands from docs/operations.md for nodes without a package. Releases before 0.2.0 had none.</summary>
+    /// <summary>The commands from the manual for nodes without a package. Releases before 0.2.0 had none.</summary>
     private static IReadOnlyList<string> Documented()
     {
-        var lines = Repository.Lines("docs/operations.md").SkipWhile(l => l != "## Upgrading the agent")
+        var lines = Repository.Lines("docs/operation/upgrade-agent.md")
             .SkipWhile(l => !l.StartsWith("ln -sfn versions/", StringComparison.Ordinal)).TakeWhile(l => l != "```").ToList();
         Assert.Equal(3, lines.Count);
         return lines;
