@@ -35,6 +35,10 @@ public sealed class PackagedClusterTests : IAsyncLifetime
         var password = await cluster.PasswordAsync();
         DbConnection Connect() => MysqlDriver.Remote(leader.Record.Address, 3306, "app", password);
 
+        // The proxy holds passwords, so it forbids dumps. The kernel then gives its memory to root instead of the agent's user.
+        const string MemoryOwner = "stat -c %U /proc/$(pgrep -o -u mysqlha -f ' proxy --data ')/mem";
+        Assert.Equal("root", await _room.ExecAsync(leader, MemoryOwner));
+
         var before = await Task.WhenAll(machines.Select(machine => _room.ExecAsync(machine, Mysqld)));
         await using (var writer = await RowWriter.StartAsync(Connect, PerSecond))
         {

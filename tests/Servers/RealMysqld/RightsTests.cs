@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -149,6 +148,40 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
         Assert.False((await leader.StatusAsync()).SuperReadOnly);
     }
 
+    [Fact]
+    public async Task Only_the_documented_accounts_read_rows_read_hashes_or_make_accounts()
+    {
+        await using var nodes = await TestNodes.StartAsync(template, 1);
+        var leader = nodes[0];
+        await leader.LeadAsync(acknowledgements: 0);
+        await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
+        var election = MysqldTemplate.Accounts.Election!;
+
+        await ExpectAsync(await AccountAsync(leader, Application), rows: true, hashes: true, accounts: true);
+        await ExpectAsync((election.User, election.Password), rows: false, hashes: false, accounts: false);
+        await ExpectAsync(await ToolAsync(UserRules.Exporter), rows: false, hashes: false, accounts: false);
+        await ExpectAsync(await ToolAsync(UserRules.ChangeReader), rows: true, hashes: false, accounts: false);
+        await ExpectAsync(await ToolAsync(UserRules.SchemaChange), rows: true, hashes: false, accounts: false);
+        await ExpectAsync(await ToolAsync(UserRules.Backup), rows: true, hashes: true, accounts: false);
+        await ExpectAsync(await ToolAsync(UserRules.Operator), rows: true, hashes: true, accounts: false);
+
+        async Task<(string User, string Password)> ToolAsync(string kind)
+        {
+            var request = new AddUserRequest(0, kind, kind, null);
+            var answer = (await leader.Server.HandleAsync(request, TestNode.Order("tool's"), TestNode.Within(40))).OrThrow();
+            return (answer.User!, answer.Password!);
+        }
+
+        async Task ExpectAsync((string User, string Password) account, bool rows, bool hashes, bool accounts)
+        {
+            await using var session = await OpenAsync(leader, account.User, account.Password);
+            var readsRows = await IsAllowedAsync(session, "SELECT * FROM shop.orders");
+            var readsHashes = await IsAllowedAsync(session, "SELECT authentication_string FROM mysql.user");
+            var makesAccounts = await IsAllowedAsync(session, "CREATE USER IF NOT EXISTS another");
+            Assert.Equal((account.User, rows, hashes, accounts), (account.User, readsRows, readsHashes, makesAccounts));
+        }
+    }
+
     /// <summary>Statements that people and their tools send, and the remedies of docs/applications/accounts.md.</summary>
     [Fact]
     public async Task Statements_denied_to_the_application_account_are_documented_with_a_working_remedy()
@@ -181,7 +214,7 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
         }
     }
 
-    /// <summary>The commands that docs/operations.md gives.</summary>
+    /// <summary>The commands that docs/operation/recovery.md gives.</summary>
     [Fact]
     public async Task A_dump_by_the_backup_account_is_complete_and_the_application_account_can_load_it()
     {
@@ -207,6 +240,19 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
         Assert.Equal("7", await leader.ClientReadsAsync("id FROM shop.orders"));
     }
 
+    private static async Task<bool> IsAllowedAsync(DbConnection session, string statement)
+    {
+        try
+        {
+            await session.ExecuteAsync(statement);
+            return true;
+        }
+        catch (DbException e) when (Denials.Contains(MysqlDriver.ErrorNumber(e)))
+        {
+            return false;
+        }
+    }
+
     private static async Task<string> RunAsync(
         TestNode node, string program, (string User, string Password) account, string input, string[] words)
     {
@@ -216,16 +262,8 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
         await File.WriteAllTextAsync(
             options,
             $"[client]\nuser={Quoted(account.User)}\npassword={Quoted(account.Password)}\nhost={node.Options.Host}\nssl-mode=REQUIRED\n");
-        using var running = Process.Start(new ProcessStartInfo(program, [$"--defaults-file={options}", .. words])
-        {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-        })!;
-        var (printed, errors) = (running.StandardOutput.ReadToEndAsync(), running.StandardError.ReadToEndAsync());
-        await running.StandardInput.WriteAsync(input);
-        running.StandardInput.Close();
-        await running.WaitForExitAsync(TestNode.Within(60));
-        Assert.True(running.ExitCode == 0, await errors);
-        return await printed;
+        string[] arguments = [$"--defaults-file={options}", .. words];
+        return await new ProgramCall(program, arguments) { Input = input, Within = TimeSpan.FromSeconds(60) }.RunAsync();
     }
 
     private static async Task<(string User, string Password)> AccountAsync(TestNode leader, string kind)
