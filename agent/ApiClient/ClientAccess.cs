@@ -11,7 +11,7 @@ namespace MySqlHa.ApiClient;
 /// The credentials of a command, and how it verifies servers. The ring key is enough for both: the ring's token is derived from it, and it
 /// verifies every node's own certificate. A token is never sent over a network without TLS, nor to a server that was not verified.
 /// </summary>
-internal sealed class ClientAccess
+public sealed class ClientAccess
 {
     private readonly RingKeys? _key;
     private readonly X509Certificate2Collection? _authorities;

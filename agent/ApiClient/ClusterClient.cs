@@ -11,7 +11,7 @@ namespace MySqlHa.ApiClient;
 /// Sends requests to the first node that answers. A read may be repeated on the next node at any time. A change is sent to the next node
 /// only if the one before certainly did not receive it, because otherwise it might be carried out twice.
 /// </summary>
-internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAccess access, int connectSeconds = 5) : IDisposable
+public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAccess access, int connectSeconds = 5) : IDisposable
 {
     /// <summary>See <see cref="ClientAccess.Authority"/>.</summary>
     public string? Authority => access.Authority;

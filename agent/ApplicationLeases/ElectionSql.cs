@@ -5,7 +5,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.ApplicationLeases;
 
 /// <summary>Reads the statements in <c>election.sql</c>, a file that the mysql client can run too.</summary>
-internal static partial class ElectionSql
+public static partial class ElectionSql
 {
     public const string Schema = BootstrapSql.ElectionSchema;
 

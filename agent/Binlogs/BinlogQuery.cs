@@ -8,7 +8,7 @@ namespace MySqlHa.Binlogs;
 /// A statement in a binary log. <paramref name="EngineCommits"/>: it was logged with an engine's transaction id, as an atomic change of the
 /// data dictionary. Without this event InnoDB rolls it back at its next start.
 /// </summary>
-internal sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
+public sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
 {
     /// <summary>Beyond this length an event has only statement text, of which only the beginning matters.</summary>
     public const int LongestHead = FixedLength + ushort.MaxValue + byte.MaxValue + 1 + LongestText + ChecksumLength;

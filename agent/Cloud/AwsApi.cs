@@ -15,7 +15,7 @@ namespace MySqlHa.Cloud;
 /// Nothing is repeated, because the next run comes in a minute.
 /// </summary>
 /// <param name="endpoint">Takes the place of all services; null: those of the region.</param>
-internal sealed partial class AwsApi(string region, Uri? endpoint, Func<AWSCredentials> credentials)
+public sealed partial class AwsApi(string region, Uri? endpoint, Func<AWSCredentials> credentials)
 {
     private const int LongestQuote = 400;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);

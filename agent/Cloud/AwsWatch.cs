@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Cloud;
 
 /// <summary>One run of a machine's timer. A part that fails does not stop the others.</summary>
-internal sealed class AwsWatch(WatchSettings settings, AwsApi aws, IDisks disks, Action<string> say)
+public sealed class AwsWatch(WatchSettings settings, AwsApi aws, IDisks disks, Action<string> say)
 {
     private readonly List<string> _failures = [];
 

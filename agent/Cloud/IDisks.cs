@@ -1,7 +1,7 @@
 namespace MySqlHa.Cloud;
 
 /// <summary>A machine's volumes, by the folders at which they are mounted.</summary>
-internal interface IDisks
+public interface IDisks
 {
     /// <summary>How full the file system is, as <c>df</c> shows it.</summary>
     int Percent(string folder);

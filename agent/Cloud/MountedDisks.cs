@@ -6,7 +6,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Cloud;
 
 /// <summary>The volumes of this machine, with ext4 or XFS.</summary>
-internal sealed class MountedDisks : IDisks
+public sealed class MountedDisks : IDisks
 {
     public int Percent(string folder)
     {

@@ -9,7 +9,7 @@ namespace MySqlHa.Cloud;
 /// <param name="Data">The agent's data directory, where the data volume is mounted.</param>
 /// <param name="State">A folder for what one run tells the next. It may be lost at any time.</param>
 /// <param name="Cluster">The cluster's name in CloudWatch; null: nothing is reported.</param>
-internal sealed record WatchSettings(
+public sealed record WatchSettings(
     string Region, string Node, string Data, string State, string? Cluster = null, GrowthSettings? Growth = null,
     LoginSettings? Login = null)
 {
@@ -38,14 +38,14 @@ internal sealed record WatchSettings(
 
 /// <param name="Volume">The id of the data volume.</param>
 /// <param name="DataGb">Its configured size.</param>
-internal sealed record GrowthSettings(string Volume, int DataGb, int MaxGb, ScratchSettings? Scratch = null);
+public sealed record GrowthSettings(string Volume, int DataGb, int MaxGb, ScratchSettings? Scratch = null);
 
 /// <param name="Gb">Its size for a data volume of the configured size.</param>
-internal sealed record ScratchSettings(string Volume, string Folder, int Gb);
+public sealed record ScratchSettings(string Volume, string Folder, int Gb);
 
 /// <param name="Secret">The secret's ARN.</param>
 /// <param name="Host">The address for applications while this node leads.</param>
-internal sealed record LoginSettings(string Secret, string Host);
+public sealed record LoginSettings(string Secret, string Host);
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,

@@ -6,13 +6,13 @@ using MySqlHa.Model;
 namespace MySqlHa.Configuration;
 
 /// <summary>Reads and checks the key <c>backup</c> of agent.yaml.</summary>
-internal static class BackupSection
+public static class BackupSection
 {
     private const string Keys = "the file that 'mysqlha backup key new --out FILE' wrote, the same on every node";
     private const string Intervals = "a duration from 1h to 30d, like 1d";
     private const string Windows = "a duration from 1d to 400d, like 7d";
-    internal const string Endpoints = "an http or https address without user, password and path, like https://minio.example.com:9000";
-    internal const string Regions = "letters, digits and -, like eu-central-1";
+    public const string Endpoints = "an http or https address without user, password and path, like https://minio.example.com:9000";
+    public const string Regions = "letters, digits and -, like eu-central-1";
     private const string Files = "an AWS credentials file with a profile 'default'";
     private const string Rates = "MiB per second, a number from 1 to 10000";
     private const string Periods = "a number from 0 to 520";
@@ -116,12 +116,12 @@ internal static class BackupSection
     private static bool TryWindow(string text, out TimeSpan value) =>
         DurationText.TryParse(text, TimeSpan.FromDays(400), out value) && value >= TimeSpan.FromDays(1);
 
-    internal static bool TryEndpoint(string text, [MaybeNullWhen(false)] out Uri? value) =>
+    public static bool TryEndpoint(string text, [MaybeNullWhen(false)] out Uri? value) =>
         Uri.TryCreate(text, UriKind.Absolute, out value)
         && value.Scheme is "http" or "https" && value.UserInfo.Length == 0 && value.Host.Length > 0 && value.PathAndQuery == "/"
         && value.Fragment.Length == 0;
 
-    internal static bool TryRegion(string text, [MaybeNullWhen(false)] out string? value)
+    public static bool TryRegion(string text, [MaybeNullWhen(false)] out string? value)
     {
         value = text;
         return text.Length <= 50 && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '-');

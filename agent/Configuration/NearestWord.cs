@@ -1,7 +1,7 @@
 namespace MySqlHa.Configuration;
 
 /// <summary>Finds the known word that somebody probably meant.</summary>
-internal static class NearestWord
+public static class NearestWord
 {
     /// <summary>Null: no word is similar enough. A third of the letters may differ, and always at least one.</summary>
     public static string? Of(string written, IEnumerable<string> known)

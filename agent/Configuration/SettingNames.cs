@@ -8,7 +8,11 @@ namespace MySqlHa.Configuration;
 #endif
 
 /// <summary>Which settings of mysqld an operator may set. Those that the agent's guarantees depend on are set only by the agent.</summary>
+#if CLOUD_STACK
 internal static partial class SettingNames
+#else
+public static partial class SettingNames
+#endif
 {
     private static readonly string[] Owned =
     [

@@ -9,7 +9,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Configuration;
 
 /// <summary>Parses single values of the configuration. For each type there is a text that describes the allowed values.</summary>
-internal static partial class ValueText
+public static partial class ValueText
 {
     public const string Groups = ServiceGroup.Allowed;
     public const string Names = "letters, digits, '.', - and _, at most 63, a letter or digit first";

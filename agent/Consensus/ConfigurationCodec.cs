@@ -6,7 +6,7 @@ namespace MySqlHa.Consensus;
 /// A configuration as the bytes of a log entry (JSON). Decode throws <see cref="FormatException"/> or <see cref="JsonException"/>
 /// only.
 /// </summary>
-public static class ConfigurationCodec
+internal static class ConfigurationCodec
 {
     public const int MaxMembers = 1024;
 

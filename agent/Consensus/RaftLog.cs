@@ -6,7 +6,7 @@ namespace MySqlHa.Consensus;
 /// The log of one node: a snapshot and the entries after it, without a gap. It also tracks the configuration in force at each index,
 /// because removing a configuration entry restores the previous configuration.
 /// </summary>
-internal sealed class RaftLog
+public sealed class RaftLog
 {
     private readonly List<LogEntry> _entries = [];
     private readonly List<(long Index, RaftConfiguration Value)> _configurations = [];

@@ -7,7 +7,7 @@ namespace MySqlHa.Guard;
 /// <param name="At">When it was written. This also identifies the order.</param>
 /// <param name="Mysqld">The node's mysqld; none: it does not run.</param>
 /// <param name="FenceAt">When the guard has to kill it; <see cref="Instant.Never"/>: it is not writable.</param>
-internal sealed record GuardDeadline(Instant At, ProcessName Mysqld, Instant FenceAt)
+public sealed record GuardDeadline(Instant At, ProcessName Mysqld, Instant FenceAt)
 {
     /// <summary>
     /// Reads an order; null: the line is invalid, or it is from before the last boot, whose clock and processes are gone.

@@ -1,7 +1,7 @@
 namespace MySqlHa.Guard;
 
 /// <summary>The files by which agent and guard communicate, below a node's run directory.</summary>
-internal static class GuardFiles
+public static class GuardFiles
 {
     public static LineFile Orders(string runDirectory) => new(Path.Combine(runDirectory, "guard.order"));
 

@@ -6,7 +6,7 @@ namespace MySqlHa.Guard;
 /// <summary>The guard's answer to the agent.</summary>
 /// <param name="At">The newest order that it has read.</param>
 /// <param name="Held">The mysqld that it can kill; none: it could not open one.</param>
-internal sealed record GuardStatus(Instant At, ProcessName Guard, ProcessName Held)
+public sealed record GuardStatus(Instant At, ProcessName Guard, ProcessName Held)
 {
     public static GuardStatus? Parse(string? line, string bootId) =>
         line?.Split(' ') is ["sign", var at, "guard", var pid, var start, "holds", var heldPid, var heldStart, "boot", var boot]

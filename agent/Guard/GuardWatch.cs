@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Guard;
 
 /// <summary>What the agent has to do about its guard.</summary>
-internal enum GuardAction
+public enum GuardAction
 {
     None,
     Start,
@@ -13,7 +13,7 @@ internal enum GuardAction
 }
 
 /// <summary>Decides what the agent does about its guard.</summary>
-internal static class GuardWatch
+public static class GuardWatch
 {
     /// <param name="silence">How long an order has been without an answer; zero: no order is pending.</param>
     /// <param name="lives">The process that answered last is running.</param>

@@ -7,7 +7,7 @@ namespace MySqlHa.Guard;
 /// One line that another process reads while it is being replaced in place. The file contains the line twice: a reader in the middle of a
 /// write sees two different ones, or a wrong checksum. It is not synced, because its content means nothing after a reboot.
 /// </summary>
-internal sealed class LineFile : IDisposable
+public sealed class LineFile : IDisposable
 {
     private const int Width = 256;
     private const int SumWidth = 16;

@@ -6,7 +6,7 @@ namespace MySqlHa.Guard;
 /// A process since the last boot, by its id and its start time in the kernel's ticks, so that a later process with the same id is not
 /// confused with it.
 /// </summary>
-internal readonly record struct ProcessName(int Pid, long StartTime)
+public readonly record struct ProcessName(int Pid, long StartTime)
 {
     public static readonly ProcessName None = new(0, 0);
 

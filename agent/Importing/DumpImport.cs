@@ -5,11 +5,11 @@ namespace MySqlHa.Importing;
 /// <param name="Rows">Null: the table does not exist.</param>
 /// <param name="InDump">The rows of its INSERT statements with constants.</param>
 /// <param name="IsWrong">The two numbers have to be equal, and are not.</param>
-internal sealed record TableCount(TableName Name, long? Rows, long InDump, bool IsWrong);
+public sealed record TableCount(TableName Name, long? Rows, long InDump, bool IsWrong);
 
 /// <summary>Checks a dump, loads it, and counts the result. Each part throws <see cref="ImportException"/>.</summary>
 /// <param name="schema">The schema for a dump that names none.</param>
-internal sealed class DumpImport(DumpSource source, string? schema, FindLeader find)
+public sealed class DumpImport(DumpSource source, string? schema, FindLeader find)
 {
     public const int DefaultJobs = 4;
     private const string TrialSchema = "mysqlha_trial_";

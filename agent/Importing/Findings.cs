@@ -2,7 +2,7 @@ namespace MySqlHa.Importing;
 
 /// <param name="Line">0: the whole file.</param>
 /// <param name="LastLine">The line of the last statement, if several were sent as one.</param>
-internal readonly record struct Place(string File, long Line = 0, long LastLine = 0)
+public readonly record struct Place(string File, long Line = 0, long LastLine = 0)
 {
     public override string ToString()
     {
@@ -16,7 +16,7 @@ internal readonly record struct Place(string File, long Line = 0, long LastLine 
 }
 
 /// <summary>The dump cannot be loaded. The message has the place, the cause and the remedy.</summary>
-internal sealed class ImportException(Place place, string text) : Exception($"{place}: {text}")
+public sealed class ImportException(Place place, string text) : Exception($"{place}: {text}")
 {
     public Place Place => place;
 
@@ -28,7 +28,7 @@ internal sealed class ImportException(Place place, string text) : Exception($"{p
 
 /// <param name="Places">The first few.</param>
 /// <param name="Count">The number of all places.</param>
-internal sealed record Finding(string Text, List<Place> Places, long Count)
+public sealed record Finding(string Text, List<Place> Places, long Count)
 {
     public override string ToString()
     {
@@ -42,7 +42,7 @@ internal sealed record Finding(string Text, List<Place> Places, long Count)
 }
 
 /// <summary>Sentences about a dump, each once, with its first places. Thread-safe.</summary>
-internal sealed class Findings
+public sealed class Findings
 {
     public const int Limit = 1000;
     private const int ShownPlaces = 5;

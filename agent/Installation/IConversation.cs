@@ -1,7 +1,7 @@
 namespace MySqlHa.Installation;
 
 /// <summary>A script that runs on a machine, reads lines, and answers with lines.</summary>
-internal interface IConversation : IDisposable
+public interface IConversation : IDisposable
 {
     Task WriteLineAsync(string line, CancellationToken cancellation);
 

@@ -1,7 +1,7 @@
 namespace MySqlHa.Installation;
 
 /// <summary>A machine on which scripts run as root.</summary>
-internal interface IMachine : IAsyncDisposable
+public interface IMachine : IAsyncDisposable
 {
     InstallHost Host { get; }
 

@@ -9,7 +9,7 @@ namespace MySqlHa.Installation;
 /// already installed, so it can be run again at any time.
 /// </summary>
 /// <param name="progress">Called with one line for each step.</param>
-internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> machines, Action<string> progress)
+public sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> machines, Action<string> progress)
 {
     private const string DefaultGroup = "default";
 

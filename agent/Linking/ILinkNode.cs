@@ -4,7 +4,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Linking;
 
 /// <summary>What the link needs from the agent of the leader.</summary>
-internal interface ILinkNode
+public interface ILinkNode
 {
     ServerAccess Agent { get; }
 

@@ -4,7 +4,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Linking;
 
 /// <summary>How a step has ended.</summary>
-internal sealed record LinkResult
+public sealed record LinkResult
 {
     /// <summary>The record to log; null: the step is repeated later.</summary>
     public LinkRecord? Link { get; init; }
@@ -15,7 +15,7 @@ internal sealed record LinkResult
 }
 
 /// <summary>Carries out the steps of the link, and ends all their work when this node's server stops leading.</summary>
-internal sealed class LinkRunner(ILinkNode node) : IDisposable
+public sealed class LinkRunner(ILinkNode node) : IDisposable
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(25);
 

@@ -5,7 +5,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Linking;
 
 /// <summary>One session on the source and one on the leader. Each logs in when it is first used.</summary>
-internal sealed class LinkSessions(
+public sealed class LinkSessions(
     ILinkNode node, LinkSource source, MysqlAccount account, CancellationToken cancellation)
     : IAsyncDisposable
 {

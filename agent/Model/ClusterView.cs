@@ -131,7 +131,7 @@ public sealed record ArchivedTail(NodeId Node, GtidSet Transactions, string Path
 /// </summary>
 public sealed record ClusterView
 {
-    internal const string WritesWait = "waiting-for-ackers";
+    public const string WritesWait = "waiting-for-ackers";
 
     private readonly Lazy<Explanation?>? _explanation;
     private readonly Lazy<ImmutableArray<GroupView>>? _groups;

@@ -5,7 +5,7 @@ namespace MySqlHa.Model;
 /// <summary>
 /// Fsyncs a directory, which makes the creation, renaming or deletion of its files durable. .NET cannot open a directory.
 /// </summary>
-internal static partial class DurableDirectory
+public static partial class DurableDirectory
 {
     private const int DirectoryForReading = 0x80000; // O_RDONLY | O_CLOEXEC, the same on x86-64 and arm64
 

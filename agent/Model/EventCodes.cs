@@ -137,10 +137,10 @@ public static class EventCodes
     public static readonly FrozenSet<string> All =
         Descriptions.Select(e => e.Code).ToFrozenSet(StringComparer.Ordinal);
 
-    internal static EventDescription? Find(string code) =>
+    public static EventDescription? Find(string code) =>
         Descriptions.FirstOrDefault(e => e.Code == code);
 }
 
 /// <param name="Page">The page with the details, relative to docs/.</param>
-internal sealed record EventDescription(
+public sealed record EventDescription(
     string Code, EventScope Scope, string Meaning, string? Page = null);

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace MySqlHa.Model;
 
 /// <summary>The numeric user and group that own a file.</summary>
-internal readonly unsafe partial record struct FileOwner(uint User, uint Group)
+public readonly unsafe partial record struct FileOwner(uint User, uint Group)
 {
     private const int CurrentFolder = -100; // AT_FDCWD
     private const uint WantsOwner = 0x18; // STATX_UID, STATX_GID

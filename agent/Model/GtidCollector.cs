@@ -1,7 +1,7 @@
 namespace MySqlHa.Model;
 
 /// <summary>Collects GTIDs in log order. There are many, and nearly always each is the next number of the same source.</summary>
-internal sealed class GtidCollector
+public sealed class GtidCollector
 {
     private readonly SortedDictionary<string, List<GtidInterval>> _sources = new(StringComparer.Ordinal);
 

@@ -73,7 +73,7 @@ public sealed class GtidSet : IEquatable<GtidSet>
     public static GtidSet Parse(string text) => Of(GtidText.Read(text));
 
     /// <summary>All intervals of many sources at once ("uuid" or "uuid:tag", lower case), each in any order.</summary>
-    internal static GtidSet Of(SortedDictionary<string, List<GtidInterval>> sources) =>
+    public static GtidSet Of(SortedDictionary<string, List<GtidInterval>> sources) =>
         new([.. sources.Where(s => s.Value.Count > 0).Select(s => new Source(s.Key, Joined([.. s.Value])))]);
 
     /// <summary>Whether every transaction of the other set is in this one.</summary>
@@ -247,7 +247,7 @@ public sealed class GtidSet : IEquatable<GtidSet>
     }
 
     // One more than the highest number still fits into a long, which joining and dividing intervals relies on.
-    internal static bool IsInterval(long first, long last) => first >= 1 && last >= first && last <= LastNumber;
+    public static bool IsInterval(long first, long last) => first >= 1 && last >= first && last <= LastNumber;
 
     private GtidInterval[] IntervalsOf(string source)
     {

@@ -1,7 +1,7 @@
 namespace MySqlHa.Model;
 
 /// <summary>Commands that are printed for a person to copy.</summary>
-internal static class ShellWords
+public static class ShellWords
 {
     private const string Plain = "%+,-./:=@_";
 

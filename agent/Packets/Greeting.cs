@@ -1,7 +1,7 @@
 namespace MySqlHa.Packets;
 
 /// <summary>The first packet of a connection.</summary>
-internal sealed record Greeting(byte[] Version, uint Connection, byte[] Nonce, byte Collation, ServerStatus Status)
+public sealed record Greeting(byte[] Version, uint Connection, byte[] Nonce, byte Collation, ServerStatus Status)
 {
     public const int NonceLength = 20;
     private const byte Protocol = 10;

@@ -4,7 +4,7 @@ namespace MySqlHa.Packets;
 
 /// <summary>A client's answer to the greeting, or its COM_CHANGE_USER. Names are in the client's character set.</summary>
 /// <param name="Proof">What the client's authentication plugin computed; empty: it has no password.</param>
-internal sealed record LoginRequest(
+public sealed record LoginRequest(
     Capabilities Capabilities, byte Collation, byte[] User, byte[] Proof, byte[] Schema, byte[] Plugin, byte[] Attributes)
 {
     private const int FixedLength = 32;

@@ -1,7 +1,7 @@
 namespace MySqlHa.Packets;
 
 /// <summary>An OK packet, or the packet that ends a result.</summary>
-internal ref struct OkPacket
+public ref struct OkPacket
 {
     public bool EndsRows { get; private init; }
 

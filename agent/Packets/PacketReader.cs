@@ -3,7 +3,7 @@ using System.Text;
 namespace MySqlHa.Packets;
 
 /// <summary>Reads the fields of a packet. Throws <see cref="InvalidDataException"/> if the packet is too short.</summary>
-internal ref struct PacketReader(ReadOnlySpan<byte> payload)
+public ref struct PacketReader(ReadOnlySpan<byte> payload)
 {
     public ReadOnlySpan<byte> Rest { get; private set; } = payload;
 

@@ -4,7 +4,7 @@ using System.Text;
 namespace MySqlHa.Packets;
 
 /// <summary>Collects bytes and numbered packets. It holds no buffer while it is empty.</summary>
-internal sealed class PacketWriter
+public sealed class PacketWriter
 {
     private const int Smallest = 1024;
     private byte[] _buffer = [];

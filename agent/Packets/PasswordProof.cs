@@ -6,7 +6,7 @@ namespace MySqlHa.Packets;
 #pragma warning disable CA5350 // mysql_native_password is defined with SHA-1
 
 /// <summary>What MySQL's authentication plugins send for a password.</summary>
-internal static class PasswordProof
+public static class PasswordProof
 {
     public static ReadOnlySpan<byte> NativePlugin => "mysql_native_password"u8;
 
@@ -36,4 +36,4 @@ internal static class PasswordProof
 }
 
 /// <param name="IsNativeSecret">It is only the SHA-1 of the password, which is enough for mysql_native_password.</param>
-internal readonly record struct Credential(byte[] Password, bool IsNativeSecret = false);
+public readonly record struct Credential(byte[] Password, bool IsNativeSecret = false);

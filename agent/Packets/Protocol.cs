@@ -1,7 +1,7 @@
 namespace MySqlHa.Packets;
 
 /// <summary>The first byte of a command.</summary>
-internal enum CommandCode : byte
+public enum CommandCode : byte
 {
     Quit = 0x01,
     InitDb = 0x02,
@@ -23,7 +23,7 @@ internal enum CommandCode : byte
 }
 
 [Flags]
-internal enum Capabilities : uint
+public enum Capabilities : uint
 {
     None = 0,
     LongPassword = 1,
@@ -63,7 +63,7 @@ internal enum Capabilities : uint
 }
 
 [Flags]
-internal enum ServerStatus : ushort
+public enum ServerStatus : ushort
 {
     None = 0,
     InTransaction = 1,
@@ -80,7 +80,7 @@ internal enum ServerStatus : ushort
 }
 
 /// <summary>The kinds of entries in the tracker data of an OK packet.</summary>
-internal enum Tracker : byte
+public enum Tracker : byte
 {
     Variable,
     Schema,
@@ -91,7 +91,7 @@ internal enum Tracker : byte
 }
 
 /// <summary>Sizes and first bytes of packets.</summary>
-internal static class Packet
+public static class Packet
 {
     public const int Header = 4;
 

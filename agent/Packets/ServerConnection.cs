@@ -7,7 +7,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Packets;
 
 /// <summary>A client's connection to a server. Unlike the driver, it sends statements in any encoding.</summary>
-internal class ServerConnection(Wire wire, RouteTarget target, Greeting greeting) : IDisposable
+public class ServerConnection(Wire wire, RouteTarget target, Greeting greeting) : IDisposable
 {
     private const int UnsignedFlag = 32;
 
@@ -208,10 +208,10 @@ internal class ServerConnection(Wire wire, RouteTarget target, Greeting greeting
     }
 }
 
-internal readonly record struct Column(byte Type, bool IsUnsigned);
+public readonly record struct Column(byte Type, bool IsUnsigned);
 
 /// <summary>The answer to a command.</summary>
-internal sealed record Result(IReadOnlyList<Column> Columns, IReadOnlyList<byte[]?[]> Rows, byte[] Ok)
+public sealed record Result(IReadOnlyList<Column> Columns, IReadOnlyList<byte[]?[]> Rows, byte[] Ok)
 {
     /// <summary>NULL is empty.</summary>
     public string Text(int column, int row = 0) => Encoding.UTF8.GetString(Rows[row][column] ?? []);

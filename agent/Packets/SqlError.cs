@@ -3,7 +3,7 @@ using System.Text;
 namespace MySqlHa.Packets;
 
 /// <summary>An error packet, from the server or of the proxy's own.</summary>
-internal sealed class SqlError(byte[] payload)
+public sealed class SqlError(byte[] payload)
 {
     public const int TooManyConnections = 1040;
     public const int AccessDenied = 1045;
@@ -49,7 +49,7 @@ internal sealed class SqlError(byte[] payload)
 }
 
 /// <summary>The server has refused a login, or a command of the proxy's own.</summary>
-internal sealed class RefusedException(SqlError error) : Exception($"the server answered with error {error.Number}")
+public sealed class RefusedException(SqlError error) : Exception($"the server answered with error {error.Number}")
 {
     public SqlError Error => error;
 }

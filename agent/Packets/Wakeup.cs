@@ -6,7 +6,7 @@ namespace MySqlHa.Packets;
 /// Wakes the one task that waits for any of several things, without allocating. A wake-up before the wait is kept. The task checks for
 /// itself what has happened.
 /// </summary>
-internal sealed class Wakeup : IValueTaskSource, IThreadPoolWorkItem
+public sealed class Wakeup : IValueTaskSource, IThreadPoolWorkItem
 {
     private const int Running = 0;
     private const int Waiting = 1;

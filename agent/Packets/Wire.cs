@@ -11,7 +11,7 @@ namespace MySqlHa.Packets;
 /// One connection with its buffers. A read can stay pending while its owner waits for something else, and wakes the owner when it ends.
 /// Other threads may call only <see cref="Abort"/>.
 /// </summary>
-internal sealed class Wire : IDisposable
+public sealed class Wire : IDisposable
 {
     /// <summary>Long messages are passed on in pieces of this size.</summary>
     public const int Piece = 32 * 1024;
@@ -230,7 +230,7 @@ internal sealed class Wire : IDisposable
     }
 }
 
-internal sealed class WireEndedException(Wire wire) : IOException("the connection has ended")
+public sealed class WireEndedException(Wire wire) : IOException("the connection has ended")
 {
     public Wire Wire => wire;
 }

@@ -37,7 +37,7 @@ public sealed class ClientProxy : IDisposable
 
     public IReadOnlyList<Socket> Listeners => [_readWrite, _readOnly];
 
-    public ProxyCounters Counters { get; } = new();
+    internal ProxyCounters Counters { get; } = new();
 
     internal IReadOnlyList<int> ClientsByThread => _crew.Clients;
 

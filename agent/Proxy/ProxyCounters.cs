@@ -1,7 +1,7 @@
 namespace MySqlHa.Proxy;
 
 /// <summary>The proxy's counters since its start. Its own threads write them, and any thread may read them.</summary>
-public sealed class ProxyCounters
+internal sealed class ProxyCounters
 {
     private readonly long[] _counts = new long[Enum.GetValues<ProxyCount>().Length];
 
@@ -10,7 +10,7 @@ public sealed class ProxyCounters
     internal void Add(ProxyCount count, long more = 1) => _ = Interlocked.Add(ref _counts[(int)count], more);
 }
 
-public enum ProxyCount
+internal enum ProxyCount
 {
     /// <summary>Clients accepted on the port to the leader, on the port to followers.</summary>
     ReadWriteAccepted,

@@ -7,7 +7,7 @@ namespace MySqlHa.Replication;
 /// Scheduled events run only on the leader. MySQL shows every replicated event as disabled, whatever it was on the leader. So the leader
 /// records which events users have disabled, and the next leader enables all others.
 /// </summary>
-internal static class Events
+public static class Events
 {
     private const int TableDenied = 1142;
 
@@ -29,7 +29,7 @@ internal static class Events
           EXISTS (SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysqlha' AND TABLE_NAME = 'disabled_event') AS kept
         """;
 
-    internal const string All =
+    public const string All =
         """
         SELECT EVENT_SCHEMA AS event_schema, EVENT_NAME AS event_name, DEFINER AS definer, STATUS = 'DISABLED' AS disabled,
             CHARACTER_SET_CLIENT AS character_set, COLLATION_CONNECTION AS collation, STATUS = 'ENABLED' AS enabled
@@ -37,7 +37,7 @@ internal static class Events
         """;
 
     /// <summary>The driver sends its statements in this character set.</summary>
-    internal const string UseDriversCharacterSet = "SET NAMES utf8mb4";
+    public const string UseDriversCharacterSet = "SET NAMES utf8mb4";
 
     private const string Written = "SELECT event_schema, event_name FROM mysqlha.disabled_event";
 
@@ -102,7 +102,7 @@ internal static class Events
     }
 
     /// <summary>Adds rows of <see cref="All"/> to the events that users disabled, and removes others.</summary>
-    internal static async Task<Nothing> KeepDisabledAsync(DbConnection connection, IEnumerable<Row> disabled, IEnumerable<Row> enabled)
+    public static async Task<Nothing> KeepDisabledAsync(DbConnection connection, IEnumerable<Row> disabled, IEnumerable<Row> enabled)
     {
         await connection.ExecuteAsync(MakeTable);
         await WriteAsync(connection, [.. disabled.Select(NameOf)], [.. enabled.Select(NameOf)]);
@@ -110,7 +110,7 @@ internal static class Events
     }
 
     /// <summary>It changes the session's character set.</summary>
-    internal static string Switch(Row row, bool on) =>
+    public static string Switch(Row row, bool on) =>
         WithCharacterSetOf(row, Switch(row.Text("event_schema"), row.Text("event_name"), row.Text("definer"), on));
 
     internal static string Switch(string schema, string name, string definer, bool on)

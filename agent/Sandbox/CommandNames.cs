@@ -4,7 +4,7 @@ using System.CommandLine.Parsing;
 namespace MySqlHa.Sandbox;
 
 /// <summary>Names of commands and options that have two of them.</summary>
-internal static class CommandNames
+public static class CommandNames
 {
     /// <summary>Keeps a command working under its older name, which the help does not list.</summary>
     public static Command OlderNameOf(this Command command, string name)

@@ -1,7 +1,7 @@
 namespace MySqlHa.Sandbox;
 
 /// <summary>Finds the mysqld that a sandbox runs, and the mysql client beside it.</summary>
-internal static class Mysqld
+public static class Mysqld
 {
     /// <summary>
     /// Returns the absolute path of the first of these: the requested mysqld, the one in MYSQLD, the one with which the sandbox was

@@ -27,7 +27,7 @@ public static class SandboxCommand
         "kill-node", "kill", "start", "restart-agent", "restart", "replace", "partition", "heal",
     ];
 
-    internal static readonly WaitOptions ForCluster = new("the leader is writable and all followers are healthy", byDefault: true);
+    public static readonly WaitOptions ForCluster = new("the leader is writable and all followers are healthy", byDefault: true);
 
     private static readonly WaitOptions ForNode = new("the node leads or follows", byDefault: false);
 

@@ -6,7 +6,7 @@ namespace MySqlHa.Sandbox;
 /// Sends signals to processes that were found before. It uses a handle (pidfd), so that no other process with the same id can get the
 /// signal.
 /// </summary>
-internal static partial class Signal
+public static partial class Signal
 {
     public const int Kill = 9;
     public const int Terminate = 15;

@@ -6,7 +6,7 @@ namespace MySqlHa.Sandbox;
 /// <summary>A port that a node needs, and on which another process listens.</summary>
 /// <param name="Holder">The other process, such as "1234 (mysqld)"; empty: this user may not see it.</param>
 /// <param name="OnAll">True: it listens on all addresses of this machine, so that no other address helps.</param>
-public sealed record TakenPort(string Ip, int Port, string Protocol, string Holder, bool OnAll = false)
+internal sealed record TakenPort(string Ip, int Port, string Protocol, string Holder, bool OnAll = false)
 {
     // No sandbox has this address.
     private static readonly IPAddress Elsewhere = IPAddress.Parse("127.255.255.254");

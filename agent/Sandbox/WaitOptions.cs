@@ -4,7 +4,7 @@ using System.CommandLine.Parsing;
 namespace MySqlHa.Sandbox;
 
 /// <summary><c>--wait</c> and <c>--no-wait</c>, for a command that starts work which the cluster continues by itself.</summary>
-internal sealed class WaitOptions
+public sealed class WaitOptions
 {
     private readonly bool _byDefault;
 

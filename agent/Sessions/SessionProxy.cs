@@ -8,7 +8,7 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>All sessions of one proxy: accepts them, drains them when the leader asks (R20), and reports on them.</summary>
-internal sealed class SessionProxy : IDisposable
+public sealed class SessionProxy : IDisposable
 {
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(1);
     private const int MostNamed = 5;
@@ -43,21 +43,21 @@ internal sealed class SessionProxy : IDisposable
 
     public SessionProxyOptions Options { get; }
 
-    public ClusterWatch Cluster { get; }
+    internal ClusterWatch Cluster { get; }
 
-    public AgentQuestions Agents { get; }
+    internal AgentQuestions Agents { get; }
 
-    public JobLocks Jobs { get; }
+    internal JobLocks Jobs { get; }
 
     /// <summary>See <see cref="ClientLogin.Accepted"/>.</summary>
-    public Recent<(string User, IPAddress? From), byte[]> Passwords { get; } =
+    internal Recent<(string User, IPAddress? From), byte[]> Passwords { get; } =
         new(TimeSpan.FromSeconds(10));
 
-    public FreeLinks FreeLinks { get; } = new();
+    internal FreeLinks FreeLinks { get; } = new();
 
-    public SessionDefaults Defaults { get; } = new();
+    internal SessionDefaults Defaults { get; } = new();
 
-    public SessionCounters Counters { get; } = new();
+    internal SessionCounters Counters { get; } = new();
 
     /// <summary>Limits the logins of moving sessions. Thousands at once would starve running commands, and all time out.</summary>
     public SemaphoreSlim Logins { get; } = new(8);
@@ -87,7 +87,7 @@ internal sealed class SessionProxy : IDisposable
     private IEnumerable<Attachment> Attachments =>
         _sessions.Select(s => s.Value.Attachment).OfType<Attachment>();
 
-    public ProxySession? Find(uint id) => _sessions.GetValueOrDefault(id);
+    internal ProxySession? Find(uint id) => _sessions.GetValueOrDefault(id);
 
     public void NoteActivity()
     {
@@ -97,7 +97,7 @@ internal sealed class SessionProxy : IDisposable
         }
     }
 
-    public SessionClosedException NoLeader(string problem)
+    internal SessionClosedException NoLeader(string problem)
     {
         var seconds = Options.Wait.TotalSeconds;
         var cause = problem.Length > 0 ? $" ({problem})" : "";

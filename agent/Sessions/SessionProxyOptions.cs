@@ -4,7 +4,7 @@ using System.Net.Security;
 namespace MySqlHa.Sessions;
 
 /// <summary>The functions are called at each use, so that keys and certificates can change while sessions last.</summary>
-internal sealed record SessionProxyOptions
+public sealed record SessionProxyOptions
 {
     public required string Name { get; init; }
 

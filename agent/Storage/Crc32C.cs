@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace MySqlHa.Storage;
 
 /// <summary>CRC-32C (Castagnoli, RFC 3720), with the processor's instruction if it has one.</summary>
-public static class Crc32C
+internal static class Crc32C
 {
     public static uint Of(ReadOnlySpan<byte> bytes)
     {

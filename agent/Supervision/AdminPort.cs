@@ -8,7 +8,7 @@ namespace MySqlHa.Supervision;
 /// mysqld's administrative interface, on a loopback port that is free at its start. The agent uses it when clients have taken all other
 /// connections.
 /// </summary>
-internal static class AdminPort
+public static class AdminPort
 {
     private const string Setting = "admin_port = ";
 

@@ -4,7 +4,7 @@ namespace MySqlHa.Supervision;
 /// Runs the threads of the applier as batch work. They wake each other several times for each transaction, and each time the kernel would
 /// interrupt a running thread for them, such as the receiver before it acknowledges. Their share of the processors stays the same.
 /// </summary>
-internal sealed class ApplierThreads
+public sealed class ApplierThreads
 {
     private const string Coordinator = "rpl_rca_sql";
     private const string Worker = "rpl_rca_wkr";

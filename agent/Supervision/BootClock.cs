@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>CLOCK_BOOTTIME: monotonic, and it advances while the machine is suspended, so a lease does not outlive a suspend.</summary>
-internal static partial class BootClock
+public static partial class BootClock
 {
     private const int ClockBoottime = 7;
 

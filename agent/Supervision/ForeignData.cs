@@ -86,7 +86,7 @@ public static partial class ForeignData
     /// <summary>
     /// Lists non-InnoDB tables by their metadata files (*.sdi, JSON). InnoDB's tables have no such files.
     /// </summary>
-    internal static IEnumerable<string> OtherEngines(string directory)
+    public static IEnumerable<string> OtherEngines(string directory)
     {
         var schemas = Directory.EnumerateDirectories(directory)
             .Where(d => !SystemSchemas.Contains(Path.GetFileName(d)) && !Path.GetFileName(d).StartsWith('#'));
@@ -111,7 +111,7 @@ public static partial class ForeignData
         }
     }
 
-    internal static string Some(List<string> names) =>
+    public static string Some(List<string> names) =>
         string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
 
     [GeneratedRegex(@"""version""\s*:\s*""([0-9]{1,9})\.([0-9]{1,9})\.([0-9]{1,9})(?![0-9])")]

@@ -1,6 +1,6 @@
 namespace MySqlHa.Supervision;
 
-internal static class Heap
+public static class Heap
 {
     /// <summary>
     /// Returns the memory of large buffers to the system, after rare work that needed them. An idle agent allocates so little that it would

@@ -7,7 +7,7 @@ namespace MySqlHa.Supervision;
 /// System calls that .NET does not offer: starting a child in its own session without a pipe to the agent, and pidfds, which report the end
 /// of a process at once and never refer to another process.
 /// </summary>
-internal static partial class LinuxProcess
+public static partial class LinuxProcess
 {
     private const int SpawnSetSigDef = 0x04;
     private const int SpawnSetSigMask = 0x08;

@@ -4,7 +4,7 @@ using System.Globalization;
 namespace MySqlHa.Supervision;
 
 /// <summary>Distinguishes a process that waits for a processor from one that is stopped, blocked or in an endless loop.</summary>
-internal static class LinuxScheduler
+public static class LinuxScheduler
 {
     /// <summary>The oldest threads of a server do background work, and may be runnable only for a moment.</summary>
     private const int Sampled = 64;

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>What this machine has left of its memory and of its root disk.</summary>
-internal static class MachineRoom
+public static class MachineRoom
 {
     /// <summary>A smaller root is a read-only image, which is always full.</summary>
     private const long SmallestDisk = 1L << 30;

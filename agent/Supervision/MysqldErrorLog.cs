@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>What one run of mysqld wrote to its error log: everything after the size the file had at the start.</summary>
-internal sealed class MysqldErrorLog(string path, long from)
+public sealed class MysqldErrorLog(string path, long from)
 {
     private const int LongestRead = 256 * 1024;
 

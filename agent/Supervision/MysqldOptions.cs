@@ -64,7 +64,7 @@ public sealed record MysqldOptions
     public ShownCertificate? Certificate { get; init; }
 
     /// <summary>Null: the server may use all files of the agent's user.</summary>
-    internal Confinement? Confinement { get; init; } = Confinement.OfProcess;
+    public Confinement? Confinement { get; init; } = Confinement.OfProcess;
 
     /// <summary>The socket's path for this process; another process may need another path to the same socket.</summary>
     public string Socket => SocketPath.ForUs(RunDirectory, SocketName);

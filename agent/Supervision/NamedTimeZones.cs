@@ -80,7 +80,7 @@ public static partial class NamedTimeZones
             + $"SET GLOBAL time_zone = '{setting.Value}';\n{DeleteTemporaryRows}");
     }
 
-    internal static MysqldOptions Without(MysqldOptions options) =>
+    public static MysqldOptions Without(MysqldOptions options) =>
         options with { Settings = options.Settings.RemoveRange(options.Settings.Where(IsSetBy).Select(s => s.Key)) };
 
     private static IEnumerable<string> FilesIn(string folder) => PathGrant.EntriesOf(folder)

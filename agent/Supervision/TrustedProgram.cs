@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>A request of the API names the program of an upgrade. It must not be one that another user or mysqld could write.</summary>
-internal static class TrustedProgram
+public static class TrustedProgram
 {
     /// <summary>Throws <see cref="SupervisionException"/> for a program that must not be run. A missing one passes.</summary>
     /// <param name="data">The node's directory.</param>

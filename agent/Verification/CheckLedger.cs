@@ -9,21 +9,21 @@ namespace MySqlHa.Verification;
 /// <summary>A pass over all tables that is under way.</summary>
 /// <param name="Next">The object with which it goes on; null: the first one.</param>
 /// <param name="Skipped">The first object that could not be compared, and why.</param>
-internal sealed record RowsPass(
+public sealed record RowsPass(
     DateTimeOffset Began,
     SchemaObject? Next = null,
     TablePosition? Position = null,
     string? Skipped = null);
 
 /// <summary>A pass over all files that is under way, and where it goes on.</summary>
-internal sealed record PagesPass(DateTimeOffset Began, string File = "", long Page = 0);
+public sealed record PagesPass(DateTimeOffset Began, string File = "", long Page = 0);
 
 /// <summary>What a node keeps about its checks.</summary>
-internal sealed record CheckRecord(
+public sealed record CheckRecord(
     DataChecks Checks, RowsPass? Rows = null, PagesPass? Pages = null);
 
 /// <summary>Keeps the results and positions of the checks across restarts, and reports the results. Thread-safe.</summary>
-internal sealed class CheckLedger(string path, Action<DataChecks> report)
+public sealed class CheckLedger(string path, Action<DataChecks> report)
 {
     private readonly Lock _gate = new();
     private CheckRecord? _saved;

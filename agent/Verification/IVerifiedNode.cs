@@ -4,7 +4,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Verification;
 
 /// <summary>The running node, as its checks see it.</summary>
-internal interface IVerifiedNode
+public interface IVerifiedNode
 {
     string MysqldDirectory { get; }
 

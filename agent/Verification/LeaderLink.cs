@@ -5,7 +5,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Verification;
 
 /// <summary>Runs work between this follower and its leader, and cancels it when its results would no longer be valid.</summary>
-internal sealed class LeaderLink(IVerifiedNode node)
+public sealed class LeaderLink(IVerifiedNode node)
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
 

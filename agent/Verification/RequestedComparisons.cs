@@ -8,7 +8,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Verification;
 
 /// <summary>Comparisons that operators request. Each runs beside the requests that ask for its progress, and ends when they stop.</summary>
-internal sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, CheckLedger ledger)
+public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, CheckLedger ledger)
 {
     private const int MaxRunning = 4;
     private const int MaxKeys = 20;

@@ -7,7 +7,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Verification;
 
 /// <summary>Runs all checks of this node's data, and carries out repairs of tables. The core decides what follows from a finding.</summary>
-internal sealed class Verifier
+public sealed class Verifier
 {
     /// <summary>The pause after a complete pass.</summary>
     public static readonly TimeSpan BetweenPasses = TimeSpan.FromSeconds(30);

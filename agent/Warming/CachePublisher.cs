@@ -9,7 +9,7 @@ namespace MySqlHa.Warming;
 /// killed. A leader also offers its working set to followers, in a variable of this session, so that nothing is logged or replicated.
 /// </summary>
 /// <param name="directory">The server's data directory.</param>
-internal sealed class CachePublisher(
+public sealed class CachePublisher(
     ServerAccess agent, string directory, CancellationToken cancellation) : IAsyncDisposable
 {
     public const string Variable = "mysqlha_working_set";

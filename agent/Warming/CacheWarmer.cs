@@ -8,7 +8,7 @@ namespace MySqlHa.Warming;
 
 /// <summary>Reads the leader's working set on a follower, until mysqld ends. Throws what <see cref="Outcomes"/> handles.</summary>
 /// <param name="share">The share of the time for which it may read, above 0 and up to 1.</param>
-internal sealed class CacheWarmer(ServerAccess agent, double share, CancellationToken cancellation)
+public sealed class CacheWarmer(ServerAccess agent, double share, CancellationToken cancellation)
 {
     private const int BatchPages = 1024;
 

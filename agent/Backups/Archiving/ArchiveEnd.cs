@@ -8,7 +8,7 @@ namespace MySqlHa.Backups;
 /// <param name="Hash">SHA-256 of the last object's content, in hex; empty: there is no usable one.</param>
 /// <param name="Number">The number of the last object in the requested epoch; 0: the epoch has no objects.</param>
 /// <param name="Until">Everything up to this moment is archived.</param>
-public sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, DateTimeOffset Until)
+internal sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, DateTimeOffset Until)
 {
     /// <summary>How many objects are tried at an end of the log.</summary>
     private const int MaxDamaged = 32;

@@ -13,7 +13,7 @@ namespace MySqlHa.Backups;
 /// <param name="epoch">The epoch that this node leads.</param>
 /// <param name="server">The leader's MySQL version.</param>
 /// <param name="clock">The wall clock.</param>
-public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch, string server, TimeProvider clock)
+internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch, string server, TimeProvider clock)
 {
     /// <summary>If nothing is committed for this time, an empty object records that.</summary>
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(30);

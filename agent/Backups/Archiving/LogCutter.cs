@@ -10,7 +10,7 @@ namespace MySqlHa.Backups;
 /// </summary>
 /// <param name="dataDirectory">The directory with the binary logs.</param>
 /// <param name="maxBytes">The maximum size of a piece, in bytes.</param>
-public sealed class LogCutter(string dataDirectory, long maxBytes = LogObjectFormat.MaxBytes)
+internal sealed class LogCutter(string dataDirectory, long maxBytes = LogObjectFormat.MaxBytes)
 {
     private string? _path;
     private long _at;

@@ -6,7 +6,7 @@ namespace MySqlHa.Backups;
 /// Supplies transactions that a leader has to archive, but that its own log lacks because it was cloned recently. Other members have them
 /// in their logs, and write them beside the archive. The leader archives them in order, before its own transactions.
 /// </summary>
-public static class LogFill
+internal static class LogFill
 {
     /// <summary>Called on a member: writes the wanted transactions that this member's log contains.</summary>
     /// <param name="vault">The cluster's backups.</param>

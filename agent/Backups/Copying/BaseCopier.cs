@@ -12,7 +12,7 @@ namespace MySqlHa.Backups;
 /// Makes a base copy of a running follower. mysqld clones its data into a scratch folder. A private server opens the clone once and reports
 /// its transactions. Then the files are written to the backups, and the checksum of every page is verified. The manifest is written last.
 /// </summary>
-public sealed class BaseCopier : IAsyncDisposable
+internal sealed class BaseCopier : IAsyncDisposable
 {
     private static readonly TimeSpan ClearingTimeout = TimeSpan.FromSeconds(30);
 

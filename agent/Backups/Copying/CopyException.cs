@@ -1,7 +1,7 @@
 namespace MySqlHa.Backups;
 
 /// <summary>Why no copy was made, as a code for programs.</summary>
-public enum CopyProblem
+internal enum CopyProblem
 {
     /// <summary>The data contains something that cannot be copied. An operator has to change that.</summary>
     Unfit,
@@ -25,7 +25,7 @@ public enum CopyProblem
 }
 
 /// <summary>The message is one sentence for the operator, and says what to do.</summary>
-public sealed class CopyException(CopyProblem problem, string sentence, Exception? inner = null) : Exception(sentence, inner)
+internal sealed class CopyException(CopyProblem problem, string sentence, Exception? inner = null) : Exception(sentence, inner)
 {
     public CopyProblem Problem { get; } = problem;
 }

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace MySqlHa.Backups;
 
 /// <summary>Writes the manifests of base copies, and deletes copies.</summary>
-public static class CopyManifests
+internal static class CopyManifests
 {
     /// <summary>Whether the copy has a manifest, even one that cannot be read.</summary>
     public static async Task<bool> ExistsAsync(BackupVault vault, string copyId, CancellationToken cancellation) =>

@@ -6,7 +6,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Backups;
 
 /// <summary>What a base copy is made from, and the conditions for it.</summary>
-public sealed record CopyOrder
+internal sealed record CopyOrder
 {
     /// <summary>This node's name, for messages.</summary>
     public required string Node { get; init; }

@@ -17,4 +17,4 @@ public enum CopyStep
 }
 
 /// <summary>The progress of a step. <paramref name="Total"/> is 0 if it is unknown.</summary>
-public sealed record CopyProgress(CopyStep Step, long Done, long Total);
+internal sealed record CopyProgress(CopyStep Step, long Done, long Total);

@@ -6,7 +6,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Backups;
 
 /// <summary>Writes the files of a base copy to a folder, which is then a data directory for mysqld.</summary>
-public static class CopyWriter
+internal static class CopyWriter
 {
     /// <summary>Each worker has one part in memory, compressed and uncompressed.</summary>
     private const int Workers = 4;

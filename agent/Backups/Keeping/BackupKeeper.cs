@@ -6,7 +6,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Backups;
 
 /// <summary>This node's part of the cluster's backups, and the answers to operators' requests about them.</summary>
-internal sealed class BackupKeeper : IAsyncDisposable
+public sealed class BackupKeeper : IAsyncDisposable
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 

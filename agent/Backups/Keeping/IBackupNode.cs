@@ -5,7 +5,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Backups;
 
 /// <summary>The running node, as the backup loops see it.</summary>
-internal interface IBackupNode
+public interface IBackupNode
 {
     string Name { get; }
 

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MySqlHa.Backups;
 
 /// <summary>The base copies of a cluster.</summary>
-public static class BaseCopies
+internal static class BaseCopies
 {
     internal static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 

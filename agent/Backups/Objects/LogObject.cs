@@ -11,7 +11,7 @@ namespace MySqlHa.Backups;
 /// </summary>
 /// <param name="Head">Describes the object's transactions, and those before it.</param>
 /// <param name="Events">Empty if nothing was committed up to <see cref="LogHead.Until"/>.</param>
-public sealed record LogObject(LogHead Head, byte[] Events);
+internal sealed record LogObject(LogHead Head, byte[] Events);
 
 public sealed record LogHead
 {

@@ -7,7 +7,7 @@ namespace MySqlHa.Backups;
 /// <summary>
 /// The content of a <see cref="LogObject"/>: the length of its head (4 bytes, little-endian), the head as JSON, the events (Brotli).
 /// </summary>
-public static class LogObjectFormat
+internal static class LogObjectFormat
 {
     /// <summary>The maximum size of an object's events, in bytes. A larger transaction is divided into several objects.</summary>
     public const int MaxBytes = 16 << 20;

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MySqlHa.Backups;
 
 /// <summary>The names of objects, below the cluster's prefix. Numbers have a fixed width, so that names sort by number.</summary>
-public static class ObjectNames
+internal static class ObjectNames
 {
     public const string Logs = "log/";
     public const string Copies = "base/";

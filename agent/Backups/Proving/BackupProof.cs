@@ -12,7 +12,7 @@ namespace MySqlHa.Backups;
 /// Proves on a follower that the backups can be restored. It computes checksums of the follower's tables at one moment, restores the
 /// backups to exactly that moment in a temporary server, and checks and compares the tables there.
 /// </summary>
-public sealed class BackupProof
+internal sealed class BackupProof
 {
     private readonly ProofOrder _order;
     private readonly BackupVault _vault;

@@ -4,7 +4,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Backups;
 
 /// <summary>What a proof of the backups needs.</summary>
-public sealed record ProofOrder
+internal sealed record ProofOrder
 {
     /// <summary>This node's name, for messages.</summary>
     public required string Node { get; init; }
@@ -48,7 +48,7 @@ public sealed record ProofOrder
 }
 
 /// <summary>The steps of a proof.</summary>
-public enum ProofStep
+internal enum ProofStep
 {
     /// <summary>The checksums of the follower's tables are computed.</summary>
     Read,
@@ -64,10 +64,10 @@ public enum ProofStep
 /// <param name="Step">The current step.</param>
 /// <param name="Done">The number of tables, or during the restore the progress as <see cref="RestoreProgress"/> counts it.</param>
 /// <param name="Total">0: unknown.</param>
-public sealed record ProofProgress(ProofStep Step, long Done, long Total);
+internal sealed record ProofProgress(ProofStep Step, long Done, long Total);
 
 /// <summary>The proof could not be completed, which says nothing about the backups. The message is one sentence for the operator.</summary>
-public sealed class ProofException(string sentence, Exception? inner = null) : Exception(sentence, inner)
+internal sealed class ProofException(string sentence, Exception? inner = null) : Exception(sentence, inner)
 {
     /// <summary>Disk or memory do not suffice, which an operator has to change.</summary>
     public bool LacksSpace { get; init; }

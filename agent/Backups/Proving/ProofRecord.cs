@@ -7,7 +7,7 @@ namespace MySqlHa.Backups;
 /// <summary>
 /// The result of a proof, 'proof/TIME': a follower's tables at one moment were compared with those that the backups restore.
 /// </summary>
-public sealed record ProofRecord
+internal sealed record ProofRecord
 {
     public int Format { get; init; } = 1;
 
@@ -59,4 +59,4 @@ public sealed record ProofRecord
 
 /// <param name="Table">The table's name with its schema.</param>
 /// <param name="Why">The reason, for messages.</param>
-public sealed record UncomparedTable(string Table, string Why);
+internal sealed record UncomparedTable(string Table, string Why);

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace MySqlHa.Backups;
 
 /// <summary>Reads and writes the results of proofs, which are kept in the backups.</summary>
-public static class ProofRecords
+internal static class ProofRecords
 {
     /// <summary>The number of results that are kept. Older ones are deleted.</summary>
     private const int Kept = 30;

@@ -8,7 +8,7 @@ namespace MySqlHa.Backups;
 /// <param name="Copies">The base copies, in any order.</param>
 /// <param name="Log">The log objects, in the order in which their transactions were committed.</param>
 /// <param name="Unusable">Objects that exist but cannot be opened. They count as missing.</param>
-public sealed record Archive(
+internal sealed record Archive(
     ImmutableArray<StoredCopy> Copies, ImmutableArray<ArchivedObject> Log, ImmutableArray<UnusableObject> Unusable);
 
 /// <param name="Id">The id in the names of the copy's objects.</param>
@@ -36,7 +36,7 @@ public sealed record ArchivedObject(string Name, LogHead Head, DateTimeOffset? L
 
 /// <param name="Name">The name in the vault.</param>
 /// <param name="Why">A whole sentence that includes the name.</param>
-public sealed record UnusableObject(string Name, string Why);
+internal sealed record UnusableObject(string Name, string Why);
 
 /// <summary>One transaction of the log.</summary>
 /// <param name="Source">"uuid" or "uuid:tag".</param>

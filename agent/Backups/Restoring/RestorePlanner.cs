@@ -10,7 +10,7 @@ namespace MySqlHa.Backups;
 /// </summary>
 /// <param name="archive">The existing backups.</param>
 /// <param name="read">Returns the transactions that end in an object, in its order.</param>
-public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<ImmutableArray<LoggedTransaction>>> read)
+internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<ImmutableArray<LoggedTransaction>>> read)
 {
     private readonly LogSets _sets = new(archive.Log);
     private readonly ArchiveFaults _faults = new(archive);

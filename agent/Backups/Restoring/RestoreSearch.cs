@@ -88,7 +88,7 @@ public static class RestoreSearch
 }
 
 /// <summary>The planner needs the transactions of objects that were not read.</summary>
-public sealed class UnreadException(ArchivedObject run) : Exception(run.Name)
+internal sealed class UnreadException(ArchivedObject run) : Exception(run.Name)
 {
     public ArchivedObject Run { get; } = run;
 }

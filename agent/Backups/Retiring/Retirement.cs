@@ -7,7 +7,7 @@ namespace MySqlHa.Backups;
 /// Deletes backups that no restore within the retention time needs. The newest base copy that is older than this time is kept, with the log
 /// after it. A restore that begins within the retention time has one more day to finish.
 /// </summary>
-public static class Retirement
+internal static class Retirement
 {
     private static readonly TimeSpan RestoreGrace = TimeSpan.FromDays(1);
 

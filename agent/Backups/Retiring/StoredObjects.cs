@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Backups;
 
 /// <summary>Counts the objects and bytes that a cluster's backups have in their storage, and what they cost.</summary>
-public static class StoredObjects
+internal static class StoredObjects
 {
     // List prices of S3 Standard in us-east-1, in US cents, for the order of magnitude.
     private const double GibibyteMonth = 2.3;

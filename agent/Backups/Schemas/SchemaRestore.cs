@@ -26,7 +26,7 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
     private const int Limit = 20;
 
     /// <summary>After the restore: warnings, and the SQL that moves tables with triggers back.</summary>
-    internal List<string> Notes { get; } = [];
+    public List<string> Notes { get; } = [];
 
     /// <summary>
     /// Call this before anything is restored. Throws <see cref="RestoreRefusedException"/> if the cluster has the new schema already.

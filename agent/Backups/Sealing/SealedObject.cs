@@ -10,7 +10,7 @@ namespace MySqlHa.Backups;
 /// number and whether it is the last one, so chunks cannot be cut off, repeated or moved. The object's full name is authenticated with
 /// them, so a renamed object cannot be decrypted.
 /// </summary>
-public static class SealedObject
+internal static class SealedObject
 {
     private const int ChunkLength = 1 << 20;
     private const int TagLength = 16;

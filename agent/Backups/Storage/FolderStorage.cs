@@ -9,7 +9,7 @@ namespace MySqlHa.Backups;
 /// Stores backups in a folder on another disk, or mounted from another machine. The folder itself is never created: if its disk is not
 /// mounted, the backups would go to the disk below it.
 /// </summary>
-public sealed class FolderStorage(string folder) : IBackupStorage
+internal sealed class FolderStorage(string folder) : IBackupStorage
 {
     /// <summary>The folder for files that are being written. Names of objects cannot contain '~'.</summary>
     internal const string Unfinished = "~unfinished";

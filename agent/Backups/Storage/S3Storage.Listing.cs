@@ -5,7 +5,7 @@ using Amazon.S3.Model;
 
 namespace MySqlHa.Backups;
 
-public sealed partial class S3Storage
+internal sealed partial class S3Storage
 {
     /// <summary>Searches need only the first name after another one, so their first page has no more.</summary>
     public IAsyncEnumerable<StoredObject> ListAsync(string prefix, string after, CancellationToken cancellation) =>

@@ -16,7 +16,7 @@ namespace MySqlHa.Backups;
 /// Stores backups in a bucket of AWS, or of another service with the S3 protocol. The SDK retries calls that fail at once. This class adds
 /// timeouts, retries after a timeout, and messages for the operator. Only this class uses the SDK.
 /// </summary>
-public sealed partial class S3Storage(string bucket, string prefix, S3Options options) : IBackupStorage
+internal sealed partial class S3Storage(string bucket, string prefix, S3Options options) : IBackupStorage
 {
     /// <summary>The number of attempts if a call hangs or its connection breaks. Another connection may work.</summary>
     private const int Attempts = 3;

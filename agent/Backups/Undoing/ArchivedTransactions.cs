@@ -8,7 +8,7 @@ namespace MySqlHa.Backups;
 
 /// <summary>Reads what archived transactions did.</summary>
 /// <param name="warn">Receives a sentence for each part of the log that cannot be read.</param>
-internal sealed class ArchivedTransactions(ArchiveReader reader, Action<string> warn)
+public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> warn)
 {
     /// <summary>With more objects that have DDL, fetching all objects is faster than going from one to the next.</summary>
     private const int MaxSteps = 200;

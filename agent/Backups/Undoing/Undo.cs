@@ -10,7 +10,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Backups;
 
 /// <summary>Reverses the rows of one archived transaction on the leader, last row first.</summary>
-internal sealed class Undo
+public sealed class Undo
 {
     /// <summary>The statements need these settings.</summary>
     public const string Settings = $"SET NAMES utf8mb4, SESSION time_zone = '+00:00', SESSION sql_mode = '{TableReader.SqlMode}'";

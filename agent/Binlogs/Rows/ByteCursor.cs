@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace MySqlHa.Binlogs;
 
 /// <summary>Reads the fields of an event. Throws <see cref="InvalidDataException"/> at its end.</summary>
-internal sealed class ByteCursor(ReadOnlyMemory<byte> bytes)
+public sealed class ByteCursor(ReadOnlyMemory<byte> bytes)
 {
     public ReadOnlyMemory<byte> Rest { get; private set; } = bytes;
 

@@ -4,7 +4,7 @@ using MySqlHa.SqlText;
 namespace MySqlHa.Binlogs;
 
 /// <summary>Reads the values of a binary log.</summary>
-internal static class LoggedCell
+public static class LoggedCell
 {
     private const int Group = 9;
 

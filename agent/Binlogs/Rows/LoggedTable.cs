@@ -5,7 +5,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Binlogs;
 
 /// <summary>The types of columns in a binary log; the numbers are MySQL's.</summary>
-internal enum CellType : byte
+public enum CellType : byte
 {
     Tiny = 1,
     Short = 2,
@@ -33,7 +33,7 @@ internal enum CellType : byte
 
 /// <param name="Size">By type: the length of a value, its maximum length, the length of its length, or its number of digits.</param>
 /// <param name="Scale">The number of digits after the point.</param>
-internal readonly record struct LoggedColumn(CellType Type, int Size, int Scale = 0)
+public readonly record struct LoggedColumn(CellType Type, int Size, int Scale = 0)
 {
     /// <summary>Reads one value, without its length.</summary>
     public ReadOnlyMemory<byte> Take(ByteCursor row) => row.Take(Type switch
@@ -77,7 +77,7 @@ internal readonly record struct LoggedColumn(CellType Type, int Size, int Scale 
 }
 
 /// <summary>A table as the binary log describes it, which is without the names of its columns.</summary>
-internal sealed record LoggedTable(TableName Name, ImmutableArray<LoggedColumn> Columns)
+public sealed record LoggedTable(TableName Name, ImmutableArray<LoggedColumn> Columns)
 {
     /// <param name="body">A table map event after its id and flags.</param>
     public static LoggedTable Read(ByteCursor body)

@@ -5,16 +5,16 @@ using MySqlHa.SqlText;
 namespace MySqlHa.Binlogs;
 
 /// <summary>The change of one row. Each image is as the log has it; null: the row did not exist.</summary>
-internal readonly record struct RowChange(LoggedTable Table, ReadOnlyMemory<byte>? Before, ReadOnlyMemory<byte>? After);
+public readonly record struct RowChange(LoggedTable Table, ReadOnlyMemory<byte>? Before, ReadOnlyMemory<byte>? After);
 
-internal readonly record struct RowCounts(long Inserted, long Changed, long Deleted);
+public readonly record struct RowCounts(long Inserted, long Changed, long Deleted);
 
 /// <summary>
 /// What one transaction did. It is given the transaction's events in pieces of any size, and keeps one event at a time unless it collects
 /// rows. Throws <see cref="InvalidDataException"/>.
 /// </summary>
 /// <param name="rowBytes">The rows are collected up to this size.</param>
-internal sealed class TransactionContent(bool hasChecksums, long rowBytes)
+public sealed class TransactionContent(bool hasChecksums, long rowBytes)
 {
     private const int HeaderLength = 19;
     private const int CommitTimeEnd = 48;

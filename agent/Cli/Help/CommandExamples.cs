@@ -3,7 +3,7 @@ using System.CommandLine;
 namespace MySqlHa.Cli;
 
 /// <summary>The examples in the help. The tables have the words that follow a command's name; an empty text is the command alone.</summary>
-public static class CommandExamples
+internal static class CommandExamples
 {
     private const string Gtid = "3f0c9a52-7b1e-11f0-9d44-0242ac110002:1207";
     private const string Bucket = "--backups s3://shop-backups/mysql --key backup.key";

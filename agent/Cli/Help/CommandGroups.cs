@@ -3,10 +3,10 @@ using System.CommandLine;
 namespace MySqlHa.Cli;
 
 /// <summary>The commands under one heading of the help.</summary>
-public sealed record CommandGroup(string Title, IReadOnlyList<Command> Commands);
+internal sealed record CommandGroup(string Title, IReadOnlyList<Command> Commands);
 
 /// <summary>Sorts commands by the user's task, with the most frequent ones first.</summary>
-public static class CommandGroups
+internal static class CommandGroups
 {
     private static readonly Heading[] OfCluster =
     [

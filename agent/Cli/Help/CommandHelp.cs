@@ -6,7 +6,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Cli;
 
 /// <summary>Writes the help of a command: usage, subcommands in groups, options and examples.</summary>
-public static class CommandHelp
+internal static class CommandHelp
 {
     private const int UsualWidth = 140;
     private const int NarrowestText = 30;

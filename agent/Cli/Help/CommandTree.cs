@@ -4,7 +4,7 @@ using MySqlHa.Sandbox;
 namespace MySqlHa.Cli;
 
 /// <summary>Where a command stands in the tree of commands, and how users type it.</summary>
-public static class CommandTree
+internal static class CommandTree
 {
     internal const string Program = "mysqlha";
     internal const string SandboxScript = "./sandbox";

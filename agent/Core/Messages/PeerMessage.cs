@@ -36,9 +36,9 @@ namespace MySqlHa.Core;
 public abstract record PeerMessage;
 
 /// <param name="ClusterId">Messages of another cluster are ignored.</param>
-public sealed record RaftFrame(string ClusterId, RaftMessage Message) : PeerMessage;
+internal sealed record RaftFrame(string ClusterId, RaftMessage Message) : PeerMessage;
 
-public sealed record ExchangeFrame(StateExchange Exchange) : PeerMessage;
+internal sealed record ExchangeFrame(StateExchange Exchange) : PeerMessage;
 
 public sealed record ReportFrame(MemberReport Report) : PeerMessage;
 

@@ -6,7 +6,7 @@ namespace MySqlHa.Core;
 /// Recognises the second copy of a message that was sent both as a datagram and on the stream. If both were handled, each would be
 /// answered in two copies again, and a lease request would cause eight times the necessary messages. Thread-safe.
 /// </summary>
-internal sealed class SecondCopies
+public sealed class SecondCopies
 {
     /// <summary>A copy that comes later is handled like a new message. That is harmless, and only costs the work.</summary>
     public static readonly TimeSpan Within = TimeSpan.FromMilliseconds(50);

@@ -8,7 +8,7 @@ namespace MySqlHa.Core;
 /// late, duplicated or out of order anyway. Messages that request a change, such as a hand-over or a longer lease, are not among them,
 /// because an attacker may send an old datagram again.
 /// </summary>
-internal static class Urgency
+public static class Urgency
 {
     /// <summary>How many bytes of log entries fit into one datagram, with everything around them.</summary>
     private const int MaxEntryBytes = 800;

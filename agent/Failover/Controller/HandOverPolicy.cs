@@ -4,7 +4,7 @@ using static MySqlHa.Failover.Decisions;
 namespace MySqlHa.Failover;
 
 /// <summary>R8: what the old leader, and the followers, do in a hand-over.</summary>
-internal static class HandOverPolicy
+public static class HandOverPolicy
 {
     /// <summary>The next epoch is open, and its leader waits for the final GTID set of this node.</summary>
     internal static MysqldAction? StopToHandOver(MysqldInput input) => input.Mysqld.Role switch
@@ -80,7 +80,7 @@ internal static class HandOverPolicy
         return open is { HandedOver: true, Established: false } && !isOverdue;
     }
 
-    internal static bool Leads(MemberReport? leader, EpochRecord open) =>
+    public static bool Leads(MemberReport? leader, EpochRecord open) =>
         leader is { Leading: true, Status.Writable: true } && leader.RoleEpoch == open.Number;
 
     /// <summary>The node that this one should follow: the leader, or before a switchover the next leader.</summary>

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Failover;
 
 /// <summary>R22: who should lead while the nodes run different series of MySQL. An older server cannot apply all of a newer one.</summary>
-internal static class MixedSeries
+public static class MixedSeries
 {
     /// <summary>Too few other voters could apply whatever this node commits. A voter that is not heard may be able to.</summary>
     public static Reason? AgainstLeading(ControllerInput input, NodeId node)

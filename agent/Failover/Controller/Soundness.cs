@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Failover;
 
 /// <summary>R17 and R18: what a node's data, disk and replication say against its leading.</summary>
-internal static class Soundness
+public static class Soundness
 {
     private const int SlowFactor = 10;
 

@@ -9,7 +9,7 @@ namespace MySqlHa.Failover;
 /// promises are needed: the old leader's final GTID set names everything that was ever acknowledged (R2 accepts it in place of a quorum).
 /// If the followers do not get ready, the old leader stops first, as in a failover.
 /// </summary>
-internal static class SwitchoverPreparation
+public static class SwitchoverPreparation
 {
     /// <summary>How many seconds the next leader may lag when the old one stops.</summary>
     private const double MaxLag = 0.05;

@@ -8,7 +8,7 @@ namespace MySqlHa.Failover;
 /// commits wait for acknowledgements, perhaps of the very node that is cloned. So no clone begins from a leader whose commits wait without
 /// a follower to acknowledge them; and a leader that is the only possible donor commits nothing until a follower can acknowledge it.
 /// </summary>
-internal static class CloneDonors
+public static class CloneDonors
 {
     /// <summary>
     /// Possible donors: followers first, by least lag, then the leader. A node that has to be cloned itself is excluded, and so is a

@@ -5,7 +5,7 @@ using static MySqlHa.Failover.Decisions;
 namespace MySqlHa.Failover;
 
 /// <summary>When a follower's data is replaced by a clone of another member, and what has to be waited for first.</summary>
-internal static class ClonePolicy
+public static class ClonePolicy
 {
     /// <summary>
     /// This node has lost its data. A clone brings everything that the leader has, and binary logs only what was logged. But if commits

@@ -20,7 +20,7 @@ public sealed record DataSize(long Data, long Room);
 /// What MySQL's CLONE refuses (https://dev.mysql.com/doc/refman/9.7/en/clone-plugin-remote.html). It is checked before any data is deleted
 /// for a clone.
 /// </summary>
-public static class CloneRules
+internal static class CloneRules
 {
     /// <summary>The minimum max_allowed_packet for a clone, on both servers.</summary>
     public const long MinPacket = 2 * 1024 * 1024;

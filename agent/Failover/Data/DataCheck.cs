@@ -6,7 +6,7 @@ namespace MySqlHa.Failover;
 /// After a rewind or a clone, a follower compares its data with the leader's: always gtid_executed, and a checksum of the table of markers,
 /// which only agents write to. That is cheap whatever the size of the data. Other tables are not read.
 /// </summary>
-internal static class DataCheck
+public static class DataCheck
 {
     /// <summary>Confirms that the data matches the leader's. Null: no check is pending, or there is no result yet.</summary>
     public static MysqldAction? Decide(

@@ -7,7 +7,7 @@ namespace MySqlHa.Failover;
 /// like ANALYZE of a temporary table. The leader commits each of them again, under the same GTID. Until it has, comparisons of members
 /// ignore them, and no node is cloned because of one.
 /// </summary>
-internal static class Errants
+public static class Errants
 {
     private static readonly MysqldRules AllRules = new();
 

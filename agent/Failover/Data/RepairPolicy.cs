@@ -6,7 +6,7 @@ namespace MySqlHa.Failover;
 /// R17: when and how a follower repairs its data. Tables are copied from the leader while the receiver goes on acknowledging. For any
 /// other defect the node is cloned, but only while other nodes acknowledge.
 /// </summary>
-internal static class RepairPolicy
+public static class RepairPolicy
 {
     /// <summary>After this many failed repairs of tables, the node is cloned.</summary>
     private const int MaxFailures = 5;

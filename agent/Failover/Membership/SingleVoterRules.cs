@@ -6,7 +6,7 @@ namespace MySqlHa.Failover;
 /// R9: a cluster with one voter. Its commits wait for no acknowledgement (W = 0), so no other node is certain to hold them. After a crash
 /// the node leads again with everything in its own binary log, and no other node can lead.
 /// </summary>
-internal static class SingleVoterRules
+public static class SingleVoterRules
 {
     /// <summary>Why only this node can lead, and what to do about it; null: there are other voters.</summary>
     public static Reason? Of(ControllerInput input)

@@ -7,7 +7,7 @@ namespace MySqlHa.Failover;
 /// Which members vote, by operators' requests and after voters have died. The number of voters stays the same: a member loses its vote only
 /// when another one is ready to vote. The steps are those of any departure and any new member.
 /// </summary>
-internal static class VotePreferences
+public static class VotePreferences
 {
     /// <summary>Whether operators want the node to vote; null: no preference.</summary>
     public static bool? Of(ControllerInput input, NodeId node) =>

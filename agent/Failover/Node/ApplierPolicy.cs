@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Failover;
 
 /// <summary>What happens to an applier that ended with an error: it is started again, or the node is cloned.</summary>
-internal static class ApplierPolicy
+public static class ApplierPolicy
 {
     /// <summary>After this many failed starts, a persistent error is treated as a difference in the data.</summary>
     private const int EnoughStarts = 3;

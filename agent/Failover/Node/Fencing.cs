@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Failover;
 
 /// <summary>When a node kills its own mysqld, without waiting for anything else.</summary>
-internal static class Fencing
+public static class Fencing
 {
     public static MysqldAction.Kill? Decide(MysqldInput input)
     {
@@ -208,7 +208,7 @@ internal static class Fencing
     /// waits for these commits and accepts no new ones. If it is killed, no client is told OK, and nothing is lost, because the followers
     /// have the commits. This does not apply to transactions that are still on their way to the followers.
     /// </summary>
-    internal static bool AckersHoldWaitingCommits(MysqldInput input)
+    public static bool AckersHoldWaitingCommits(MysqldInput input)
     {
         var waiting = input.Mysqld.LongUnderWay;
         if (waiting.IsEmpty || input.State.Current is not { AcksNeeded: > 0 } open)

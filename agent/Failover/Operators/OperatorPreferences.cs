@@ -12,7 +12,7 @@ public sealed record Maintenance(long Since, long Until, string Reason);
 /// R13: operators' preferences about nodes, by tags or for a time. They choose only among nodes that are safe. If only an unwanted node can
 /// lead, it leads, and hands over as soon as another one can.
 /// </summary>
-internal static class OperatorPreferences
+public static class OperatorPreferences
 {
     /// <summary>The shortest maintenance.</summary>
     public static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);

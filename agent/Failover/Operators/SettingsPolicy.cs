@@ -310,7 +310,7 @@ public static class SettingsPolicy
         : [];
 
     /// <summary>Names the members whose agents are too old to read what would be proposed.</summary>
-    internal static IEnumerable<Reason> Older(ControllerInput input, int understands, string what)
+    public static IEnumerable<Reason> Older(ControllerInput input, int understands, string what)
     {
         var older = input.Reports.Values.Where(r => r.Understands < understands)
             .Select(r => input.NameOf(r.Node))

@@ -8,7 +8,7 @@ namespace MySqlHa.Failover;
 /// R23: the steps of a rolling reboot. Each node passes the <see cref="RebootStage"/>s, and the next one begins when it serves again.
 /// Until a node is ordered to reboot, any obstacle puts it back into service.
 /// </summary>
-public sealed class RebootPolicy(
+internal sealed class RebootPolicy(
     ControllerInput input, RollingRestart rolling, RollingInput progress)
 {
     /// <summary>The stack's load balancer needs two failed checks, 5 s apart, and then some seconds to act.</summary>

@@ -12,10 +12,10 @@ using RefusedException = MySqlHa.Packets.RefusedException;
 namespace MySqlHa.Importing;
 
 /// <summary>Returns the access to the current leader over TCP; null: there is none.</summary>
-internal delegate Task<ServerAccess?> FindLeader(CancellationToken cancellation);
+public delegate Task<ServerAccess?> FindLeader(CancellationToken cancellation);
 
 /// <summary>A session that follows the leader. It does not use the driver, which sends only UTF-8: a dump has raw bytes.</summary>
-internal sealed class LeaderSession(FindLeader find, CancellationToken cancellation) : IDisposable
+public sealed class LeaderSession(FindLeader find, CancellationToken cancellation) : IDisposable
 {
     public static readonly Place Leader = new("the leader");
     public static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(15);

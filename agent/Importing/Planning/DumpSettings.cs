@@ -3,7 +3,7 @@ using MySqlHa.SqlText;
 namespace MySqlHa.Importing;
 
 /// <summary>What a dump has set for a statement. With it, the statement can run in any session. Null: the server's default.</summary>
-internal sealed record DumpSettings
+public sealed record DumpSettings
 {
     public static readonly DumpSettings Default = new();
 

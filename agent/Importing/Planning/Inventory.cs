@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Importing;
 
 /// <summary>A column as SHOW COLUMNS describes it.</summary>
-internal sealed record KnownColumn(string Name, string Type, bool IsKey, string Extra)
+public sealed record KnownColumn(string Name, string Type, bool IsKey, string Extra)
 {
     public bool IsGenerated { get; } = Extra.Contains(" GENERATED", StringComparison.Ordinal);
 
@@ -19,7 +19,7 @@ internal sealed record KnownColumn(string Name, string Type, bool IsKey, string 
 
 /// <summary>A table, view, routine, trigger or event of the cluster or the dump.</summary>
 /// <param name="kind">Its keyword in SQL.</param>
-internal sealed class KnownObject(string kind, TableName name)
+public sealed class KnownObject(string kind, TableName name)
 {
     private long _loaded;
 
@@ -61,7 +61,7 @@ internal sealed class KnownObject(string kind, TableName name)
 }
 
 /// <summary>What the cluster has after the statements that were read so far.</summary>
-internal sealed class Inventory(bool ignoresCase)
+public sealed class Inventory(bool ignoresCase)
 {
     private readonly Dictionary<(string, string, string), KnownObject> _objects = [];
 

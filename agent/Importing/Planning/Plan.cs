@@ -2,7 +2,7 @@ namespace MySqlHa.Importing;
 
 /// <summary>What one pass through a dump has found.</summary>
 /// <param name="target">The schema that the user named.</param>
-internal sealed class Plan(Inventory inventory, string? target)
+public sealed class Plan(Inventory inventory, string? target)
 {
     public Inventory Inventory => inventory;
 

@@ -6,7 +6,7 @@ using ZstdSharp;
 namespace MySqlHa.Importing;
 
 /// <summary>One file of a dump. Its compression and encoding are recognised by its first bytes.</summary>
-internal sealed record DumpFile(string Name, long Length, Func<Stream> Open)
+public sealed record DumpFile(string Name, long Length, Func<Stream> Open)
 {
     /// <summary>Web servers sometimes compress a compressed export again.</summary>
     private const int MaxLayers = 2;

@@ -6,7 +6,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Importing;
 
 /// <summary>A file, folder, zip archive or pipe, as files in the order of loading.</summary>
-internal sealed partial class DumpSource(string name) : IDisposable
+public sealed partial class DumpSource(string name) : IDisposable
 {
     private const int MaxMetadata = 64 << 20;
     private const int MaxDepth = 16;

@@ -1,9 +1,9 @@
 namespace MySqlHa.Model;
 
 /// <summary>Explains each code that a <see cref="Reason"/> shows to users.</summary>
-internal static class ReasonCodes
+public static class ReasonCodes
 {
-    public static IReadOnlyList<ReasonGroup> Groups { get; } =
+    internal static IReadOnlyList<ReasonGroup> Groups { get; } =
     [
         LeadershipReasons.Failover,
         LeadershipReasons.Candidates,
@@ -35,5 +35,5 @@ internal sealed record ReasonGroup(string Title, IReadOnlyList<ReasonDescription
 
 /// <summary>The meaning and the remedy of one code, or of several that share them.</summary>
 /// <param name="Page">The page with the details, relative to docs/.</param>
-internal sealed record ReasonDescription(
+public sealed record ReasonDescription(
     IReadOnlyList<string> Codes, string Meaning, string Remedy, string? Page = null);

@@ -1,7 +1,7 @@
 namespace MySqlHa.Model;
 
 /// <summary>The part of the <see cref="ClusterVerdict"/> that concerns one member.</summary>
-internal static class MemberAlarms
+public static class MemberAlarms
 {
     /// <summary>The code of a member's problem with its port for sessions.</summary>
     public const string SessionProxy = "session-proxy";

@@ -9,7 +9,7 @@ namespace MySqlHa.Replication;
 /// of their names, and only then take the lock that each login needs. So a read lock on the first of these tables delays them, and delays
 /// no login.
 /// </summary>
-internal sealed class AccountGate(ServerAccess access) : IAsyncDisposable
+public sealed class AccountGate(ServerAccess access) : IAsyncDisposable
 {
     /// <summary>This statement releases the session's earlier lock first, so statements that wait for that one go ahead.</summary>
     private const string Close = "LOCK TABLES mysql.columns_priv READ";

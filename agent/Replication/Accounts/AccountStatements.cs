@@ -1,7 +1,7 @@
 namespace MySqlHa.Replication;
 
 /// <summary>SQL statements about accounts. They contain secrets and are never logged.</summary>
-internal static class AccountStatements
+public static class AccountStatements
 {
     /// <summary>Only the cluster grants SYSTEM_USER, so an account without it is not one of the cluster's, whatever its name.</summary>
     private const string IsShielded =

@@ -11,7 +11,7 @@ namespace MySqlHa.Replication;
 /// </summary>
 /// <param name="Rotation">Null: the password was never rotated.</param>
 /// <param name="Salt">Empty: the account has the cluster's first password.</param>
-internal sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt)
+public sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt)
 {
     public const string Query =
         """

@@ -6,7 +6,7 @@ namespace MySqlHa.Replication;
 /// protects an account; other accounts that have it cannot also create accounts, pass rights on, take roles or end sessions. RELOAD is only
 /// for the agent, because it allows RESET BINARY LOGS AND GTIDS.
 /// </summary>
-internal static class Rights
+public static class Rights
 {
     /// <summary>The privileges of an application in its schemas.</summary>
     private const string Data = $"{Reads}, {Writes}";

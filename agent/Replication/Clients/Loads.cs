@@ -8,7 +8,7 @@ namespace MySqlHa.Replication;
 /// <summary>
 /// Shows what a server is busy with: running, expensive and slow statements, and sessions that wait for others. Also ends sessions.
 /// </summary>
-internal sealed class Loads
+public sealed class Loads
 {
     private const int MaxSessions = 50;
 

@@ -6,7 +6,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>What session proxies need to know from a server, and may not read with their clients' accounts.</summary>
-internal static class ProxyQueries
+public static class ProxyQueries
 {
     /// <summary>
     /// If the same accounts match both addresses, the server chooses the same one for both. Null: this follower's accounts may be outdated.

@@ -6,7 +6,7 @@ namespace MySqlHa.Replication;
 /// <summary>What <see cref="ServerNotes"/> are made of, read in one round trip.</summary>
 /// <param name="IsOpen">Clients can log in.</param>
 /// <param name="TlsRefusals">Since the server's start; null: none, or they are not counted.</param>
-internal sealed record ServerFacts(bool IsOpen, bool HasTimeZones, ApplicationPassword Password, TlsRefusals? TlsRefusals)
+public sealed record ServerFacts(bool IsOpen, bool HasTimeZones, ApplicationPassword Password, TlsRefusals? TlsRefusals)
 {
     private const string Query =
         $"""

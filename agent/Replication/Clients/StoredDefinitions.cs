@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>Reads the routines, triggers and views of a server, but only after a statement that may have changed them.</summary>
-internal sealed class StoredDefinitions
+public sealed class StoredDefinitions
 {
     private const int NoSuchSchema = 1049, NoSuchRoutine = 1305, NoSuchTrigger = 1360;
 

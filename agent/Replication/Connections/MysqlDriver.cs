@@ -5,7 +5,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>The only file that names a client driver. All other code uses System.Data.Common.</summary>
-internal static class MysqlDriver
+public static class MysqlDriver
 {
     /// <summary>
     /// A connection (not yet open) over the server's Unix socket. MySqlConnector needs TLS even there: without it, it requests a public key

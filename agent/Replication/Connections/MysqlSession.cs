@@ -7,7 +7,7 @@ namespace MySqlHa.Replication;
 /// time. When a caller's deadline passes, the call returns at once, and the connection is abandoned: the server may never answer, and the
 /// connection is closed when it does.
 /// </summary>
-internal sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
+public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
 {
     private const int TooManyConnections = 1040;
 

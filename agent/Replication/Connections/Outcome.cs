@@ -69,7 +69,7 @@ public abstract record Outcome<T>
 public readonly record struct Nothing;
 
 /// <summary>Carries a refusal out of the middle of an operation; it becomes <see cref="Outcome{T}.Refused"/>.</summary>
-internal class RefusedException(RefusalReason reason, string sentence) : Exception(sentence)
+public class RefusedException(RefusalReason reason, string sentence) : Exception(sentence)
 {
     public Refusal Refusal { get; } = new(reason, sentence);
 }

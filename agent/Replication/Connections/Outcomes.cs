@@ -3,7 +3,7 @@ using System.Data.Common;
 namespace MySqlHa.Replication;
 
 /// <summary>Turns the result or the exception of work on a server into an <see cref="Outcome{T}"/>.</summary>
-internal static class Outcomes
+public static class Outcomes
 {
     public static async Task<Outcome<T>> OfAsync<T>(Func<Task<T>> work, Func<string> lastAsked)
     {

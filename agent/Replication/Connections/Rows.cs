@@ -8,7 +8,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>One row of a result: values by column name (in any case), as text.</summary>
-internal sealed class Row(Dictionary<string, string?> values)
+public sealed class Row(Dictionary<string, string?> values)
 {
     public string? this[string column] =>
         values.TryGetValue(column, out var value) ? value : throw new FormatException($"the answer has no column '{column}'");
@@ -35,7 +35,7 @@ internal sealed class Row(Dictionary<string, string?> values)
 }
 
 /// <summary>Running SQL over any driver.</summary>
-internal static class Sql
+public static class Sql
 {
     /// <summary>A string literal. Correct if backslashes escape, which <see cref="Statements.NewSession"/> ensures.</summary>
     public static string Quoted(string text)

@@ -5,7 +5,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>Lists what would not work as before in adopted data, each with what to do.</summary>
-internal static class AdoptionNotes
+public static class AdoptionNotes
 {
     /// <summary>A condition on information_schema.COLUMNS.</summary>
     public const string UsesOldHash =

@@ -5,7 +5,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>Tells the schemas of users from those of MySQL and the cluster.</summary>
-internal static class UserSchemas
+public static class UserSchemas
 {
     private const int SchemaDenied = 1044, TableDenied = 1142, UnknownSchema = 1049;
 

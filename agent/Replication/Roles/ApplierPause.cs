@@ -7,7 +7,7 @@ namespace MySqlHa.Replication;
 /// Pauses a follower's applier for a moment, so that whatever begins then sees one known set of transactions. The pause cannot be
 /// cancelled: the applier always runs again afterwards. If the agent ends in between, the next one finds the applier off and starts it.
 /// </summary>
-internal static class ApplierPause
+public static class ApplierPause
 {
     private const int StillStopping = 1875; // after the two seconds of rpl_stop_replica_timeout
     private const int Attempts = 5;

@@ -6,7 +6,7 @@ namespace MySqlHa.Replication;
 /// <summary>
 /// Holds back the commits of a server without followers for a moment, so that a snapshot has one known set of transactions.
 /// </summary>
-internal static class CommitPause
+public static class CommitPause
 {
     private const int Attempts = 60;
     private const int LockTimedOut = 1205;

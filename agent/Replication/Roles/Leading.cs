@@ -6,7 +6,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>Operations on a leader: promote, open to clients, change W, demote, lock accounts.</summary>
-internal static class Leading
+public static class Leading
 {
     public const int UnknownThread = 1094;
 

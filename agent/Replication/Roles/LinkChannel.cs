@@ -3,7 +3,7 @@ using System.Data.Common;
 namespace MySqlHa.Replication;
 
 /// <summary>R21: the channel by which a leader follows a server outside of the cluster. No other server may run it.</summary>
-internal static class LinkChannel
+public static class LinkChannel
 {
     public const string Name = "link", For = $"FOR CHANNEL '{Name}'";
 

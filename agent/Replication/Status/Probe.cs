@@ -11,7 +11,7 @@ namespace MySqlHa.Replication;
 /// The status query of the local server, in one round trip on a connection of its own. While an earlier query hangs, a few more are tried
 /// on new connections, and then none, because each would cost the server a thread.
 /// </summary>
-internal sealed partial class Probe(ServerAccess access) : IAsyncDisposable
+public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
 {
     private const int MaxHanging = 8;
     private readonly MysqlSession _session = new(access) { Blocks = true };
@@ -97,7 +97,7 @@ internal sealed partial class Probe(ServerAccess access) : IAsyncDisposable
     /// Parses <c>uuid:7#31:8#32</c>: each transaction with the thread that commits it. MySQL writes no separator between that number and
     /// the next uuid, which may begin with a digit too.
     /// </summary>
-    internal static GtidSet Owned(string text) => GtidSet.Parse(Owner().Replace(
+    public static GtidSet Owned(string text) => GtidSet.Parse(Owner().Replace(
         text, owner => owner.Index + owner.Length == text.Length || text[owner.Index + owner.Length] == ':' ? "" : ","));
 
     internal static (GtidSet Received, GtidSet Executed) ReadSets(ImmutableArray<Row> received, ImmutableArray<Row> executed) =>

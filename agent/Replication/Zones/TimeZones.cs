@@ -12,7 +12,7 @@ public sealed record ZonesLoaded(int Added, int Replaced, ImmutableArray<string>
 }
 
 /// <summary>Loads named time zones, which a MySQL server does not know by default, and keeps them up to date. It removes none.</summary>
-internal static class TimeZones
+public static class TimeZones
 {
     private const string HasRecords =
         "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysqlha' AND TABLE_NAME = 'loaded_zone_files'";

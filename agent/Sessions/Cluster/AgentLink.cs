@@ -9,7 +9,7 @@ namespace MySqlHa.Sessions;
 
 /// <summary>How a proxy authenticates to agents, and verifies them.</summary>
 /// <param name="ServerName">The name to request in the TLS handshake; null: that of the address.</param>
-internal sealed record AgentAccess(
+public sealed record AgentAccess(
     string Token, string? ServerName, SslClientAuthenticationOptions Tls);
 
 /// <summary>The connection to one agent, which is opened again whenever it ends.</summary>

@@ -7,7 +7,7 @@ using System.Threading.Channels;
 namespace MySqlHa.Sessions;
 
 /// <summary>JSON messages over a WebSocket, between a proxy and an agent. Both sides send at least once in a heartbeat.</summary>
-internal sealed class MessageSocket<TIn, TOut>(
+public sealed class MessageSocket<TIn, TOut>(
     WebSocket socket, JsonTypeInfo<TIn> incoming, JsonTypeInfo<TOut> outgoing)
 {
     private const int LongestMessage = 8 << 20;

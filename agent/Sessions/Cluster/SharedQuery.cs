@@ -1,7 +1,7 @@
 namespace MySqlHa.Sessions;
 
 /// <summary>A query whose answer has to be newer than its question. All who ask during one run share the next. Thread-safe.</summary>
-internal sealed class SharedQuery<T>
+public sealed class SharedQuery<T>
 {
     private readonly Lock _lock = new();
     private Task _last = Task.CompletedTask;

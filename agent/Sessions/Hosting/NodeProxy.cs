@@ -9,7 +9,7 @@ namespace MySqlHa.Sessions;
 /// <summary>What an agent writes for the proxy of its node. A proxy of an earlier version may read it too.</summary>
 /// <param name="Identity">If it changes, the agent starts a new proxy.</param>
 /// <param name="Certificate">With its private key, as PEM.</param>
-internal sealed record NodeProxyFile(
+public sealed record NodeProxyFile(
     string Identity,
     string Node,
     string Name,
@@ -26,10 +26,10 @@ internal sealed record NodeProxyFile(
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(NodeProxyFile))]
-internal sealed partial class NodeProxyJson : JsonSerializerContext;
+public sealed partial class NodeProxyJson : JsonSerializerContext;
 
 /// <summary>Runs the proxy of a node, by the file that its agent keeps up to date.</summary>
-internal static class NodeProxy
+public static class NodeProxy
 {
     public static string FileIn(string data) => Path.Combine(data, "run", "proxy", "settings.json");
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace MySqlHa.Sessions;
 
 /// <summary>Waits for a proxy's greeting, as a client does. The kernel accepts connections for a frozen process too.</summary>
-internal static class PortProbe
+public static class PortProbe
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
     private const int HeaderLength = 4;

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace MySqlHa.Sessions;
 
 /// <summary>The certificate that the proxy shows to clients.</summary>
-internal static class ProxyCertificate
+public static class ProxyCertificate
 {
     /// <param name="pem">The certificate, its chain and its private key.</param>
     public static SslStreamCertificateContext Of(string pem)

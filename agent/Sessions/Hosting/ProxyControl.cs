@@ -9,7 +9,7 @@ namespace MySqlHa.Sessions;
 /// agent leaves its own.
 /// </summary>
 /// <param name="name">Tells the proxies of one machine apart.</param>
-internal sealed class ProxyControl(string name)
+public sealed class ProxyControl(string name)
 {
     /// <summary>An agent of an earlier release waits this long for a port that no process shows as its own.</summary>
     private static readonly TimeSpan KeepTime = TimeSpan.FromSeconds(5);

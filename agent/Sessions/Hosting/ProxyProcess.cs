@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 namespace MySqlHa.Sessions;
 
 /// <summary>The life of <c>mysqlha proxy</c>: takes or opens its sockets, serves, and ends when its clients have left.</summary>
-internal static partial class ProxyProcess
+public static partial class ProxyProcess
 {
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FirstContact = TimeSpan.FromSeconds(5);

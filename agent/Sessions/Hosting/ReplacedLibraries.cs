@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Sessions;
 
 /// <summary>Finds the system's libraries that a process still uses although an update has replaced them.</summary>
-internal static partial class ReplacedLibraries
+public static partial class ReplacedLibraries
 {
     private const int MostNamed = 3;
 

@@ -14,7 +14,7 @@ internal sealed record ReachedCode(SqlTraits Traits, ImmutableHashSet<InsertTarg
 /// <summary>
 /// Finds stored code by the words of a statement. It can reach an object if it names it, and names its schema or runs in it. Thread-safe.
 /// </summary>
-internal sealed class CodeIndex(string version, IEnumerable<CodeObject> objects)
+public sealed class CodeIndex(string version, IEnumerable<CodeObject> objects)
 {
     public static readonly CodeIndex Unknown = new("", []);
 
@@ -48,10 +48,10 @@ internal sealed class CodeIndex(string version, IEnumerable<CodeObject> objects)
             found.Sum(code => (long)code.Traits + code.IdSources.Count);
     }
 
-    public ReadOnlySpan<(SqlName Schema, CodeObject Code)> Named(SqlName name) =>
+    internal ReadOnlySpan<(SqlName Schema, CodeObject Code)> Named(SqlName name) =>
         _byName.GetValueOrDefault(name);
 
-    public ReachedCode ReachedBy(SqlEffects text) =>
+    internal ReachedCode ReachedBy(SqlEffects text) =>
         ReachedBy(text.Words, text.Traits.HasFlag(SqlTraits.ChangesRows));
 
     private ReachedCode ReachedBy(HashSet<SqlName> words, bool firesTriggers)

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.SqlText;
 
 /// <summary>What a logged statement can change.</summary>
-internal enum StatementKind
+public enum StatementKind
 {
     /// <summary>Accounts, statistics, or the state of a transaction.</summary>
     NoData,
@@ -19,7 +19,7 @@ internal enum StatementKind
 }
 
 /// <summary>A statement that a binary log has as text.</summary>
-internal sealed partial class LoggedStatement
+public sealed partial class LoggedStatement
 {
     private readonly string _schema;
 

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.SqlText;
 
-internal enum SqlToken
+public enum SqlToken
 {
     End,
 
@@ -19,7 +19,7 @@ internal enum SqlToken
 }
 
 /// <summary>The settings of a session that decide where a quoted text ends.</summary>
-internal readonly record struct SqlDialect(bool NoBackslashEscapes = false, bool AnsiQuotes = false, string CharacterSet = "")
+public readonly record struct SqlDialect(bool NoBackslashEscapes = false, bool AnsiQuotes = false, string CharacterSet = "")
 {
     /// <summary>Stands for a character of a character set that <see cref="Decode"/> does not know.</summary>
     public const char Undecoded = '\uFFFD';
@@ -65,7 +65,7 @@ internal readonly record struct SqlDialect(bool NoBackslashEscapes = false, bool
 }
 
 /// <summary>Splits SQL into tokens in one pass, without allocating. It accepts any bytes.</summary>
-internal ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
+public ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
 {
     /// <summary>Every supported server runs versioned comments up to this version.</summary>
     private const int OldestServer = 80400;

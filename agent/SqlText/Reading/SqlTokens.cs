@@ -4,7 +4,7 @@ using System.Text.Unicode;
 namespace MySqlHa.SqlText;
 
 /// <summary>The tokens of a statement, which can be replaced. All other bytes stay as they are. Any index may be read.</summary>
-internal class SqlTokens
+public class SqlTokens
 {
     protected const int Limit = 2_000_000;
     private readonly ReadOnlyMemory<byte> _text;

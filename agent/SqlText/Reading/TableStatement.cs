@@ -5,7 +5,7 @@ using MySqlHa.Model;
 namespace MySqlHa.SqlText;
 
 /// <summary>A DDL statement about tables.</summary>
-internal sealed class TableStatement
+public sealed class TableStatement
 {
     private readonly SqlTokens _tokens;
     private readonly string _schema;

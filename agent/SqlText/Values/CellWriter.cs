@@ -5,7 +5,7 @@ using System.Text.Unicode;
 namespace MySqlHa.SqlText;
 
 /// <summary>Writes values as SQL that means the same in every SQL mode, and has nothing that a terminal would act on.</summary>
-internal sealed class CellWriter
+public sealed class CellWriter
 {
     private const int LongestLiteral = 1 << 18;
     private const int Piece = 1 << 20;

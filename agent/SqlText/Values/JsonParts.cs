@@ -4,7 +4,7 @@ namespace MySqlHa.SqlText;
 /// Builds a JSON document from typed parts. Its text would lose the types of decimals, unsigned numbers, times and bytes, and MySQL 8
 /// reads some doubles as their neighbours.
 /// </summary>
-internal static class JsonParts
+public static class JsonParts
 {
     /// <summary>A part that its text describes exactly.</summary>
     public static Cell Text(ReadOnlyMemory<byte> json) => new Cell.Cast(String(json), "JSON");

@@ -4,7 +4,7 @@ namespace MySqlHa.SqlText;
 
 /// <summary>Turns changes of rows into statements of a limited length. It joins consecutive inserts into one table.</summary>
 /// <param name="namesZone">The session's time zone is not UTC.</param>
-internal sealed class RowWriter(bool namesZone = false)
+public sealed class RowWriter(bool namesZone = false)
 {
     private const int Length = 1 << 19;
     private readonly CellWriter _cells = new() { Preparation = [], NamesZone = namesZone };

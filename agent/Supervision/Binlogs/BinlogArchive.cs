@@ -85,7 +85,7 @@ public static class BinlogArchive
         files.Aggregate(set, (rest, f) => rest.Minus(f.Inside ?? GtidSet.Empty));
 
     /// <summary>Oldest first: name.000001, name.000002, …</summary>
-    internal static IEnumerable<string> LogFiles(string directory, string name) =>
+    public static IEnumerable<string> LogFiles(string directory, string name) =>
         Directory.EnumerateFiles(directory, $"{name}.*")
             .Select(f => (Path: f, Number: NumberOf(f))).Where(f => f.Number is not null).OrderBy(f => f.Number).Select(f => f.Path);
 

@@ -8,7 +8,7 @@ namespace MySqlHa.Supervision;
 /// an unknown format: then it may contain anything.
 /// </summary>
 /// <param name="Torn">The log ends within an event, or is damaged there. The rest was not read, and may contain anything.</param>
-internal sealed record BinlogFile(string Path, GtidSet? Before, GtidSet? Inside, bool Torn)
+public sealed record BinlogFile(string Path, GtidSet? Before, GtidSet? Inside, bool Torn)
 {
     /// <summary>In bytes. No server writes a larger set, so a greater length means damage.</summary>
     public const int LargestSet = 1 << 26;

@@ -3,7 +3,7 @@ using MySqlHa.Binlogs;
 namespace MySqlHa.Supervision;
 
 /// <summary>The position in a running server's binary logs at which reading resumes.</summary>
-internal sealed class BinlogPosition(string dataDirectory)
+public sealed class BinlogPosition(string dataDirectory)
 {
     private string _path = "";
     private long _at;

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>The binary logs of a data directory and their sizes, oldest first. Only their headers are read.</summary>
-internal sealed record BinlogSizes(IReadOnlyList<(string Path, long Bytes, GtidSet? Before)> Logs)
+public sealed record BinlogSizes(IReadOnlyList<(string Path, long Bytes, GtidSet? Before)> Logs)
 {
     public long Bytes => Logs.Sum(l => l.Bytes);
 

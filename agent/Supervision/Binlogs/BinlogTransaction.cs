@@ -11,7 +11,7 @@ namespace MySqlHa.Supervision;
 /// <param name="Committed">
 /// In microseconds since 1970, by the clock of the server where a client committed it; null: the log does not say.
 /// </param>
-internal sealed record BinlogTransaction(string Source, long Number, long Start, long End, long? Committed)
+public sealed record BinlogTransaction(string Source, long Number, long Start, long End, long? Committed)
 {
     public string Gtid => string.Create(CultureInfo.InvariantCulture, $"{Source}:{Number}");
 

@@ -7,7 +7,7 @@ namespace MySqlHa.Supervision;
 /// R19: finds the connection that committed a transaction. Only its first server logs that, so a follower has it only in relay logs, which
 /// MySQL deletes within a second. The newest are therefore kept open. Thread-safe.
 /// </summary>
-internal sealed class CommitEvidence(string dataDirectory) : IDisposable
+public sealed class CommitEvidence(string dataDirectory) : IDisposable
 {
     private const int MostFiles = 16;
     private const long MostBytes = 64 << 20;

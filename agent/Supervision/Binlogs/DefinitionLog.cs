@@ -5,7 +5,7 @@ using MySqlHa.SqlText;
 namespace MySqlHa.Supervision;
 
 /// <summary>Reads the DDL statements about tables from the binary logs of a running server.</summary>
-internal sealed class DefinitionLog(string dataDirectory)
+public sealed class DefinitionLog(string dataDirectory)
 {
     /// <summary>No more of a statement than this is read.</summary>
     private const int LongestStatement = 1 << 20;

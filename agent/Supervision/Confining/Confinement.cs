@@ -6,7 +6,7 @@ namespace MySqlHa.Supervision;
 
 /// <summary>Decides which files a mysqld may use. It keeps these rights until it ends.</summary>
 /// <param name="Hidden">Keys and other paths that no server needs. One that lies in a folder which the server needs stays open.</param>
-internal sealed record Confinement(ImmutableArray<string> Hidden)
+public sealed record Confinement(ImmutableArray<string> Hidden)
 {
     public const string Variable = "MYSQLHA_CONFINE";
 

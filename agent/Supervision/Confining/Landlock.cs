@@ -6,7 +6,7 @@ namespace MySqlHa.Supervision;
 /// Linux' Landlock, with which a process without privileges gives up access to files, for itself and its children. A rule belongs to a
 /// file, not to its path: a file that is replaced keeps only the rights of its folders.
 /// </summary>
-internal static partial class Landlock
+public static partial class Landlock
 {
     // The same numbers on x86-64 and arm64.
     private const int CreateRuleset = 444;

@@ -4,7 +4,7 @@ namespace MySqlHa.Supervision;
 
 /// <summary>The right to read, and perhaps to write, a file or everything below a folder.</summary>
 /// <param name="Path">Without symbolic links.</param>
-internal sealed partial record PathGrant(string Path, bool Writable)
+public sealed partial record PathGrant(string Path, bool Writable)
 {
     private const int LongestPath = 4096;
     private const int NoEntry = 2;

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>Checks whether a leader's binary logs can be sent to a follower.</summary>
-internal static class BinlogCheck
+public static class BinlogCheck
 {
     /// <summary>What is wrong with the logs that a follower reads next; null: nothing.</summary>
     /// <param name="had">The follower's transactions.</param>

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>Finds reports of damaged or missing files in mysqld's error log. Each line is read once. Thread-safe.</summary>
-internal sealed partial class DamageLog(string path)
+public sealed partial class DamageLog(string path)
 {
     private const string Line = @"\A\S+ [0-9]+ (?<text>\[ERROR\] ";
 

@@ -8,7 +8,7 @@ namespace MySqlHa.Supervision;
 /// Verifies the checksums of InnoDB's pages, as mysqld does when it reads a page. The checksums of compressed or encrypted pages belong to
 /// other content, so these are not verified, and <see cref="NotChecked"/> names their files.
 /// </summary>
-internal sealed class PageCheck(int pageSize)
+public sealed class PageCheck(int pageSize)
 {
     private const int LsnOffset = 16;
     private const int TypeOffset = 24;

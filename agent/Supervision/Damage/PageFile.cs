@@ -8,10 +8,10 @@ namespace MySqlHa.Supervision;
 /// <param name="Problem">The end of a sentence that begins with the page.</param>
 /// <param name="UsedSince">For a page that is in use but empty: a log sequence number by which it was allocated. Otherwise null.</param>
 /// <param name="Content">A hash, to tell whether the page changes.</param>
-internal sealed record SuspectPage(long Number, string Problem, long? UsedSince, int Content);
+public sealed record SuspectPage(long Number, string Problem, long? UsedSince, int Content);
 
 /// <summary>Reads the pages of a tablespace from the disk, and not from the page cache.</summary>
-internal sealed partial class PageFile : IDisposable
+public sealed partial class PageFile : IDisposable
 {
     private const int NumberOffset = 4, LsnOffset = 16, SizeOffset = 46;
     private const int ExtentsOffset = 150, StateOffset = 20, BitmapOffset = 24;

@@ -7,7 +7,7 @@ namespace MySqlHa.Tables;
 /// Holds a lock on the leader for a moment. It waits for it for a second at most, and the leader ends the session of an agent that freezes
 /// or is cut off meanwhile.
 /// </summary>
-internal static class LeaderLock
+public static class LeaderLock
 {
     /// <summary>Delays DDL, and no other statement.</summary>
     public const string Definitions = "LOCK INSTANCE FOR BACKUP";

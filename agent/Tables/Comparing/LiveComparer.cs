@@ -7,7 +7,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Tables;
 
 /// <summary>The result for one object.</summary>
-internal sealed record Verdict(SchemaObject Object)
+public sealed record Verdict(SchemaObject Object)
 {
     /// <summary>Null: no difference was found.</summary>
     public DifferenceView? Difference { get; init; }
@@ -51,7 +51,7 @@ public sealed record TablePosition(string Definition, string After);
 /// leader. Only that reading can show a difference.
 /// </summary>
 /// <param name="acrossLink">One server is outside of the cluster: definitions cannot be locked, and no table is too large.</param>
-internal sealed class LiveComparer(
+public sealed class LiveComparer(
     ServerAccess leader,
     ServerAccess follower,
     CancellationToken cancellation,

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace MySqlHa.Tables;
 
 /// <summary>Copies in several pairs of sessions at a time.</summary>
-internal static class CopySessions
+public static class CopySessions
 {
     private const int Pairs = 4;
 

@@ -8,7 +8,7 @@ namespace MySqlHa.Tables;
 
 /// <summary>Copies the rows of a table into one with the same definition and without triggers.</summary>
 /// <param name="target">A session with <see cref="DefinitionWriter.Session"/>.</param>
-internal sealed class TableCopier(TableReader source, TableReader target, TableShape table)
+public sealed class TableCopier(TableReader source, TableReader target, TableShape table)
 {
     private const int KeysAtOnce = 500;
     private const int MostAttempts = 50;
@@ -244,7 +244,7 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
 }
 
 /// <summary>All rows were written, and some were read back with other values.</summary>
-internal sealed class InexactCopyException(TableShape table) : RefusedException(
+public sealed class InexactCopyException(TableShape table) : RefusedException(
     RefusalReason.Unfit,
     $"after the copy, rows of {table.Name} still differ; " + (table.Columns.Any(c => c.IsGenerated)
         ? "if its generated columns depend on a session's settings, make them ordinary ones with ALTER TABLE … MODIFY"

@@ -10,7 +10,7 @@ namespace MySqlHa.Tables;
 /// to that set, and the rows that differ are copied. Tables at which the applier stops are left out of replication until then.
 /// </summary>
 /// <param name="save">Keeps a statement that restores replaced rows.</param>
-internal sealed class TableRepair(
+public sealed class TableRepair(
     ServerAccess leader,
     ServerAccess follower,
     Func<string, Task> save,

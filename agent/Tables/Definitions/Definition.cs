@@ -8,7 +8,7 @@ namespace MySqlHa.Tables;
 /// <summary>The statement that creates an object exactly, and the session in which it has that meaning.</summary>
 /// <param name="Create">Empty for a schema.</param>
 /// <param name="Version">That of the server.</param>
-internal sealed record Definition(
+public sealed record Definition(
     SchemaObject What, string Create, DefinitionSums Sums, string Version)
 {
     public string SqlMode { get; init; } = TableReader.SqlMode;

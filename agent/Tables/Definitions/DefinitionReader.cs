@@ -7,7 +7,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Tables;
 
 /// <summary>Reads exact definitions. SHOW CREATE alone mixes character sets, rounds defaults, and prints some labels as '?'.</summary>
-internal static class DefinitionReader
+public static class DefinitionReader
 {
     private const int SchemaDenied = 1044;
 

@@ -5,7 +5,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Tables;
 
 /// <summary>Creates objects from their definitions, and reads them back.</summary>
-internal static class DefinitionWriter
+public static class DefinitionWriter
 {
     /// <summary>Lets an ordinary account create and fill tables in any order.</summary>
     public const string Session =

@@ -4,7 +4,7 @@ using MySqlHa.SqlText;
 namespace MySqlHa.Tables;
 
 /// <summary>The parts of a CREATE TABLE as a server prints it.</summary>
-internal sealed class ShownTable
+public sealed class ShownTable
 {
     private readonly SqlTokens _t;
     private readonly List<(int From, int To)> _items;

@@ -8,7 +8,7 @@ using static MySqlHa.Replication.UserSchemas;
 namespace MySqlHa.Tables;
 
 /// <summary>Reads users' schemas and their objects from information_schema. SHOW CREATE would print equal objects differently.</summary>
-internal static class Catalog
+public static class Catalog
 {
     private const string BaseTables = "TABLE_TYPE = 'BASE TABLE'";
     private const string Context = "COLLATION_CONNECTION DATABASE_COLLATION";

@@ -5,7 +5,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Tables;
 
 /// <summary>Short forms of <see cref="TableReader.RunAsync"/>.</summary>
-internal static class Queries
+public static class Queries
 {
     public static async Task<Row> RowAsync(this TableReader server, string sql) =>
         (await server.RunAsync(sql))[0];

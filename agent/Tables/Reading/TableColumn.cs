@@ -10,7 +10,7 @@ namespace MySqlHa.Tables;
 /// <param name="Kind">Like 'varchar'.</param>
 /// <param name="Type">Like 'varchar(20)'.</param>
 /// <param name="CharacterSet">Null: it holds no text.</param>
-internal sealed record TableColumn(
+public sealed record TableColumn(
     string Name, string Kind, string Type, string? CharacterSet, bool IsGenerated)
 {
     public string Quoted => Sql.Name(Name);

@@ -10,7 +10,7 @@ namespace MySqlHa.Tables;
 /// Reads users' tables on one server, for every kind of comparison. Its session is never opened a second time, because a snapshot or a lock
 /// would be gone. Methods throw what <see cref="Outcomes"/> handles.
 /// </summary>
-internal sealed class TableReader : IAsyncDisposable
+public sealed class TableReader : IAsyncDisposable
 {
     /// <summary>The largest number of rows in a range, which limits the memory of a comparison.</summary>
     public const long MaxRows = 20_000;

@@ -7,25 +7,25 @@ namespace MySqlHa.Tables;
 /// <param name="Columns">The stored columns, in their order.</param>
 /// <param name="Index">The unique index of <paramref name="Key"/>; empty: no index identifies the rows.</param>
 /// <param name="Key">The columns by which the rows can be read in ranges; empty: all rows have to be read at once.</param>
-internal sealed record TableShape(
+public sealed record TableShape(
     TableName Name, ImmutableArray<TableColumn> Columns, string Index, ImmutableArray<KeyPart> Key);
 
-internal sealed record KeyPart(TableColumn Column, bool Descends);
+public sealed record KeyPart(TableColumn Column, bool Descends);
 
 /// <summary>Rows in the order of the key. A key is a list of SQL literals, which means the same on every server.</summary>
 /// <param name="After">Null: from the first row.</param>
 /// <param name="Last">Null: to the last row.</param>
-internal sealed record KeyRange(string? After, string? Last)
+public sealed record KeyRange(string? After, string? Last)
 {
     public static readonly KeyRange All = new(null, null);
 }
 
 /// <summary>The checksum of some rows.</summary>
-internal sealed record RowsSum(long Rows, string Sum);
+public sealed record RowsSum(long Rows, string Sum);
 
 /// <summary>The checksums of what information_schema says about an object.</summary>
 /// <param name="Texts">Of expressions and statements, which another version of MySQL may print differently.</param>
-internal sealed record DefinitionSums(decimal Facts, decimal Texts);
+public sealed record DefinitionSums(decimal Facts, decimal Texts);
 
 /// <summary>A schema, or something in it that has a definition. Indexes and constraints belong to their table.</summary>
 /// <param name="Kind">schema, table, view, procedure, function, trigger or event.</param>

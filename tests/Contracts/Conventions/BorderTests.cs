@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Xml.Linq;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -20,6 +22,14 @@ public sealed class BorderTests
                      select $"{Path.GetFileNameWithoutExtension(project)}: {string.Join(", ", names)}";
         Assert.Equal(documented.Order(), actual.Order());
     }
+
+    [Fact]
+    public void Only_tests_see_the_internals_of_the_agents_projects() => Repository.None(
+        from project in Projects("agent/").Except(["agent/agent.csproj"])
+        let assembly = Assembly.Load($"MySqlHa.{Path.GetFileNameWithoutExtension(project)}")
+        from friend in assembly.GetCustomAttributes<InternalsVisibleToAttribute>()
+        where !friend.AssemblyName.StartsWith("MySqlHa.Tests.", StringComparison.Ordinal)
+        select $"{project} shows its internals to {friend.AssemblyName}");
 
     [Fact]
     public void Each_file_of_the_agent_is_in_a_project_and_in_its_namespace() => Repository.None(
