@@ -220,7 +220,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
         _ = await OwnAsync(
             "SET NAMES utf8mb4, autocommit = ON, completion_type = 0, sql_notes = OFF,"
             + " max_execution_time = 0, wait_timeout = 86400,"
-            + " max_error_count = 65535, lc_messages = 'en_US',"
+            + " lc_messages = 'en_US',"
             + " transaction_isolation = 'READ-COMMITTED', default_tmp_storage_engine = InnoDB");
 
         // The lock is free once the previous connection has ended on this server, with its statement.

@@ -13,9 +13,6 @@ internal sealed class Loader(
 {
     private const int MaxPendingBytes = 32 << 20;
     private const int MaxPending = 64;
-    /// <summary>Keeps the warnings of a batch within what the server lists.</summary>
-    private const int BatchRows = 10_000;
-
     private readonly int _batchBytes = Math.Min(1 << 20, limit);
     private readonly List<(KnownObject Table, int Bytes, bool IsOrdered, Task Done)> _pending = [];
     private readonly ConcurrentStack<LeaderSession> _idle = [];
@@ -69,7 +66,7 @@ internal sealed class Loader(
     private bool CanJoin(Step step, RowScanner rows)
     {
         var fits = _text.WrittenCount + step.Sql.Length <= _batchBytes;
-        if (!fits || _batch is not { Rows: { Count: < BatchRows } joined })
+        if (!fits || _batch is not { Rows: { } joined })
         {
             return false;
         }

@@ -26,6 +26,9 @@ internal sealed partial class StepRun(Step step, Plan plan)
     private bool _mayBeDone;
     private string? _definition;
 
+    /// <summary>The empty ENUM values of this attempt whose warnings are still to come.</summary>
+    private long _emptyEnums;
+
     public async Task RunAsync(LeaderSession session)
     {
         _ = await session.RetryAsync(step.Place, async () =>
@@ -115,35 +118,64 @@ internal sealed partial class StepRun(Step step, Plan plan)
         await session.UseAsync(step.Settings);
         _ = await session.OwnAsync("BEGIN");
         _wasSent = true;
-        var result = await session.SendAsync(step.Sql);
-        if (OkPacket.Read(result.Ok).Warnings > 0)
+        _emptyEnums = step.Rows?.EmptyEnums ?? 0;
+        var (listed, counted) = await SendAsync(session, step.Sql);
+        var changesAreErrors = step.Rows is { IsStrict: true, Merges: false };
+        var areEmptyEnums = counted == step.Rows?.EmptyEnums;
+        if (counted > listed && !changesAreErrors && !areEmptyEnums)
         {
-            var listed = await session.OwnAsync("SHOW WARNINGS");
-            var counted = await session.OwnAsync("SHOW COUNT(*) WARNINGS");
-            RequireUnchanged(listed);
-            RequireAllKnown(listed.Rows.Count, long.Parse(counted.Text(0), CultureInfo.InvariantCulture));
+            await RepeatInPartsAsync(session, listed);
         }
 
         _mayBeDone = true;
         _ = await session.OwnAsync("COMMIT");
     }
 
-    /// <summary>MySQL lists only max_error_count warnings. One of the others could report a changed value.</summary>
-    private void RequireAllKnown(int listed, long counted)
+    /// <summary>MySQL lists only max_error_count warnings of a statement. One of the others could report a changed value.</summary>
+    private async Task RepeatInPartsAsync(LeaderSession session, int mostListed)
     {
-        var areEmptyEnums = counted == step.Rows?.EmptyEnums;
-        if (counted > listed && !areEmptyEnums)
+        // A second attempt would get other AUTO_INCREMENT values.
+        if (step.Rows is not { Numbered: 0 } rows)
         {
-            throw new ImportException(
-                step.Place,
-                $"only {listed} of {counted} warnings can be checked for changed values;"
-                + " dump shorter statements, for example with --net-buffer-length=16384");
+            throw TooManyWarnings();
         }
+
+        _ = await session.OwnAsync("ROLLBACK");
+        _ = await session.OwnAsync("BEGIN");
+        _emptyEnums = rows.EmptyEnums;
+        var warningsOfRow = (2 * rows.Columns.Length) + 1;
+        foreach (var part in rows.Split(step.Sql, Math.Max(1, mostListed / warningsOfRow)))
+        {
+            var (listed, counted) = await SendAsync(session, part);
+            if (counted > listed)
+            {
+                throw TooManyWarnings();
+            }
+        }
+    }
+
+    private ImportException TooManyWarnings() => new(
+        step.Place,
+        "the server lists too few of this statement's warnings to rule out changed values;"
+        + " run 'mysqlha config set max_error_count=65535', or shorten the statement");
+
+    /// <summary>Checks the warnings that the server lists. Returns their number, and that of all warnings.</summary>
+    private async Task<(int Listed, long Counted)> SendAsync(LeaderSession session, ReadOnlyMemory<byte> sql)
+    {
+        var result = await session.SendAsync(sql);
+        if (OkPacket.Read(result.Ok).Warnings == 0)
+        {
+            return (0, 0);
+        }
+
+        var listed = await session.OwnAsync("SHOW WARNINGS");
+        var counted = await session.OwnAsync("SHOW COUNT(*) WARNINGS");
+        RequireUnchanged(listed);
+        return (listed.Rows.Count, long.Parse(counted.Text(0), CultureInfo.InvariantCulture));
     }
 
     private void RequireUnchanged(Result warnings)
     {
-        var emptyEnums = step.Rows?.EmptyEnums ?? 0;
         var columns = step.Rows?.Columns ?? [];
         foreach (var (row, _) in warnings.Rows.Index())
         {
@@ -159,7 +191,7 @@ internal sealed partial class StepRun(Step step, Plan plan)
                 continue;
             }
 
-            var isEmptyEnum = code == Truncated && column is { IsEnum: true } && emptyEnums > 0;
+            var isEmptyEnum = code == Truncated && column is { IsEnum: true } && _emptyEnums > 0;
             if (!isEmptyEnum)
             {
                 throw new ImportException(
@@ -167,7 +199,7 @@ internal sealed partial class StepRun(Step step, Plan plan)
                     $"the server would change a value: {Quoted.Of(text)}; correct it or its column");
             }
 
-            emptyEnums--;
+            _emptyEnums--;
         }
     }
 

@@ -101,6 +101,38 @@ internal sealed class RowScanner
         return next == 0 ? _step with { Sql = text, Rows = this, Tokens = null } : null;
     }
 
+    /// <summary>Divides a statement that was scanned, or a batch of such, into statements with at most this many rows.</summary>
+    public IEnumerable<byte[]> Split(ReadOnlyMemory<byte> sql, int rows)
+    {
+        var at = HeadLength;
+        var hasMore = true;
+        while (hasMore)
+        {
+            var start = at;
+            var end = at;
+            for (var row = 0; row < rows && hasMore; row++)
+            {
+                end = RowEnd(sql.Span, at);
+                at = end;
+                hasMore = Sign(sql.Span, ref at) == ',';
+            }
+
+            yield return [.. sql.Span[..HeadLength], .. sql.Span[start..end]];
+        }
+    }
+
+    private int RowEnd(ReadOnlySpan<byte> sql, int at)
+    {
+        _ = Sign(sql, ref at);
+        do
+        {
+            at = CellEnd(sql, at) + 1;
+        }
+        while (sql[at - 1] == ',');
+
+        return at;
+    }
+
     /// <summary>Returns the position after the row; -1: one of its values is not a constant.</summary>
     private int ScanRow(ReadOnlySpan<byte> sql, int start)
     {

@@ -21,6 +21,8 @@ public sealed class ImportServer : IAsyncLifetime
         await Template.InitializeAsync();
         Node = await TestNode.StartAsync(Template, 143);
         await Node.LeadAsync(0);
+        // Only the template gives the application these rights.
+        await Node.AgentDoesAsync("REVOKE TRANSACTION_GTID_TAG, SESSION_VARIABLES_ADMIN ON *.* FROM 'app'@'%'");
     }
 
     public async ValueTask DisposeAsync()

@@ -47,18 +47,20 @@ public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServe
     }
 
     [Theory]
-    [InlineData(2_000, "ab", ExitCodes.Error, "would change a value")]
-    [InlineData(70_000, "ab", ExitCodes.Error, "only 65535 of 70001 warnings")]
-    [InlineData(70_000, "a", ExitCodes.Ok, "70001")]
-    public async Task Harmless_warnings_do_not_hide_a_changed_value(int harmless, string last, int code, string expected)
+    [InlineData("cut", "(2, '', 'abcd', 1)", ExitCodes.Error, "would change a value")]
+    [InlineData("label", "(2, 'z', 'a', 1)", ExitCodes.Error, "would change a value")]
+    [InlineData("numbered", "(NULL, 'y', 'a', 1)", ExitCodes.Error, "max_error_count=65535")]
+    [InlineData("whole", "(2, 'y', 'a', 1)", ExitCodes.Ok, @"\.t +2 ")]
+    public async Task Harmless_warnings_do_not_hide_a_changed_value(string name, string last, int code, string expected)
     {
-        var rows = string.Concat(Enumerable.Repeat("('',''),", harmless));
-        var dump = $"SET sql_mode = ''; CREATE TABLE t (e ENUM('y'), c CHAR(1)); INSERT t VALUES {rows}('y','{last}');";
+        var duplicates = string.Concat(Enumerable.Repeat("(1,'','),(',1), /* ) */ ", 2000));
+        var dump = "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, e ENUM('y'), c CHAR(3), g INT AS (1));"
+            + $" INSERT IGNORE t VALUES {duplicates}{last};";
         await server.Node.AgentDoesAsync("SET GLOBAL lc_messages = 'de_DE'");
         try
         {
-            var said = await server.ImportAsync(code, dump, schema: $"warned_{harmless}_{last}");
-            Assert.Contains(expected, said, StringComparison.Ordinal);
+            var said = await server.ImportAsync(code, dump, schema: $"warned_{name}");
+            Assert.True(Regex.IsMatch(said, expected), said);
         }
         finally
         {
