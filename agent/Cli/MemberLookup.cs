@@ -18,7 +18,11 @@ internal static class MemberLookup
     /// <summary>In a sandbox, a node's number or name means its living member, also while a replaced one is still listed.</summary>
     public static MemberView Find(ParseResult parse, ClusterView view, string text)
     {
-        if (SandboxTarget.Of(parse)?.Find(text) is not { } node)
+        // A mistyped number must not be taken for the beginning of an id.
+        var sandbox = SandboxTarget.Of(parse);
+        var isNumber = text.Length <= 2 && text.All(char.IsAsciiDigit);
+        var node = isNumber ? sandbox?.Node(text) : sandbox?.Find(text);
+        if (node is null)
         {
             return Find(view, text);
         }

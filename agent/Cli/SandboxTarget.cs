@@ -30,6 +30,12 @@ internal static class SandboxTarget
     /// <summary>Returns a client that asks dead, frozen and cut-off nodes last.</summary>
     public static async Task<ClusterClient> ConnectAsync(ParseResult parse, SandboxPlace sandbox, CancellationToken cancellation)
     {
+        if (parse.CommandResult.Command is { Name: "switchover", Arguments: [Argument<string?> next] }
+            && parse.GetValue(next) is { } target)
+        {
+            _ = sandbox.Node(target); // a wrong node is a usage error, also in a stopped sandbox
+        }
+
         using var census = new SandboxCensus();
         var answers = await census.AskAsync(Nodes(parse, sandbox), cancellation);
         if (HasSandboxExitCodes(parse) && answers.All(answer => answer.View is null))
@@ -37,10 +43,7 @@ internal static class SandboxTarget
             throw new SandboxException(SandboxExit.NoLeader, "no node answers; run './sandbox up'");
         }
 
-        var addresses = answers
-            .OrderByDescending(answer => answer.View is { Election: not ElectionStatus.NoQuorum, Controller: not null })
-            .ThenByDescending(answer => answer.View?.Epoch)
-            .Select(answer => SandboxCensus.AddressOf(answer.Node));
+        var addresses = SandboxCensus.ByReliability(answers).Select(answer => SandboxCensus.AddressOf(answer.Node));
         return new ClusterClient([.. addresses], Access(parse, sandbox), SandboxCensus.ConnectSeconds)
         {
             ReadTimeout = SandboxCensus.FirstAnswerTimeout,

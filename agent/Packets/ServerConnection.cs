@@ -109,7 +109,11 @@ public class ServerConnection(Wire wire, RouteTarget target, Greeting greeting) 
         }
     }
 
-    public void Dispose() => wire.Dispose();
+    public void Dispose()
+    {
+        wire.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     private static async ValueTask<byte[]> ReadAsync(Wire from)
     {

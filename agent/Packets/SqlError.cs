@@ -33,7 +33,8 @@ public sealed class SqlError(byte[] payload)
 
     public static readonly SqlError TooLarge = Of(1153, "08S01", "Got a packet bigger than 'max_allowed_packet' bytes");
 
-    public static readonly SqlError NeedsTls = Of(3159, "HY000", "The server or the account requires secure transport; connect with TLS");
+    public static readonly SqlError NeedsTls = Of(
+        3159, "HY000", "Connections using insecure transport are prohibited by the server or the account; connect with TLS");
 
     public ReadOnlySpan<byte> Payload => payload;
 

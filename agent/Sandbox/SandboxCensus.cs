@@ -74,10 +74,14 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
     /// Returns the most reliable view: that of a node that reaches a majority, otherwise the newest one; null: no node answers.
     /// </summary>
     public static ClusterView? Best(IEnumerable<NodeAnswer> answers) =>
-        answers.Select(a => a.View).OfType<ClusterView>()
-            .OrderByDescending(v => v.Election != ElectionStatus.NoQuorum && v.Controller is not null)
-            .ThenByDescending(v => v.Epoch).ThenByDescending(v => v.AppliedIndex).ThenByDescending(v => v.Term)
-            .FirstOrDefault();
+        ByReliability(answers).FirstOrDefault()?.View;
+
+    /// <summary>Nodes that reach a majority come first, and silent ones last.</summary>
+    public static IEnumerable<NodeAnswer> ByReliability(IEnumerable<NodeAnswer> answers) => answers
+        .OrderByDescending(a => a.View is { Election: not ElectionStatus.NoQuorum, Controller: not null })
+        .ThenByDescending(a => a.View?.Epoch)
+        .ThenByDescending(a => a.View?.AppliedIndex)
+        .ThenByDescending(a => a.View?.Term);
 
     /// <summary>
     /// Sends a request to a node, which forwards it to the node that has to act. If the connection breaks, the outcome is unknown.

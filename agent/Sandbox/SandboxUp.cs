@@ -70,6 +70,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         }
 
         SandboxOwner.RequireOwn(place.Directory);
+        var changesBackups = options.Backup is not null && options.Backup != place.Settings?.Backup;
         IReadOnlyList<SandboxNode> started;
         _deadline += DeadlineToJoin * Math.Max(0, (options.Nodes ?? 0) - (place.Settings?.Nodes ?? 7));
         using (await place.LockAsync(cancellation))
@@ -84,9 +85,11 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             started = await AgentStart.StartMissingAsync(place.Nodes, cancellation);
         }
 
-        if (wasAlone)
+        // An agent reads its topology and its backup folder only when it starts.
+        var outdated = wasAlone || changesBackups ? place.Nodes.ExceptBy(started.Select(n => n.Number), n => n.Number) : [];
+        foreach (var node in outdated)
         {
-            _ = await new SandboxFaults(place, census, output).RestartAsync(place.Nodes[0], cancellation); // it now has the topology leader
+            _ = await new SandboxFaults(place, census, output).RestartAsync(node, cancellation);
         }
 
         await output.WriteLineAsync(

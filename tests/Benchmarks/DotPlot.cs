@@ -95,7 +95,7 @@ internal sealed class DotPlot(string title, string unit)
             """);
     }
 
-    private static string Line(Contender contender, Sample sample, int y, Func<double, double> at)
+    private string Line(Contender contender, Sample sample, int y, Func<double, double> at)
     {
         var line = new StringBuilder(Text(Left - 10, y + 4, "", contender.Name, "end"));
         var median = at(sample.Median);

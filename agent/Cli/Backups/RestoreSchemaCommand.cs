@@ -32,17 +32,18 @@ internal static class RestoreSchemaCommand
         Description = "Directory for a temporary server with all data of the backup: empty, or new", HelpName = "DIR", Required = true,
     };
 
+    private static readonly Option<string?> SandboxWork = new(Work.Name)
+    {
+        Description = $"{Work.Description}. Default: one in the sandbox", HelpName = Work.HelpName,
+    };
+
     public static Command Build(bool inSandbox)
     {
         var command = new Command("restore-schema", Description)
         {
             Schema, Tables, As, ElectionAccount.User, ElectionAccount.PasswordFile, ClientOptions.Json,
         };
-        if (!inSandbox)
-        {
-            command.Options.Add(Work);
-        }
-
+        command.Options.Add(inSandbox ? SandboxWork : Work);
         RestoreOptions.AddTo(command);
         command.Validators.Add(result =>
         {
@@ -71,7 +72,7 @@ internal static class RestoreSchemaCommand
         var output = CommandOutput.Messages(parse);
         var mysqld = RestoreOptions.MysqldOf(parse);
         var directory = SandboxTarget.Of(parse) is { } sandbox
-            ? Path.Combine(sandbox.Directory, "restore")
+            ? Path.GetFullPath(parse.GetValue(SandboxWork) ?? Path.Combine(sandbox.Directory, "restore"))
             : Path.GetFullPath(parse.GetValue(Work)!);
         RestoreRun.RequireEmpty(directory);
         var schema = parse.GetRequiredValue(Schema);

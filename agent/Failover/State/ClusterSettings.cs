@@ -38,9 +38,14 @@ public sealed record ClusterSettings
     /// <summary>Null: the change was meant for another version, changes nothing, or is beyond the bounds.</summary>
     public ClusterSettings? With(ChangeSettings change)
     {
+        if (change.Version != Version)
+        {
+            return null;
+        }
+
         var isOutOfBounds =
             change.Set.Any(s => s.Key.Length is 0 or > LongestKey || s.Value.Length > LongestValue);
-        if (change.Version != Version || isOutOfBounds)
+        if (isOutOfBounds)
         {
             return null;
         }

@@ -42,6 +42,18 @@ public sealed class ForwardedCommandTests : IDisposable
         _ = Assert.Single(api.Asked);
     }
 
+    [Fact]
+    public async Task A_wrong_node_number_is_not_taken_for_the_beginning_of_an_id()
+    {
+        _ = await RunAsync("switchover 4", 2);
+
+        var view = SampleCluster.SeenByLeader;
+        var renamed = view.Members[^1] with { Id = NodeId.Parse(new string('4', 32)), Name = "other" };
+        await using var api = await StartAsync("2", view with { Members = [.. view.Members.SkipLast(1), renamed] });
+        _ = await RunAsync("switchover --to 4", 2);
+        Assert.Empty(api.Asked);
+    }
+
     private Task<RunningApi> StartAsync(string number, ClusterView view)
     {
         var node = _sandbox.Place.Node(number);

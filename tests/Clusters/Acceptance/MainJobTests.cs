@@ -20,7 +20,8 @@ public sealed class MainJobTests : IAsyncDisposable
     {
         var backups = _folder.File("backups");
         _ = await RunAsync(Cluster, "down");
-        _ = await RunAsync(Cluster, "up", "--timing", "balanced", "--backup", backups);
+        _ = await RunAsync(Cluster, "up", "--timing", "balanced");
+        _ = await RunAsync(Cluster, "up", "--backup", backups); // also a running sandbox gets backups
         _ = await TryAsync(Cluster, "backup", "now"); // refused if the first copy has begun by itself
         await UntilAsync("a base copy exists", async () => (await BackupsAsync())?.GetProperty("copies").GetArrayLength() > 0);
         _ = await SqlAsync(Cluster, "leader", "CREATE DATABASE shop CHARSET utf8mb4");

@@ -41,6 +41,7 @@ public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFix
         }
 
         Assert.Equal(["1", "2"], await Container.ReadAsync(port, user, password, "SELECT id FROM t.kept ORDER BY id"));
+        Assert.Equal(["0"], await Container.ReadAsync(6450, user, password, "SELECT @@read_only"));
         Assert.Equal(["1"], await Container.ReadAsync(6447, user, password, "SELECT @@read_only"));
         Assert.Equal(["0"], await Container.ReadAsync(6450, user, password, "SELECT @@read_only"));
         using var http = new HttpClient();
@@ -152,7 +153,7 @@ public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFix
     private static async Task<string> LeaderAsync(Container asked) =>
         LeaderLine().Match(await asked.RunAsync("mysqlha", "status")).Groups[1].Value;
 
-    [GeneratedRegex(@"mysql -h 127\.0\.0\.1 -P (\d+) -u (\S+) -p")]
+    [GeneratedRegex(@"write +mysql -h 127\.0\.0\.1 -P (\d+) -u (\S+) -p")]
     private static partial Regex WriteLine();
 
     [GeneratedRegex(@"password +(\S+)")]
