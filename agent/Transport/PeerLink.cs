@@ -106,6 +106,11 @@ internal sealed class PeerLink : IAsyncDisposable
     private async Task<bool> ConnectAndPumpAsync(IPEndPoint address, CancellationToken cancellation)
     {
         var (proven, failure) = await ConnectAsync(address, cancellation);
+        if (proven is not null)
+        {
+            _context.Counters.Connected();
+        }
+
         Interlocked.Exchange(ref _renewal, null)?.SetResult();
         if (proven is not { Stream: var stream })
         {
@@ -117,7 +122,6 @@ internal sealed class PeerLink : IAsyncDisposable
 
         await using (stream)
         {
-            _context.Counters.Connected();
             if (!_wasQuiet)
             {
                 RingLog.LinkMade(_context.Logger, _context.NameOf(_peer), address);
