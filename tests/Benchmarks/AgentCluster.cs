@@ -84,9 +84,10 @@ internal sealed class AgentCluster(
     public Task RestartAllAsync(int node) => CommandAsync(node, "restart", "--rolling", "--all");
 
     /// <summary>Begins a base copy of a node.</summary>
-    public Task BackUpAsync(int node) => CommandAsync(node, "backup", "now", "--no-wait", "--node", BenchmarkNetwork.Host(node));
+    public Task BackUpAsync(int node) =>
+        CommandAsync(node, "backup", "now", "--queue", "--no-wait", "--node", BenchmarkNetwork.Host(node));
 
-    public Task ProveAsync(int node) => CommandAsync(node, "backup", "verify", "--node", BenchmarkNetwork.Host(node));
+    public Task ProveAsync(int node) => CommandAsync(node, "backup", "verify", "--queue", "--node", BenchmarkNetwork.Host(node));
 
     /// <summary>Clones a node's data with the accounts of its agent.</summary>
     public async Task<DataCopying> CopyingOfAsync(int node)
