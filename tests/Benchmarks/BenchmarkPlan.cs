@@ -26,6 +26,9 @@ internal static class BenchmarkPlan
     /// <summary>How long an idle cluster settles, and how long it is measured then.</summary>
     public static TimeSpan Rest { get; } = TimeSpan.FromSeconds(Number("REST", 20));
 
+    /// <summary>How long each load of commits is measured.</summary>
+    public static int LoadSeconds { get; } = Math.Max(2, Number("LOAD", 6));
+
     /// <summary>The program of the agent, compiled as it is on machines.</summary>
     public static string Agent => Text("AGENT") ?? Path.Combine(AppContext.BaseDirectory, "mysqlha");
 

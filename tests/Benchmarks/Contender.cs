@@ -6,6 +6,9 @@ namespace MySqlHa.Tests.Benchmarks;
 /// <param name="Colour">The CSS class in plots.</param>
 internal sealed record Contender(string Id, string Name, string Colour)
 {
+    /// <summary>A commit does not wait for the sync of the redo log.</summary>
+    private const string LazyRedo = "innodb_flush_log_at_trx_commit = 2";
+
     public static Contender Lan { get; } = new("ours-lan", "MySqlHaStack, direct", "ours");
 
     public static Contender Sessions { get; } = new("session-proxy", "MySqlHaStack, port 6450", "ours");
@@ -15,6 +18,12 @@ internal sealed record Contender(string Id, string Name, string Colour)
     public static Contender GroupDefault { get; } = new("gr-default", "Group Replication, defaults", "group");
 
     public static Contender GroupTuned { get; } = new("gr-tuned", "Group Replication, tuned", "group");
+
+    public static Contender GroupLazy { get; } = new("gr-lazy", "Group Replication, tuned, without the redo sync", "group");
+
+    public static Contender Bare { get; } = new("bare", "the same servers without agents", "alone");
+
+    public static Contender BareLazy { get; } = new("bare-lazy", "without agents and the redo sync", "alone");
 
     public static Contender Single { get; } = new("single", "one server, no replication", "alone");
 
@@ -50,7 +59,7 @@ internal sealed record Contender(string Id, string Name, string Colour)
     public static IReadOnlyList<Contender> TlsRoutes { get; } = [Sessions, Router];
 
     /// <summary>The systems whose commits are measured.</summary>
-    public static IReadOnlyList<Contender> Writing { get; } = [Lan, GroupDefault, GroupTuned, Single];
+    public static IReadOnlyList<Contender> Writing { get; } = [Lan, Bare, BareLazy, GroupDefault, GroupTuned, GroupLazy, Single];
 
     /// <summary>In the order of the report's rows.</summary>
     public static IReadOnlyList<Contender> Named { get; } = [Sessions, Fast, .. Writing, LanPlain, BackedUp, Small, Sized, .. Routes];
@@ -87,6 +96,9 @@ internal sealed record Contender(string Id, string Name, string Colour)
             : ShowsSizing ? new AgentCluster(network, own, "balanced", MemoryCosts.Settings) { Memory = this == Small ? "small" : "2G" }
             : this == GroupDefault ? new GroupReplication(network, own)
             : this == GroupTuned ? new GroupReplication(network, own, [.. GroupTuning])
+            : this == GroupLazy ? new GroupReplication(network, own, [.. GroupTuning, LazyRedo])
+            : this == Bare ? new SemiSyncServers(network, own)
+            : this == BareLazy ? new SemiSyncServers(network, own, LazyRedo)
             : new SingleServer(network, own);
     }
 }

@@ -19,7 +19,7 @@ internal sealed class CommitLoads(BenchmarkNetwork hosts, BenchmarkedCluster clu
     public const string Paced = "8 writers, 150 a second";
 
     private const int WarmUp = 2;
-    private const int Seconds = 6;
+    private static readonly int Seconds = BenchmarkPlan.LoadSeconds;
 
     /// <summary>The number of writers, and their commits per second together; 0: as fast as possible.</summary>
     public static IReadOnlyList<(string Name, int Writers, int Pace)> All { get; } =
@@ -60,8 +60,9 @@ internal sealed class CommitLoads(BenchmarkNetwork hosts, BenchmarkedCluster clu
     private static List<(double At, double Took)> Write(DbConnection connection, Random random, double pace, Stopwatch clock)
     {
         var commits = new List<(double, double)>();
-        for (var due = 0.0; clock.Elapsed.TotalSeconds is < WarmUp + Seconds and var now;)
+        for (var due = 0.0; clock.Elapsed.TotalSeconds < WarmUp + Seconds;)
         {
+            var now = clock.Elapsed.TotalSeconds;
             due = pace == 0 ? now : due - (Math.Log(1 - random.NextDouble()) / pace);
             if (due > now)
             {

@@ -1,5 +1,5 @@
-// A preloaded library that makes a disk behave like a gp3 volume. A flush takes a millisecond in place of the real one, and all processes
-// of a node share 3,000 I/Os a second. A flush is one I/O, and so is each direct read or write of up to 256 KiB.
+// A preloaded library that makes a disk behave like a gp3 volume. In place of a real sync, it waits for the writes that ext4 would
+// send, a millisecond each. All processes of a node share 3,000 I/Os a second, with direct reads and writes of up to 256 KiB.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -14,7 +15,14 @@
 static const long SECOND = 1000000000, PER_IO = 1000000000 / 3000, BURST = 50000000, IO_BYTES = 256 * 1024;
 
 // The kernel wakes a sleeper about 70 microseconds late.
-static const long FLUSH = 930000;
+static const long WRITE = 1000000, LATE = 70000;
+
+// A sync writes the data. If the inode must be stored too, the journal's blocks and then its commit record follow, one after another.
+static const long DATA_ONLY = 1, WITH_JOURNAL = 3;
+
+// The file behind each descriptor, as of its last sync.
+enum { FILES = 4096 };
+static struct { _Atomic ino_t inode; _Atomic off_t size; } synced[FILES];
 
 // When the volume has served all I/Os so far. It is in the file that SLOW_DISK names.
 static _Atomic long *served;
@@ -46,13 +54,18 @@ static long transfer(long call, int file, const void *bytes, size_t count, off_t
     return syscall(call, file, bytes, count, offset);
 }
 
-int fsync(int file) {
-    if (fcntl(file, F_GETFL) < 0) return -1;
-    wait_for(1, FLUSH);
+static int sync_file(int file, int stores_times) {
+    struct stat now;
+    if (fstat(file, &now)) return -1;
+    int is_other = atomic_exchange(&synced[file % FILES].inode, now.st_ino) != now.st_ino;
+    int is_resized = atomic_exchange(&synced[file % FILES].size, now.st_size) != now.st_size;
+    long writes = stores_times || is_other || is_resized ? WITH_JOURNAL : DATA_ONLY;
+    wait_for(writes, writes * WRITE - LATE);
     return 0;
 }
 
-int fdatasync(int file) { return fsync(file); }
+int fsync(int file) { return sync_file(file, 1); }
+int fdatasync(int file) { return sync_file(file, 0); }
 ssize_t pread(int file, void *bytes, size_t count, off_t offset) { return transfer(SYS_pread64, file, bytes, count, offset); }
 ssize_t pread64(int file, void *bytes, size_t count, off_t offset) { return transfer(SYS_pread64, file, bytes, count, offset); }
 ssize_t pwrite(int file, const void *bytes, size_t count, off_t offset) { return transfer(SYS_pwrite64, file, bytes, count, offset); }
