@@ -35,7 +35,7 @@ internal sealed partial class Checkers(World world)
         "NothingCommittedIsCut", "OneLeaderPerEpoch", "OneWriter", "OneServing", "NotInMinority", "Converges", "CountsOnVoters",
         "VoterIsReady", "KeepsWhatItHolds", "EndsHold", "RoutesToTheOpen", "NothingWhilePaused", "OwnGroupOnly", "TheHealthyLive",
         "ArchivedAsCommitted", "NothingLeftBehind", "AnswersAreTrue", "NothingRunsTwice", "NoSessionInterrupted",
-        "OneSide", "EventsOnOneSide", "LinkIsFiltered",
+        "OneSide", "EventsOnOneSide", "LinkIsFiltered", "RowsMatchLog",
 
         // Assertions of scenarios.
         "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Applicable", "Rewound", "Copied",

@@ -94,4 +94,28 @@ internal sealed record EffectFaults
 
     /// <summary>R21: a step does not check its lease after it got the source's named lock.</summary>
     public bool ChangesSourceWithoutLease { get; init; }
+
+    /// <summary>R24: a server starts without a replay.</summary>
+    public bool SkipsReplay { get; init; }
+
+    /// <summary>R24: all that is not in the engine's GTID set is replayed.</summary>
+    public bool ReplaysAllMissingGtids { get; init; }
+
+    /// <summary>R24: the replay begins after the last GTID in the engine's set.</summary>
+    public bool ReplaysAfterLastGtid { get; init; }
+
+    /// <summary>R24: the note is written after the switch to one flush.</summary>
+    public bool WritesNoteLate { get; init; }
+
+    /// <summary>R24: the note is removed before the replay has ended.</summary>
+    public bool RemovesNoteEarly { get; init; }
+
+    /// <summary>R24: the note is removed only after the normal start has begun.</summary>
+    public bool RemovesNoteLate { get; init; }
+
+    /// <summary>R24: the page cache is not synced after kill -9.</summary>
+    public bool SkipsSyncAfterKill { get; init; }
+
+    /// <summary>R24: the end of an XA transaction counts as done if its GTID is stored.</summary>
+    public bool LeavesXaEndsUnfinished { get; init; }
 }

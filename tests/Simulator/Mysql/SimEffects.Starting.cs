@@ -19,6 +19,11 @@ internal static partial class SimEffects
                 return Failed("mysqld ended before it answered: a setting is bad") with { EndedInStart = true };
             }
 
+            if (node.Mysqld.Flushes?.Recover() == false)
+            {
+                return Failed("the power has failed");
+            }
+
             node.Mysqld.Start();
             node.Mysqld.TakeLock(life);
         }

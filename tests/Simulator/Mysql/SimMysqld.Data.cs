@@ -42,6 +42,7 @@ internal sealed partial class SimMysqld
         world.Checkers.AllowLoss(node);
         Uuid = NewUuid();
         Binlog = [];
+        Flushes?.DropData();
         Rows = [];
         Schemas = [];
         LeftFolders.Clear();

@@ -73,6 +73,7 @@ internal sealed partial class SimMysqld
     public void Cut(IReadOnlyList<Transaction> tail)
     {
         world.Tally.Count("rewinds");
+        Flushes?.Engine.Cut(tail.Count);
         foreach (var transaction in tail)
         {
             _ = Binlog.Remove(transaction);

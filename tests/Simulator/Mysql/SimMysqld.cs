@@ -22,6 +22,9 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     public SimBranches Branches => field ??= new SimBranches(this);
     public SimConnections Connections { get; } = new(world, node);
 
+    /// <summary>Null: one flush is not configured, so the engine loses nothing.</summary>
+    public SimFlushSwitch? Flushes { get; set; }
+
     /// <summary>The server has attached to a leader or was cloned since this data directory was created.</summary>
     public bool EverFollowed { get; set; }
     public bool HasData { get; private set; }
@@ -159,6 +162,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     public void LosePower(Random random)
     {
         Die();
+        Flushes?.Engine.LosePower();
         var keep = RelaySynced + random.Next(Relay.Count - RelaySynced + 1);
         if (Relay.Count > RelaySynced && random.Next(4) == 0)
         {
@@ -350,11 +354,13 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         if (_known.TryAdd((transaction.Source, transaction.Number), transaction.Content))
         {
             Binlog.Add(transaction);
+            Flushes?.Engine.Prepare(transaction);
         }
     }
 
     private void CommitInEngine(Transaction transaction)
     {
+        Flushes?.Engine.Commit(transaction);
         CommitDdl(transaction);
         var row = Executed.Contains(transaction.Source, transaction.Number) ? 0 : Branches.Apply(transaction);
         Executed = Executed.Union(transaction.Gtid);

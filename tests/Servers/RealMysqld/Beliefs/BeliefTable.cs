@@ -102,5 +102,13 @@ internal static class BeliefTable
             "SimConnections.Keep", [],
             [nameof(CommitEvidenceTests) + "."
                 + nameof(CommitEvidenceTests.Only_the_origin_and_its_direct_followers_know_the_connection_of_a_commit)]),
+        new("engine keeps a prefix", "With one flush, a power loss sets InnoDB back to a prefix of the binary log",
+            "SimEngine.LosePower", [], [nameof(TailReplayTests)]),
+        new("engine names commits", "Without the binary log, `gtid_executed` is exact for rows and atomic DDL",
+            "SimEngine.StartWithoutLog", [], [nameof(TailReplayTests)]),
+        new("other GTIDs mislead", "Other statements may be missing from that set, or enter it early, as `XA COMMIT` does",
+            "SimEngine.Apply", [], [nameof(TailReplayTests)]),
+        new("start hides a loss", "A normal start stores all GTIDs of the binary log, also those whose rows InnoDB has lost",
+            "SimEngine.Open", [], [nameof(TailReplayTests)]),
     ];
 }
