@@ -90,6 +90,8 @@ config:
   mysql-ha-stack:timing: lan
   # commit or power. With power, a follower flushes each transaction to disk before acknowledging it.
   mysql-ha-stack:durability: commit
+  # With true, a commit waits for one disk flush instead of two. Read docs/operation/one-flush.md first.
+  mysql-ha-stack:oneFlush: false
   # Additional mysqld settings, except those that the cluster's safety depends on. Changes are rolled out node by node. The buffer pool
   # defaults to three fifths of the machine's memory, and to less on machines with up to 4 GiB.
   mysql-ha-stack:mysqlSettings: {}

@@ -59,6 +59,9 @@ public sealed record AgentOptions
 
     public Durability Durability { get; init; }
 
+    /// <summary>Whether commits wait only for the sync of the binary log, where that is safe. Default: no.</summary>
+    public bool OneFlush { get; init; }
+
     /// <summary>If all followers lag more than this, the leader delays its commits. Default: 5 s; zero: no limit.</summary>
     public TimeSpan FlowControl { get; init; } = TimeSpan.FromSeconds(5);
 

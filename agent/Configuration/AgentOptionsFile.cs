@@ -76,6 +76,7 @@ public static class AgentOptionsFile
             Memory = read.Has("memory") ? read.Optional("memory", ValueText.TryMemory, ValueText.Memories, MysqldMemory.Auto) : null,
             Adopt = read.Optional("adopt", ValueText.TrySwitch, ValueText.Switches, false),
             Durability = read.Optional("durability", ValueText.TryDurability, ValueText.Durabilities, Durability.Commit),
+            OneFlush = read.Optional("one-flush", ValueText.TrySwitch, ValueText.Switches, false),
             FlowControl = read.Optional("flow-control", ValueText.TryFlowControl, ValueText.FlowControls, TimeSpan.FromSeconds(5)),
             Guard = read.Optional("guard", ValueText.TryGuard, ValueText.Guards, GuardOwner.Agent),
             Settings = Settings(read),

@@ -58,6 +58,9 @@ internal static class ConfigurationKeys
         new("adopt", "`false`", "Create a cluster with the data that is already there",
             "start/own-data.md"),
         new("durability", "`commit`", "`power`: a follower syncs its relay log before it acknowledges"),
+        new("one-flush", "`false`",
+            "A commit waits only for the binary log, whose end is replayed after a power loss",
+            "operation/one-flush.md"),
         new("flow-control", "`5s`",
             "The leader slows its commits down while every follower "
             + "lags by more than this; `false`: never"),

@@ -124,6 +124,10 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? TimeZonesChangedAt { get; init; }
 
+    /// <summary>Whether its commits wait for one flush; null: it is not configured for that, or is not heard.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public OneFlushState? OneFlush { get; init; }
+
     /// <summary>Why its machine needs a reboot; null: it needs none, or that is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RebootNeed? NeedsReboot { get; init; }

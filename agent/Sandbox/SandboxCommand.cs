@@ -99,9 +99,16 @@ public static class SandboxCommand
             Description = "With --restore-from: latest, a time (2026-12-31T23:59:00Z) or a GTID (UUID:NUMBER). Default: latest",
             HelpName = "WHEN",
         };
-        var command = new Command("up", Purpose) { nodes, timing, mysqld, group, ringOf, backup, from, to, Json };
+        var oneFlush = Switch("--one-flush", "Let a commit wait for one disk flush instead of two (default: unchanged, else two)");
+        var twoFlushes = Switch("--no-one-flush", "Return to two disk flushes for a commit");
+        var command = new Command("up", Purpose) { nodes, timing, mysqld, group, ringOf, backup, from, to, oneFlush, twoFlushes, Json };
         command.Validators.Add(result =>
         {
+            if (result.GetValue(oneFlush) && result.GetValue(twoFlushes))
+            {
+                result.AddError("--one-flush and --no-one-flush: pass only one of them");
+            }
+
             if (result.GetValue(to) is not null && result.GetValue(from) is null)
             {
                 result.AddError("--to: requires --restore-from");
@@ -118,12 +125,14 @@ public static class SandboxCommand
                     parsed.GetValue(ringOf))
                 {
                     Waits = ForCluster.Waits(parsed),
+                    OneFlush = parsed.GetValue(oneFlush) ? true : parsed.GetValue(twoFlushes) ? false : null,
                     Backup = parsed.GetValue(backup) is { } folder ? Path.GetFullPath(folder) : null,
                     Restore = parsed.GetValue(from) is { } copies ? new RestoreFrom(Path.GetFullPath(copies), parsed.GetValue(to)) : null,
                 },
                 cancellation));
 
         static Option<string?> Folder(string name, string what) => new(name) { Description = what, HelpName = "FOLDER" };
+        static Option<bool> Switch(string name, string what) => new(name) { Description = what, Arity = ArgumentArity.Zero };
     }
 
     private static Command Status(string name, string purpose, bool hidden = false)

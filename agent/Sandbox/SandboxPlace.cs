@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Storage;
@@ -26,6 +27,10 @@ public sealed record SandboxSettings(
 {
     /// <summary>The memory that each node's mysqld may use, in MiB; 0: little, as in sandboxes of earlier versions.</summary>
     public int Memory { get; init; }
+
+    /// <summary>False: agent.yaml lacks the key, which agents up to 0.4.0 refuse.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OneFlush { get; init; }
 
     public int Voters => Nodes >= 7 ? 7 : Nodes >= 5 ? 5 : Nodes >= 2 ? 3 : 1;
 }
@@ -227,6 +232,7 @@ public sealed class SandboxPlace
 
         """
         + (settings.Restored && node.Number == 1 ? "adopt: true\n" : "")
+        + (settings.OneFlush ? "one-flush: true\n" : "")
         + (settings.Backup is { } folder ? $"backup:\n  to: {Quoted(folder)}\n  key: {Quoted(BackupKeyFile)}\n" : "");
 
     private static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text)}\"";

@@ -11,6 +11,8 @@ internal sealed record UpOptions(int? Nodes, string? Timing, string? Mysqld, str
     /// <summary>The absolute path of the folder for backups.</summary>
     public string? Backup { get; init; }
 
+    public bool? OneFlush { get; init; }
+
     /// <summary>The backups with which a new cluster begins; null: it begins empty.</summary>
     public RestoreFrom? Restore { get; init; }
 
@@ -71,6 +73,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
 
         SandboxOwner.RequireOwn(place.Directory);
         var changesBackups = options.Backup is not null && options.Backup != place.Settings?.Backup;
+        var changesFlushes = options.OneFlush is not null && options.OneFlush != place.Settings?.OneFlush;
         IReadOnlyList<SandboxNode> started;
         _deadline += DeadlineToJoin * Math.Max(0, (options.Nodes ?? 0) - (place.Settings?.Nodes ?? 7));
         using (await place.LockAsync(cancellation))
@@ -85,8 +88,9 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             started = await AgentStart.StartMissingAsync(place.Nodes, cancellation);
         }
 
-        // An agent reads its topology and its backup folder only when it starts.
-        var outdated = wasAlone || changesBackups ? place.Nodes.ExceptBy(started.Select(n => n.Number), n => n.Number) : [];
+        // An agent reads its configuration only when it starts.
+        var isReconfigured = wasAlone || changesBackups || changesFlushes;
+        var outdated = isReconfigured ? place.Nodes.ExceptBy(started.Select(n => n.Number), n => n.Number) : [];
         foreach (var node in outdated)
         {
             _ = await new SandboxFaults(place, census, output).RestartAsync(node, cancellation);
@@ -149,7 +153,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         }
     }
 
-    private SandboxSettings Wanted(UpOptions options)
+    internal SandboxSettings Wanted(UpOptions options)
     {
         var made = place.Settings;
         var wanted = new SandboxSettings(
@@ -163,6 +167,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             made is null ? options.Restore is not null : made.Restored)
         {
             Memory = made?.Memory ?? SpareMemory.OfNode(options.Nodes ?? 3),
+            OneFlush = options.OneFlush ?? made?.OneFlush ?? false,
         };
         if (made is not null && (wanted.Group, wanted.RingOf) != (made.Group, made.RingOf))
         {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using MySqlHa.Model;
 
 namespace MySqlHa.Sandbox;
@@ -27,7 +28,10 @@ public sealed record StatusDocument(string? Leader, IReadOnlyList<NodeDocument> 
                 member?.Health ?? MemberHealth.Unknown,
                 node.Address.MysqlPort,
                 processes[node].AgentPid,
-                processes[node].MysqldPid);
+                processes[node].MysqldPid)
+            {
+                OneFlush = member?.OneFlush,
+            };
         }
     }
 
@@ -50,4 +54,9 @@ public sealed record StatusDocument(string? Leader, IReadOnlyList<NodeDocument> 
 /// <param name="AgentPid">0: not running.</param>
 /// <param name="MysqldPid">0: not running.</param>
 public sealed record NodeDocument(
-    string? Id, string Address, MemberRole Role, MemberHealth Health, int MysqlPort, int AgentPid, int MysqldPid);
+    string? Id, string Address, MemberRole Role, MemberHealth Health, int MysqlPort, int AgentPid, int MysqldPid)
+{
+    /// <summary>See <see cref="MemberView.OneFlush"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public OneFlushState? OneFlush { get; init; }
+}

@@ -27,6 +27,11 @@ internal static class StatusTable
             _ = text.Append("  ! ").Append(problem).Append('\n');
         }
 
+        if (view is not null && OneFlushLine.Of(view) is { } flushes)
+        {
+            _ = text.Append("  ").Append(flushes).Append('\n');
+        }
+
         if (view is { BackupsConfigured: false })
         {
             _ = text.Append($"  backups: {OwnerHints.NoBackups}; './sandbox up --backup FOLDER' makes them\n");

@@ -210,6 +210,10 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("durability")]
     public Input<string>? Durability { get; set; }
 
+    /// <summary>Whether a commit waits for one disk flush instead of two. By default false.</summary>
+    [Input("oneFlush")]
+    public Input<bool>? OneFlush { get; set; }
+
     /// <summary>More settings of mysqld.</summary>
     [Input("mysqlSettings")]
     public InputMap<string> MysqlSettings

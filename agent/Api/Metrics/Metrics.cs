@@ -241,6 +241,8 @@ internal static class Metrics
         Each("binlog_bytes", "Size of the member's binary logs.", m => m.Usage?.BinlogBytes);
         Each("disk_full_seconds", "Forecast of the time until the member's disk is full; +Inf without growth; missing in the first hour.",
             m => m.Usage?.FullInSeconds());
+        Each("one_flush", "1 while the member reports that its commits wait for one disk flush instead of two.",
+            m => m.OneFlush is { InForce: true } ? 1 : 0);
         Each("sync_seconds", "Median time of a sync of the member's disk; missing if unknown.", m => m.SyncMilliseconds / 1000.0);
         Each("certificate_expiry_timestamp_seconds",
             "Unix time at which the certificate of the member's mysqld expires; missing if unknown.",

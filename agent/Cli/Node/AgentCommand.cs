@@ -14,6 +14,8 @@ internal static class AgentCommand
         var config = Text("--config", "YAML configuration file; command line options override it", "FILE");
         var peers = new Option<string[]>("--peer") { Description = "Another node; may be repeated", HelpName = "HOST[:9638]" };
         var adopt = new Option<bool>("--adopt") { Description = "Create the cluster with the existing MySQL data" };
+        var oneFlush = new Option<bool>("--one-flush") { Description = "Let a commit wait for one disk flush instead of two" };
+        Option<bool>[] switches = [adopt, oneFlush];
         var check = new Option<bool>("--check") { Description = "Only check the configuration" };
         Option<string?>[] texts =
         [
@@ -28,14 +30,14 @@ internal static class AgentCommand
             Text("--voters", "Number of voters: 3, 5 or 7 (default: 3)", "COUNT"),
         ];
         const string Description = "Runs the agent of this node until it receives SIGTERM or SIGINT";
-        var command = new Command("agent", Description) { config, peers, adopt, check };
+        var command = new Command("agent", Description) { config, peers, adopt, oneFlush, check };
         foreach (var text in texts)
         {
             command.Options.Add(text);
         }
 
-        command.SetAction((parse, cancellation) =>
-            RunAsync(parse, parse.GetValue(config), Flags(parse, texts, peers, adopt), parse.GetValue(check) ? null : run, cancellation));
+        command.SetAction((parse, cancellation) => RunAsync(
+            parse, parse.GetValue(config), Flags(parse, texts, peers, switches), parse.GetValue(check) ? null : run, cancellation));
         return command;
     }
 
@@ -46,7 +48,7 @@ internal static class AgentCommand
         ParseResult parse,
         Option<string?>[] texts,
         Option<string[]> peers,
-        Option<bool> adopt)
+        Option<bool>[] switches)
     {
         var flags = new Dictionary<string, IReadOnlyList<string>>();
         foreach (var option in texts)
@@ -62,9 +64,9 @@ internal static class AgentCommand
             flags["peers"] = given;
         }
 
-        if (parse.GetResult(adopt) is { Implicit: false })
+        foreach (var option in switches.Where(one => parse.GetResult(one) is { Implicit: false }))
         {
-            flags["adopt"] = [parse.GetValue(adopt) ? "true" : "false"];
+            flags[option.Name.TrimStart('-')] = [parse.GetValue(option) ? "true" : "false"];
         }
 
         return flags;

@@ -72,6 +72,11 @@ internal static class StatusCommand
             output.WriteLine($"verified: {string.Join(", ", times)}");
         }
 
+        if (OneFlushLine.Of(view) is { } flushes)
+        {
+            output.WriteLine(flushes);
+        }
+
         output.WriteLine("backups: " + view.Backups switch
         {
             null when view.BackupsConfigured != true => $"{OwnerHints.NoBackups}; set 'backup' in agent.yaml",

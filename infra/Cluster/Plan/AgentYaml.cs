@@ -50,6 +50,11 @@ public static class AgentYaml
             Line($"maintenance-window: {window}");
         }
 
+        if (settings.OneFlush)
+        {
+            Line("one-flush: true");
+        }
+
         if (settings.AgentSizesPool)
         {
             // A node of 0.1.0 would otherwise keep the defaults for a laptop.

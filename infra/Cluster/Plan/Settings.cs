@@ -103,6 +103,9 @@ public sealed record Settings
     /// <summary>commit or power.</summary>
     public required string Durability { get; init; }
 
+    /// <summary>Whether a commit waits for one disk flush instead of two. Agents switch this on a running mysqld.</summary>
+    public bool OneFlush { get; init; }
+
     /// <summary>More settings of mysqld, by name with underscores.</summary>
     public required IReadOnlyDictionary<string, string> MysqlSettings { get; init; }
 

@@ -11,7 +11,7 @@ public static partial class SettingsReader
     [
         "group", "nodes", "zones", "network", "architecture", "instanceType", "rootGb", "dataGb", "sshFrom", "censusFrom", "ringFrom",
         "clientsFrom", "loadBalancer", "sshPublicKey", "sshPrivateKey", "timing", "durability", "mysqlSettings", "agent", "tags", "backup",
-        "withoutToken", "maintenanceWindow", "preserveClientIp",
+        "withoutToken", "maintenanceWindow", "preserveClientIp", "oneFlush",
         "clientUser", "mysqlVersion", "ubuntu", "image", "loginUser", "protectData", "agentArchive", "waitSeconds", .. ExistingReader.Keys,
         .. Restore.Keys, .. Link.Keys, "dataGbMax", "alarmsTo", "loginSecret",
     ];
@@ -115,6 +115,7 @@ public static partial class SettingsReader
                 "sshPublicKey", PublicKeyPattern(), "one line that begins with ssh-ed25519 or ssh-rsa (EC2 accepts no other type)"),
             Timing = read.Word("timing", ["fast", "lan", "balanced", "wan"], "lan"),
             Durability = read.Word("durability", ["commit", "power"], "commit"),
+            OneFlush = read.Switch("oneFlush", false),
             MysqlSettings = read.MysqlSettings("mysqlSettings"),
             Agent = AgentKeys.Agent(read, isCensusOnly),
             ShowsAllWithoutToken = !isCensusOnly && !AgentKeys.ReadNeedsToken(read),

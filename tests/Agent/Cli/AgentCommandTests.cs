@@ -47,6 +47,22 @@ public sealed class AgentCommandTests : IDisposable
         Assert.Equal(("b", false, _directory), (run.Started!.Group, run.Started.Adopt, run.Started.Data));
     }
 
+    [Theory]
+    [InlineData("", "", false)]
+    [InlineData("", "--one-flush", true)]
+    [InlineData("one-flush: true", "", true)]
+    [InlineData("one-flush: true", "--one-flush false", false)]
+    public async Task One_flush_is_off_unless_the_file_or_the_flag_asks_for_it(string line, string flags, bool expected)
+    {
+        await File.WriteAllTextAsync(At("agent.yaml"), $"listen: 127.0.61.1\ndata: .\nring-key: ring.key\nmysqld: mysqld\n{line}\n");
+
+        var run = await CommandLineRun.OfAsync(
+            ["agent", "--config", At("agent.yaml"), .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+
+        run.Expect(17);
+        Assert.Equal(expected, run.Started!.OneFlush);
+    }
+
     [Fact]
     public async Task A_check_reads_the_configuration_and_starts_nothing()
     {

@@ -71,6 +71,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("timing: {lease: 1s, heartbeat: 1s}", "timing.heartbeat", "", "lease, clock-drift")]
     [InlineData("mysqld: []", "mysqld", "[]", "the path of a mysqld")]
     [InlineData("adopt: yes", "adopt", "yes", "true or false")]
+    [InlineData("one-flush: yes", "one-flush", "yes", "true or false")]
     [InlineData("durability: full", "durability", "full", "commit or power")]
     [InlineData("guard: systemd", "guard", "systemd", "agent or service")]
     [InlineData("settings: max_connections", "settings", "max_connections", "a mapping of mysqld settings")]

@@ -31,6 +31,7 @@ internal static class AgentYamlFacts
         memory: 4G
         adopt: true
         durability: power
+        one-flush: true
         flow-control: 20s
         guard: service
         settings: {max_connections: 1000, innodb-buffer-pool-size: 2G}

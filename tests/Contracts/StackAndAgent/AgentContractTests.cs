@@ -46,6 +46,21 @@ public sealed partial class AgentContractTests
     }
 
     [Fact]
+    public void One_flush_reaches_the_agents_only_when_it_is_on_and_restarts_no_mysqld()
+    {
+        var unset = First(Good.Plan());
+        var enabled = First(Good.Plan(("oneFlush", "true")));
+
+        Assert.Equal(unset, First(Good.Plan(("oneFlush", "false"))));
+        Assert.DoesNotContain("one-flush", unset.AgentYaml, StringComparison.Ordinal);
+        Assert.True(AgentOptionsFile.Read(enabled.AgentYaml, "agent.yaml", NoFlags).OneFlush);
+        Assert.NotEqual(unset.Id, enabled.Id);
+        Assert.Equal(unset.MysqldId, enabled.MysqldId);
+
+        static Release First(ClusterPlan plan) => Release.Of(plan, plan.Nodes[0], "v");
+    }
+
+    [Fact]
     public void The_agent_reads_passed_through_settings_and_per_node_tags()
     {
         var plan = Good.Plan(

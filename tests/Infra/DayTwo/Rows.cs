@@ -97,6 +97,7 @@ internal static class Rows
         One("linkCa", "a first one", "-----BEGIN CERTIFICATE-----", Link),
         One("maintenanceWindow", "a first one", "sun:03:00-sun:04:00"),
         One("withoutToken", "only the census", "census"),
+        One("oneFlush", "on", "true"),
     ];
 
     private static Row One(string key, string title, string value, params (string Key, string? Value)[] before) =>
