@@ -100,6 +100,34 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         IEnumerable<string> Ends(string end, string name) => works.Select((_, i) => $"XA {end} '{name}{i}'");
     }
 
+    /// <summary>If a rotation overtakes a commit, InnoDB can lack a transaction that is not in the last log.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task An_XA_COMMIT_that_waits_during_a_rotation_is_not_lost()
+    {
+        await using var server = await OneFlushServer.StartAsync(template);
+        _ = await server.RunAsync(Prepare("late", Insert(1)));
+        await server.Node.LeadAsync(acknowledgements: 1);
+        var commit = server.RunAsync("XA COMMIT 'late'");
+        _ = await server.Node.UntilAsync("a commit waits", status => status.SemiSync.WaitSessions == 1, seconds: 30);
+        var rotation = RotateAsync();
+        _ = await Task.WhenAny(rotation, Task.Delay(TimeSpan.FromSeconds(10)));
+        await server.Node.AgentDoesAsync("SET GLOBAL rpl_semi_sync_source_enabled = OFF");
+        await Task.WhenAll(commit, rotation).WaitAsync(TestNode.Within(60));
+        _ = await server.RunAsync(Insert(2));
+        var expected = await server.DescribeAsync();
+        await server.LosePowerAsync();
+
+        Assert.NotNull(await server.RecoverAndStartAsync());
+        Assert.Equal(expected, await server.DescribeAsync());
+
+        async Task RotateAsync()
+        {
+            await server.Node.AgentDoesAsync("FLUSH BINARY LOGS");
+            await server.SyncForTheLastTimeAsync();
+        }
+    }
+
     /// <summary>A refused start must not get as far as committing the prepared transaction, or the replay would repeat it.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
