@@ -17,7 +17,7 @@ internal static class Plan
             var stories = cases.Where(IsStoryStep).Select(test => test.Class).ToHashSet();
             var earlierTiers = all.Where(test => test.Trait(Tier.Name) is null or Tier.Full).ToList();
             cases.AddRange(earlierTiers.Where(test => stories.Contains(test.Class)));
-            cases.AddRange(earlierTiers.Where(test => RunsOnNewestMysql(test, isSoak)).Select(test => test with { OnNewestMysql = true }));
+            cases.AddRange(all.Where(test => RunsOnNewestMysql(test, isSoak)).Select(test => test with { OnNewestMysql = true }));
         }
 
         var groups = cases.OrderBy(test => test.Name, StringComparer.Ordinal).GroupBy(GroupOf);
@@ -30,8 +30,13 @@ internal static class Plan
 
     public static bool IsStoryStep(TestCase test) => test.Project == "Machines";
 
-    private static bool RunsOnNewestMysql(TestCase test, bool isSoak) =>
-        isSoak ? test.Project is "Servers" or "Clusters" : test.Class.Split('.')[^1] is "MainJobTests" or "CascadeTests";
+    private static bool RunsOnNewestMysql(TestCase test, bool isSoak) => test.Trait(Tier.Name) switch
+    {
+        null or Tier.Full when isSoak => test.Project is "Servers" or "Clusters",
+        null or Tier.Full => test.Class.Split('.')[^1] is "MainJobTests" or "CascadeTests",
+        Tier.Nightly => test.Name.Contains("PowerCutTests.Repeated_cuts", StringComparison.Ordinal),
+        _ => false,
+    };
 
     private static string? LaneOf(TestCase test) => test.Trait(Lane.Name) ?? test.Project switch
     {

@@ -116,6 +116,13 @@ public sealed class FaultCluster : SandboxCluster
             return;
         }
 
+        Launch(node);
+        _ = await RunAsync("start", $"{node}"); // thaws it, and waits until it answers
+    }
+
+    /// <summary>Starts a dead agent that has its own clock, and does not wait for it.</summary>
+    internal void Launch(int node)
+    {
         if (Processes(node).Agents.Count == 0 && _clocks.TryGetValue(node, out var clock))
         {
             var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = FolderOf(node) };
@@ -129,8 +136,6 @@ public sealed class FaultCluster : SandboxCluster
 
             Process.Start(start)!.Dispose();
         }
-
-        _ = await RunAsync("start", $"{node}"); // thaws it, and waits until it answers
     }
 
     internal override async Task RestartAsync(int node)
