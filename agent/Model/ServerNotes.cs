@@ -15,6 +15,9 @@ public sealed record ServerNotes(string TimeZones, PasswordRotation? Password = 
     /// <summary>When the rules of zones changed; null: not since mysqld's start. It keeps each zone that it has used.</summary>
     public DateTimeOffset? TimeZonesChangedAt { get; init; }
 
+    /// <summary>Null: the node is not configured for one flush, and uses two.</summary>
+    public OneFlushState? OneFlush { get; init; }
+
     /// <summary>Whether the member's server lacks named time zones that the leader has, or is about to load.</summary>
     public static bool AwaitsTimeZones(ClusterView view, MemberView member) =>
         member.TimeZones == Pending && view.Leader is { } leader && view.Member(leader)?.TimeZones is Pending or Loaded;
@@ -24,6 +27,10 @@ public sealed record ServerNotes(string TimeZones, PasswordRotation? Password = 
 /// <param name="Number">Counted from 1.</param>
 /// <param name="Finished">False: the old password works too.</param>
 public sealed record PasswordRotation(long Number, bool Finished);
+
+/// <summary>Whether a node's commits wait only for the sync of the binary log.</summary>
+/// <param name="Reason">Why they wait for that of the redo log too; empty if one flush is in force.</param>
+public sealed record OneFlushState(bool InForce, string Reason);
 
 /// <summary>Logins that a node refused because the client used no TLS.</summary>
 public sealed record TlsRefusals(long Count, DateTimeOffset LastAt);

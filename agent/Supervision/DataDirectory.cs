@@ -80,21 +80,10 @@ public static class DataDirectory
     /// Called before mysqld starts, which then creates a new server_uuid. With the old one it would number its
     /// transactions from where its data ends, and reuse the GTIDs of transactions that were deleted.
     /// </summary>
-    public static void ForgetServerUuid(string directory)
-    {
-        File.Delete(Path.Combine(directory, "auto.cnf"));
-        DurableDirectory.Sync(directory);
-    }
+    public static void ForgetServerUuid(string directory) => UuidFile.Forget(directory);
 
     /// <summary>The server_uuid that mysqld will have, without asking it; null before its first start.</summary>
-    public static string? ServerUuid(string directory)
-    {
-        var file = Path.Combine(directory, "auto.cnf");
-        const string key = "server-uuid=";
-        return File.Exists(file)
-            ? File.ReadLines(file).FirstOrDefault(l => l.StartsWith(key, StringComparison.Ordinal))?[key.Length..].Trim()
-            : null;
-    }
+    public static string? ServerUuid(string directory) => UuidFile.Read(directory);
 
     /// <summary>Where a data directory is built before it is renamed into its place.</summary>
     internal static string Building(string directory) => directory + ".initialising";

@@ -27,7 +27,8 @@ public static partial class LinuxProcess
     /// <param name="ours">One of our own programs, which inherits the runtime's environment variables.</param>
     /// <param name="grants">The only files that it may use; null: all.</param>
     public static unsafe int Spawn(
-        string path, IReadOnlyList<string> arguments, string outputFile, bool ours = false, IEnumerable<PathGrant>? grants = null)
+        string path, IReadOnlyList<string> arguments, string outputFile, bool ours = false, IEnumerable<PathGrant>? grants = null,
+        IEnumerable<string>? variables = null)
     {
         // Larger than any C library's own types (glibc: 80 and 336 bytes; a signal set has 128).
         var actions = stackalloc byte[1024];
@@ -46,7 +47,7 @@ public static partial class LinuxProcess
             Check(posix_spawnattr_setsigdefault(attributes, signals), "posix_spawn");
             Check(posix_spawnattr_setflags(attributes, SpawnSetSid | SpawnSetSigDef | SpawnSetSigMask), "posix_spawn");
             using var argv = new NativeStrings([path, .. arguments]);
-            using var envp = new NativeStrings(ChildEnvironment(ours));
+            using var envp = new NativeStrings([.. ChildEnvironment(ours), .. variables ?? []]);
             var pid = stackalloc int[1];
             int Start() => posix_spawn(pid, path, actions, attributes, argv.Pointer, envp.Pointer);
             Check(grants is null ? Start() : Landlock.Run(grants, Start), $"starting '{path}'");

@@ -63,6 +63,9 @@ public sealed record MysqldOptions
     /// <summary>If this is null, or the server has its owner's certificate, mysqld finds its certificate itself.</summary>
     public ShownCertificate? Certificate { get; init; }
 
+    /// <summary>Further environment variables, as NAME=VALUE.</summary>
+    internal ImmutableArray<string> Variables { get; init; } = [];
+
     /// <summary>Null: the server may use all files of the agent's user.</summary>
     public Confinement? Confinement { get; init; } = Confinement.OfProcess;
 

@@ -106,7 +106,7 @@ public static class MysqldProcess
     internal static RunningMysqld Launch(MysqldOptions options, IReadOnlyList<string> arguments, MysqldErrorLog log, bool isPrivate = true)
     {
         var grants = options.Confinement?.GrantsFor(options, isPrivate);
-        var pid = LinuxProcess.Spawn(options.Command, arguments, options.ErrorLog, grants: grants);
+        var pid = LinuxProcess.Spawn(options.Command, arguments, options.ErrorLog, grants: grants, variables: options.Variables);
         OomScore.Unprotect(pid);
         return RunningMysqld.Open(pid, child: true, log)
             ?? throw new SupervisionException(

@@ -221,6 +221,26 @@ public static partial class MysqldSettings
         Render(NamedTimeZones.Without(options))
         + "skip_networking = ON\nskip_grant_tables = ON\nread_only = OFF\nsuper_read_only = OFF\noffline_mode = OFF\n";
 
+    /// <summary>
+    /// For the replay of the node's own log. Its accounts are in force, because the log has statements about them. It leaves the list of
+    /// cached pages to the next server.
+    /// </summary>
+    internal static string RenderWithoutLog(MysqldOptions options) =>
+        Render(NamedTimeZones.Without(options))
+        + """
+        skip_networking = ON
+        skip_log_bin
+        log_replica_updates = OFF
+        read_only = OFF
+        super_read_only = OFF
+        replica_parallel_workers = 1
+        rpl_stop_replica_timeout = 60
+        innodb_strict_mode = OFF
+        innodb_buffer_pool_load_at_startup = OFF
+        innodb_buffer_pool_dump_at_shutdown = OFF
+
+        """;
+
     /// <summary>For <see cref="ScratchOptions"/>: none of the cluster's settings.</summary>
     internal static string RenderScratch(MysqldOptions options, IReadOnlyDictionary<string, string> settings) => Text(
     [

@@ -24,6 +24,12 @@ public static class PrivateMysqld
             Private(options), own => MysqldSettings.RenderForReplay(own, replay) + OwnAccounts.Write(own), replay.LowPriority,
             disposable: false, cancellation);
 
+    /// <summary>R24: starts a server on blocked data, without its binary log. Its gtid_executed is then what InnoDB has.</summary>
+    public static Task<RunningMysqld> StartWithoutLogAsync(MysqldOptions options, CancellationToken cancellation) =>
+        StartAsync(
+            Private(options) with { Variables = [UuidFile.PassingVariable] },
+            own => MysqldSettings.RenderWithoutLog(own) + OwnAccounts.Write(own), lowPriority: false, disposable: true, cancellation);
+
     /// <summary>Starts a small server on a copy, beside production: with the lowest priority, without events and binary log.</summary>
     public static Task<RunningMysqld> StartAsync(ScratchOptions scratch, CancellationToken cancellation) => StartAsync(
         scratch.Mysqld, own => MysqldSettings.RenderScratch(own, scratch.Settings), lowPriority: true, disposable: true, cancellation);
@@ -42,7 +48,7 @@ public static class PrivateMysqld
     /// <summary>The same for the run directory of <see cref="ScratchOptions"/>.</summary>
     public static void KillScratch(string runDirectory) => End(runDirectory, LinuxProcess.Kill);
 
-    /// <param name="disposable">The data is a copy, so a server that is in the way is killed instead of shut down.</param>
+    /// <param name="disposable">The data needs no clean shutdown, so a server that is in the way is killed.</param>
     private static async Task<RunningMysqld> StartAsync(
         MysqldOptions options, Func<MysqldOptions, string> configuration, bool lowPriority, bool disposable, CancellationToken cancellation)
     {

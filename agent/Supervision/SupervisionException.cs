@@ -16,6 +16,9 @@ public enum SupervisionError
     SystemCall,
     ArchiveFailed,
     AdminPortTaken,
+
+    /// <summary>The data lacks commits of its binary log for good.</summary>
+    ReplayFailed,
 }
 
 /// <summary>A problem of the machine or the data, with one sentence that says what to do.</summary>

@@ -27,6 +27,8 @@ internal sealed class AgentCluster(
     /// <summary>The value of <c>memory</c> in agent.yaml.</summary>
     public string Memory { get; init; } = "small";
 
+    public bool OneFlush { get; init; }
+
     public string BackupFolder => BackupFolderOf(Path.GetDirectoryName(Home)!);
 
     public string BackupKeyPath => Path.Combine(Home, "backup.key");
@@ -68,6 +70,11 @@ internal sealed class AgentCluster(
         _ = await ReadyAsync(within: 180);
         _client = ClientAccount.Parse((await Network.RunAsync(Nodes[0], "cat", Path.Combine(Data(Nodes[0]), "client.cnf"))).Split('\n'));
         await UntilZonesAreLoadedAsync();
+        if (OneFlush)
+        {
+            await UntilAsync("one flush is in force", within: 30, async () =>
+                (await ViewAsync(Nodes[0])).Members.All(member => member.OneFlush is { InForce: true }));
+        }
     }
 
     public override void StartNode(int node) =>
@@ -175,6 +182,7 @@ internal sealed class AgentCluster(
         mysqld: {JsonSerializer.Serialize(MysqldOnThisMachine.Mysqld)}
         memory: {Memory}
         timing: {timing}
+        {(OneFlush ? "one-flush: true" : "")}
         settings: {JsonSerializer.Serialize(Settings)}
         {(backsUp ? $"backup: {{to: {JsonSerializer.Serialize(BackupFolder)}, key: {JsonSerializer.Serialize(BackupKeyPath)}}}" : "")}
 

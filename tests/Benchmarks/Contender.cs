@@ -23,7 +23,7 @@ internal sealed record Contender(string Id, string Name, string Colour)
 
     public static Contender Bare { get; } = new("bare", "the same servers without agents", "alone");
 
-    public static Contender BareLazy { get; } = new("bare-lazy", "without agents and the redo sync", "alone");
+    public static Contender OneFlush { get; } = new("ours-one-flush", "MySqlHaStack, direct, one flush", "ours");
 
     public static Contender Single { get; } = new("single", "one server, no replication", "alone");
 
@@ -59,7 +59,7 @@ internal sealed record Contender(string Id, string Name, string Colour)
     public static IReadOnlyList<Contender> TlsRoutes { get; } = [Sessions, Router];
 
     /// <summary>The systems whose commits are measured.</summary>
-    public static IReadOnlyList<Contender> Writing { get; } = [Lan, Bare, BareLazy, GroupDefault, GroupTuned, GroupLazy, Single];
+    public static IReadOnlyList<Contender> Writing { get; } = [Lan, OneFlush, Bare, GroupDefault, GroupTuned, GroupLazy, Single];
 
     /// <summary>In the order of the report's rows.</summary>
     public static IReadOnlyList<Contender> Named { get; } = [Sessions, Fast, .. Writing, LanPlain, BackedUp, Small, Sized, .. Routes];
@@ -98,7 +98,7 @@ internal sealed record Contender(string Id, string Name, string Colour)
             : this == GroupTuned ? new GroupReplication(network, own, [.. GroupTuning])
             : this == GroupLazy ? new GroupReplication(network, own, [.. GroupTuning, LazyRedo])
             : this == Bare ? new SemiSyncServers(network, own)
-            : this == BareLazy ? new SemiSyncServers(network, own, LazyRedo)
+            : this == OneFlush ? new AgentCluster(network, own, "lan") { OneFlush = true }
             : new SingleServer(network, own);
     }
 }

@@ -3,14 +3,13 @@ using MySqlHa.Replication;
 namespace MySqlHa.Tests.Benchmarks;
 
 /// <summary>Three servers that replicate as an agent sets them up, but run without agents. The first one leads.</summary>
-/// <param name="tuning">Further lines of my.cnf.</param>
-internal sealed class SemiSyncServers(BenchmarkNetwork network, string home, params string[] tuning) : BareCluster(network, home)
+internal sealed class SemiSyncServers(BenchmarkNetwork network, string home) : BareCluster(network, home)
 {
     private const int Leader = 1;
 
     protected override IEnumerable<string> Settings(int node) => node == Leader
-        ? ["super_read_only = OFF", "read_only = OFF", "rpl_semi_sync_source_enabled = ON", .. tuning]
-        : ["rpl_semi_sync_replica_enabled = ON", .. tuning];
+        ? ["super_read_only = OFF", "read_only = OFF", "rpl_semi_sync_source_enabled = ON"]
+        : ["rpl_semi_sync_replica_enabled = ON"];
 
     public override async Task StartAsync()
     {

@@ -32,6 +32,7 @@ internal static class Plan
 
     private static bool RunsOnNewestMysql(TestCase test, bool isSoak) => test.Trait(Tier.Name) switch
     {
+        _ when test.Class.EndsWith(".TailReplayTests", StringComparison.Ordinal) => true,
         null or Tier.Full when isSoak => test.Project is "Servers" or "Clusters",
         null or Tier.Full => test.Class.Split('.')[^1] is "MainJobTests" or "CascadeTests",
         Tier.Nightly => test.Name.Contains("PowerCutTests.Repeated_cuts", StringComparison.Ordinal),

@@ -79,6 +79,8 @@ internal static class MemberAccounts
             {
                 await connection.ExecuteAsync(statement);
             }
+
+            await RedoSync.SyncIfSkippedAsync(connection);
         }
         finally
         {

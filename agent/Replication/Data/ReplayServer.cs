@@ -6,46 +6,59 @@ namespace MySqlHa.Replication;
 /// <summary>
 /// A private server whose applier replays prepared relay logs. It has no binary log, so nothing that is done here uses a GTID.
 /// </summary>
-public sealed class ReplayServer(ServerAccess access) : IAsyncDisposable
+/// <param name="channel">The only channel that is touched; null: the default one is used, and all are forgotten.</param>
+public sealed class ReplayServer(ServerAccess access, string? channel = null) : IAsyncDisposable
 {
-    private const string Forget = "STOP REPLICA; RESET REPLICA ALL";
+    private const int NoSuchChannel = 3074;
 
     /// <summary>
     /// Two counters of InnoDB show whether the applier makes progress, because a large transaction takes long to complete.
     /// </summary>
     private const string State =
         """
-        SHOW REPLICA STATUS;
         SHOW GLOBAL STATUS WHERE Variable_name IN ('Innodb_log_write_requests', 'Innodb_buffer_pool_read_requests');
         SELECT @@global.gtid_executed AS executed
         """;
 
     private readonly MysqlSession _session = new(access);
+    private readonly string _channel = channel is null ? "" : $" FOR CHANNEL {Sql.Quoted(channel)}";
 
     public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) => LocalServer.RunAsync(
         _session, async connection => (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed"),
         cancellation);
 
     /// <summary>Stops the applier, and deletes its relay logs and all source settings, including the password.</summary>
-    public Task<Outcome<Nothing>> ForgetSourceAsync(CancellationToken cancellation) => DoAsync(Forget, cancellation);
+    public async Task<Outcome<Nothing>> ForgetSourceAsync(CancellationToken cancellation)
+    {
+        var outcome = await DoAsync($"STOP REPLICA{_channel}; RESET REPLICA ALL{_channel}", cancellation);
+        return outcome is Outcome<Nothing>.Failed { ErrorNumber: NoSuchChannel } ? new Outcome<Nothing>.Done(default) : outcome;
+    }
+
+    /// <summary>The prepared XA transactions.</summary>
+    public Task<Outcome<List<string>>> PreparedAsync(CancellationToken cancellation) =>
+        ListAsync(PreparedBranches.List, RestoredData.Branch, cancellation);
+
+    public Task<Outcome<List<string>>> SchemasAsync(CancellationToken cancellation) =>
+        ListAsync(Statements.Schemas, row => row.Text("name"), cancellation);
 
     /// <summary>Starts the applier with this relay log. The index file names the logs.</summary>
     public Task<Outcome<Nothing>> BeginAsync(string firstFile, CancellationToken cancellation) => DoAsync(
-        $"CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = {Sql.Quoted(firstFile)}, RELAY_LOG_POS = 4, SOURCE_HOST = 'restore.invalid';"
-        + " START REPLICA SQL_THREAD", cancellation);
+        $"CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = {Sql.Quoted(firstFile)}, RELAY_LOG_POS = 4, SOURCE_HOST = 'restore.invalid'"
+        + $"{_channel}; START REPLICA SQL_THREAD{_channel}", cancellation);
 
     /// <summary>Returns when the whole set is applied, or after a second.</summary>
     public Task<Outcome<ReplayState>> WaitAsync(
         GtidSet set, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
     {
         _ = await connection.QueryAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, 1) AS late");
-        var answers = await connection.QueryAllAsync(State);
+        var answers = await connection.QueryAllAsync($"SHOW REPLICA STATUS{_channel}; {State}");
         var status = answers[0] is [var row, ..] ? row
             : throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");
         var work = string.Join(
             ' ', answers[1].Select(r => r.Text("Value")).Append(status.Text("Relay_Log_File")).Append(status.Text("Relay_Log_Pos")));
         return new ReplayState(
-            answers[2][0].Gtids("executed"), status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), work);
+            answers[2][0].Gtids("executed"), status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), work,
+            status.Number("Last_SQL_Errno"));
     }, cancellation);
 
     /// <summary>
@@ -57,16 +70,19 @@ public sealed class ReplayServer(ServerAccess access) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 
-    private Task<Outcome<Nothing>> DoAsync(
+    public Task<Outcome<Nothing>> DoAsync(
         string statements, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
     {
         await connection.ExecuteAsync(statements);
         return default(Nothing);
     }, cancellation);
+
+    private Task<Outcome<List<string>>> ListAsync(string query, Func<Row, string> text, CancellationToken cancellation) =>
+        LocalServer.RunAsync(_session, async connection => (await connection.QueryAsync(query)).Select(text).ToList(), cancellation);
 }
 
 /// <param name="Executed">All transactions of the server.</param>
 /// <param name="Runs">The applier has not ended.</param>
 /// <param name="Error">Why the applier ended; empty: no error was reported.</param>
 /// <param name="Work">Changes as long as the server works.</param>
-public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, string Work);
+public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, string Work, long ErrorNumber);

@@ -52,6 +52,7 @@ internal sealed class DataEffects(
     public async Task<EffectResult> CloseAsync()
     {
         await KillStartingAsync();
+        await host.RecoverAsync(setup.WithCluster(), host.AgentEnded);
         var mysqld = await PrivateMysqld.StartAsync(setup.WithCluster(), host.AgentEnded);
         mysqld.ShutDown();
         return await mysqld.Exited is { ExitCode: not 0 } exit ? EffectResults.Failed("effect-failed", exit.Sentence) : new EffectResult();
@@ -204,6 +205,7 @@ internal sealed class DataEffects(
             Note($"persisted settings are not read any more: {string.Join(", ", persisted)}. Remedy: give them under 'settings'");
         }
 
+        _ = await host.Flushes.RecoverAsync(setup.Options, host.AgentEnded);
         var mysqld = await PrivateMysqld.StartAsync(setup.Options, host.AgentEnded);
         Outcome<Nothing> outcome;
         ExitReport exit;

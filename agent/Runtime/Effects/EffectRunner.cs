@@ -76,6 +76,11 @@ internal sealed class EffectRunner : IAsyncDisposable
     public (MysqldState State, int Pid) Find(string cluster)
     {
         var data = _ownership.Inspect(cluster);
+        if (_host.Flushes.MayBeInForce)
+        {
+            PrivateMysqld.KillEarlier(_options.RunDirectory); // of an agent that ended during a replay
+        }
+
         if (cluster.Length == 0 || MysqldProcess.TryAdopt(_setup.Options) is not { } running)
         {
             return (data == DataDirectoryState.OurData ? MysqldState.Stopped : MysqldState.Absent, 0);
@@ -223,6 +228,32 @@ internal sealed class EffectRunner : IAsyncDisposable
             return EffectResults.Failed("mysqld-down", "mysqld does not run");
         }
 
+        var needsTwoFlushes = effect is RepairTables or ReseedServer or RunLinkStep or ApplySettings or CheckSettings;
+        var hasBegun = false;
+        try
+        {
+            return await (needsTwoFlushes ? _host.Flushes.WithTwoFlushesAsync(RunAsync) : RunAsync());
+        }
+        catch (InvalidOperationException e) when (!hasBegun)
+        {
+            if (effect is ReseedServer)
+            {
+                await _host.KillExpectedlyAsync(); // the core takes mysqld for stopped after each clone
+            }
+
+            return EffectResults.Failed("effect-failed", $"mysqld did not return to two flushes: {e.Message}");
+        }
+
+        Task<EffectResult> RunAsync()
+        {
+            hasBegun = true;
+            return DoOnServerAsync(server, effect, kept, leads, life);
+        }
+    }
+
+    private async Task<EffectResult> DoOnServerAsync(
+        LocalServer server, Effect effect, Task kept, CancellationToken leads, CancellationToken life)
+    {
         if ((effect is RunRequest { Request: LinkRequest check } ? new RunLinkStep(0, 0, LinkStep.Enrol, null, check) : effect)
             is RunLinkStep step)
         {

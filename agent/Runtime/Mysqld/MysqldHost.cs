@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
@@ -36,6 +37,8 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     }
 
     public LocalServer? Server => _server;
+
+    public FlushSwitch Flushes { get; } = new(options.MysqldDirectory, () => setup.Agent);
 
     /// <summary>Cancelled when the running mysqld ends.</summary>
     public CancellationToken Life => _life.Token;
@@ -163,6 +166,23 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         }
     }
 
+    /// <summary>R24: call it before a server opens the data. Data that cannot be made whole is reported as damaged.</summary>
+    public async Task RecoverAsync(MysqldOptions wanted, CancellationToken cancellation)
+    {
+        try
+        {
+            if (await Flushes.RecoverAsync(wanted, cancellation) is { } count)
+            {
+                loop.PostOrWait(new AccountsNoted(new Reason("log-replayed", $"{count} transactions were replayed from the binary log")));
+            }
+        }
+        catch (SupervisionException e) when (e.Error == SupervisionError.ReplayFailed)
+        {
+            loop.PostOrWait(new DefectFound(DataDefect.OfFile(null, e.Message)));
+            throw;
+        }
+    }
+
     /// <summary>
     /// Fences with SIGKILL at once. Clients lose their connections, which tells them nothing about their commits. Anything gentler could
     /// confirm a commit that no replica has.
@@ -218,6 +238,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     public async ValueTask DisposeAsync()
     {
         await _ended.CancelAsync();
+        await Flushes.DisposeAsync();
         if (_server is { } server)
         {
             await server.DisposeAsync();
@@ -280,6 +301,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             }
 
             NodeConfinement.WarnOfExposed(wanted, logger);
+            await RecoverAsync(wanted, timeout);
             return await MysqldProcess.StartAsync(wanted, timeout);
         }
 

@@ -22,6 +22,8 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
     public void CountRefusals(long count, DateTimeOffset at) =>
         Change(notes => notes with { TlsRefusals = new TlsRefusals((notes.TlsRefusals?.Count ?? 0) + count, at) });
 
+    public void ReportFlushes(OneFlushState? state) => Change(notes => notes with { OneFlush = state });
+
     /// <param name="zonesFailed">This node could not load time zones.</param>
     public async Task<string> CheckAsync(LocalServer? server, bool zonesFailed, CancellationToken life)
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 
 namespace MySqlHa.Runtime;
@@ -46,6 +47,7 @@ internal sealed class ServerUpkeep(
                 Failed("the statistics of statements"), cancellation),
             RepeatAsync(() => cache.UntilSaving, cache.SaveAsync, Failed("the list of cached pages"), cancellation),
             RepeatAsync(() => cache.UntilWarming, cache.WarmAsync, Failed("the leader's working set"), cancellation),
+            FlushesAsync(cancellation),
             CertificateAsync(shown, cancellation));
     }
 
@@ -80,6 +82,20 @@ internal sealed class ServerUpkeep(
         }
 
         return "";
+    }
+
+    private async Task FlushesAsync(CancellationToken cancellation)
+    {
+        var flushes = new FlushUpkeep(options, host, loop, Notes.ReportFlushes);
+        Notes.ReportFlushes(options.OneFlush ? new OneFlushState(InForce: false, "the agent is starting") : null);
+        await Task.Delay(options.Timing.Lease, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!options.OneFlush && !host.Flushes.MayBeInForce)
+        {
+            return;
+        }
+
+        await RepeatAsync(Every, () => flushes.CheckAsync().WaitAsync(cancellation), Failed("the flushes of commits"), cancellation);
+        await flushes.StopAsync();
     }
 
     private async Task CertificateAsync(CertificateUpkeep shown, CancellationToken cancellation)

@@ -46,6 +46,10 @@ public static class BinlogPurge
         DurableDirectory.Sync(directory);
     }
 
+    /// <summary>The last log that mysqld will read; null: it is missing.</summary>
+    internal static string? LastListed(string directory) =>
+        Lines(directory).TakeLast(1).Select(line => PathOf(directory, line)).FirstOrDefault(File.Exists);
+
     /// <summary>A server that was killed while it began a log leaves a file that the index lacks, and that it will not read.</summary>
     private static BinlogSizes Listed(string directory)
     {

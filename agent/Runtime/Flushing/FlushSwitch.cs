@@ -1,0 +1,144 @@
+using System.Data.Common;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>
+/// R24: switches a server between two flushes for a commit and one, and makes its data whole before each start. The note exists whenever
+/// the synced redo log may lack a commit. Thread-safe.
+/// </summary>
+internal sealed class FlushSwitch(string dataDirectory, Func<ServerAccess> access) : IAsyncDisposable
+{
+    private const string Suspended = "the agent is changing the node's data or settings";
+
+    private readonly ReplayNote _note = new(dataDirectory);
+    private readonly SemaphoreSlim _turn = new(1);
+    private MysqlSession? _session;
+    private int _suspensions;
+
+    public bool MayBeInForce => _note.Exists || _note.BlocksStart;
+
+    /// <summary>Puts one flush in force on the running server, or ends it. Throws <see cref="InvalidOperationException"/>.</summary>
+    /// <param name="obstacle">Why the node has to use two flushes; null: only the server's own state decides.</param>
+    public async Task<OneFlushState> SetAsync(string? obstacle)
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            return await SetInTurnAsync(Volatile.Read(ref _suspensions) > 0 ? Suspended : obstacle);
+        }
+        finally
+        {
+            _ = _turn.Release();
+        }
+    }
+
+    /// <summary>Runs work that a replay could not repeat, or that changes what a replay relies on.</summary>
+    public async Task<T> WithTwoFlushesAsync<T>(Func<Task<T>> work)
+    {
+        _ = Interlocked.Increment(ref _suspensions);
+        try
+        {
+            var isSwitching = _turn.CurrentCount == 0;
+            if (isSwitching || MayBeInForce)
+            {
+                _ = await SetAsync(Suspended);
+            }
+
+            return await work();
+        }
+        finally
+        {
+            _ = Interlocked.Decrement(ref _suspensions);
+        }
+    }
+
+    /// <summary>
+    /// Call it before any other server opens the data. Returns the number of replayed transactions; null: no replay was needed. Throws
+    /// like <see cref="TailReplay.RunAsync"/>.
+    /// </summary>
+    public async Task<int?> RecoverAsync(MysqldOptions options, CancellationToken cancellation)
+    {
+        await _turn.WaitAsync(cancellation);
+        try
+        {
+            await CloseSessionAsync();
+            RequireUntouched();
+            if (!_note.BlocksStart)
+            {
+                return null;
+            }
+
+            int? replayed = null;
+            var isWhole = _note.TrySyncCache();
+            if (!isWhole)
+            {
+                _note.SyncFiles(); // InnoDB must not get what the log could still lose
+                replayed = await new TailReplay(options, cancellation).RunAsync();
+            }
+
+            // A normal start commits prepared transactions without their GTIDs, so a replay after it would repeat them.
+            _note.Remove();
+            return replayed;
+        }
+        finally
+        {
+            _ = _turn.Release();
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _note.Dispose();
+        var isSwitching = _turn.CurrentCount == 0;
+        return isSwitching ? ValueTask.CompletedTask : CloseSessionAsync();
+    }
+
+    /// <summary>It is never cancelled, so that no late step meets the next server. The end of this server breaks the connection.</summary>
+    private async Task<OneFlushState> SetInTurnAsync(string? obstacle)
+    {
+        _session ??= new MysqlSession(access());
+        var outcome = await LocalServer.RunAsync(_session, connection => SetAsync(connection, obstacle), CancellationToken.None);
+        return outcome.OrThrow();
+    }
+
+    private async Task<OneFlushState> SetAsync(DbConnection connection, string? obstacle)
+    {
+        var server = await RedoSync.ReadAsync(connection);
+        if ((obstacle ?? server.Obstacle) is { } why)
+        {
+            if (MayBeInForce || server.IsSkipped)
+            {
+                await connection.ExecuteAsync(RedoSync.Resume);
+                _note.Remove();
+            }
+
+            return new OneFlushState(InForce: false, why);
+        }
+
+        if (!_note.IsHeld || !_note.Exists || !_note.BlocksStart)
+        {
+            _note.Write();
+        }
+
+        if (!server.IsSkipped)
+        {
+            await connection.ExecuteAsync(RedoSync.Skip);
+        }
+
+        return new OneFlushState(InForce: true, "");
+    }
+
+    /// <summary>A normal start stores all GTIDs of the log in InnoDB. After that, nothing tells which commits are missing.</summary>
+    private void RequireUntouched()
+    {
+        if (_note.Exists && !_note.BlocksStart)
+        {
+            throw ReplayLog.Failed("auto.cnf was changed, so mysqld may have started without them");
+        }
+    }
+
+    private ValueTask CloseSessionAsync() => Interlocked.Exchange(ref _session, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
+}

@@ -1,0 +1,141 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+using MySqlHa.Transport;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>
+/// R24: gives InnoDB the commits of the binary log that it lost with the page cache, on a private server. No complete transaction leaves
+/// the log, so this can be interrupted and repeated at any point.
+/// </summary>
+internal sealed class TailReplay(MysqldOptions options, CancellationToken cancellation)
+{
+    private const string User = "mysqlha_replay";
+    private const string DropUser = $"DROP USER IF EXISTS {User}@localhost";
+
+    /// <summary>Large statements show progress while they run.</summary>
+    private static readonly TimeSpan WithoutProgress = TimeSpan.FromMinutes(5);
+
+    /// <summary>A stall, an interruption, a lack of disk space or memory, or a lock of a transaction that is being rolled back.</summary>
+    private static readonly long[] PassingErrors = [0, 3, 1021, 1037, 1041, 1053, 1114, 1135, 1205, 1213, 1317];
+
+    private readonly ReplayLog _log = new(options.DataDirectory);
+
+    /// <summary>
+    /// Returns the number of replayed transactions. Throws <see cref="SupervisionException"/> with
+    /// <see cref="SupervisionError.ReplayFailed"/> if another attempt would fail too.
+    /// </summary>
+    public async Task<int> RunAsync()
+    {
+        var account = new MysqlAccount(User, Passwords.Derive(RandomNumberGenerator.GetBytes(32), "account"));
+        var own = options with { StartStatements = [DropUser, .. BootstrapSql.RestoringAccount(account)] };
+        var mysqld = await PrivateMysqld.StartWithoutLogAsync(own, cancellation);
+        try
+        {
+            return await ReplayAsync(new ServerAccess(PrivateMysqld.SocketOf(options), account.User, account.Password));
+        }
+        catch (InvalidOperationException) when (cancellation.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(cancellation);
+        }
+        finally
+        {
+            mysqld.Kill();
+            _ = await mysqld.Exited;
+        }
+    }
+
+    private async Task<int> ReplayAsync(ServerAccess access)
+    {
+        await using var server = new ReplayServer(access, ReplayLog.Channel);
+        var inEngine = (await server.ExecutedAsync(cancellation)).OrThrow();
+        var plan = ReplayPlan.For(_log.Read(), inEngine);
+        if (plan.Hole is { } hole)
+        {
+            throw ReplayLog.Failed($"InnoDB lacks {hole.Source}:{hole.Number}, but has later transactions");
+        }
+
+        _log.CutTornEnd();
+        await RemoveChannelAsync(server);
+        await SettleBranchesAsync(server, plan, inEngine);
+        if (plan.Replayed.Count > 0)
+        {
+            var schemas = (await server.SchemasAsync(cancellation)).OrThrow();
+            _ = SchemaFolders.RemoveUnowned(options.DataDirectory, schemas, options.Settings.Values);
+            _ = (await ForeignKeys.LoadAsync(access, cancellation)).OrThrow();
+            await ApplyAsync(server, plan.Replayed);
+            await RemoveChannelAsync(server);
+        }
+
+        _ = (await server.DoAsync($"{RedoSync.SyncNow}; {DropUser}", cancellation)).OrThrow();
+        return plan.Replayed.Count;
+    }
+
+    private async Task RemoveChannelAsync(ReplayServer server)
+    {
+        _ = (await server.ForgetSourceAsync(cancellation)).OrThrow();
+        _log.RemoveRelayLogs();
+    }
+
+    /// <summary>InnoDB stores the GTID of XA COMMIT and XA ROLLBACK before their effect.</summary>
+    private async Task SettleBranchesAsync(ReplayServer server, ReplayPlan plan, GtidSet inEngine)
+    {
+        var prepared = (await server.PreparedAsync(cancellation)).OrThrow().ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (var (branch, last) in plan.Branches)
+        {
+            var isPrepared = prepared.Contains(branch);
+            if (last == CommitKind.XaPrepare && !isPrepared)
+            {
+                throw ReplayLog.Failed($"InnoDB lacks the prepared XA transaction {branch}");
+            }
+
+            if (last != CommitKind.XaPrepare && isPrepared)
+            {
+                var end = new XaEnd("", 0, last == CommitKind.XaCommit, branch);
+                _ = (await server.DoAsync(end.ToStatement(), cancellation)).OrThrow();
+            }
+        }
+
+        prepared.ExceptWith(plan.Branches.Keys);
+        foreach (var end in _log.EarlierEnds(prepared))
+        {
+            var statement = inEngine.Contains(end.Source, end.Number)
+                ? end.ToStatement()
+                : Statements.WithGtid($"{end.Source}:{end.Number}", end.ToStatement());
+            _ = (await server.DoAsync(statement, cancellation)).OrThrow();
+        }
+    }
+
+    private async Task ApplyAsync(ReplayServer server, IReadOnlyList<LoggedCommit> commits)
+    {
+        var awaited = commits.Aggregate(GtidSet.Empty, (set, commit) => set.Union(GtidSet.Of(commit.Source, commit.Number)));
+        _ = (await server.BeginAsync(_log.WriteRelayLog(commits[0]), cancellation)).OrThrow();
+        var (work, unchanged) = ("", Stopwatch.StartNew());
+        while (true)
+        {
+            var state = (await server.WaitAsync(awaited, cancellation)).OrThrow();
+            if (state.Executed.Contains(awaited))
+            {
+                return;
+            }
+
+            if (state.Work != work)
+            {
+                work = state.Work;
+                unchanged.Restart();
+            }
+
+            if (!state.Runs || unchanged.Elapsed > WithoutProgress)
+            {
+                // MySQL's message may quote a row.
+                var why = $"MySQL stopped with error {state.ErrorNumber} before {awaited.Minus(state.Executed)}";
+                throw PassingErrors.Contains(state.ErrorNumber)
+                    ? new InvalidOperationException($"the replay of the binary log will be repeated: {why}; see {options.ErrorLog}")
+                    : ReplayLog.Failed(why);
+            }
+        }
+    }
+}

@@ -1,0 +1,204 @@
+using MySqlHa.Binlogs;
+using MySqlHa.Model;
+using MySqlHa.Storage;
+
+namespace MySqlHa.Supervision;
+
+/// <summary>
+/// R24: the last binary log of a server that ran with one flush. MySQL syncs the redo log before it begins a new file, so InnoDB has all
+/// earlier ones, except for <see cref="EarlierEnds"/>. A log that cannot be read throws
+/// <see cref="SupervisionException"/> with <see cref="SupervisionError.ReplayFailed"/>.
+/// </summary>
+public sealed class ReplayLog(string dataDirectory)
+{
+    public const string Channel = "replay";
+
+    private const string RelayName = $"relay-{Channel}";
+    private const string XaStart = "XA START ";
+    private const int LongestDefinition = 64 << 20;
+
+    private readonly string _path = BinlogPurge.LastListed(dataDirectory) ?? throw Failed("the last binary log is missing");
+    private long _formatEnd;
+    private long _lastEnd;
+    private bool _isTorn;
+
+    /// <summary>Reads the complete transactions. The other methods need all of them to be read.</summary>
+    public IEnumerable<LoggedCommit> Read()
+    {
+        using var log = BinlogReader.Open(_path) ?? throw Damaged(0);
+        ReadHead(log);
+        var last = new LastTransaction();
+        var content = new Content();
+        while (log.Next())
+        {
+            RequireIntact(log);
+            if (last.Open is null && log.Type is BinlogEvent.Rotate or BinlogEvent.Stop)
+            {
+                continue;
+            }
+
+            var begins = log.Type is BinlogEvent.Gtid or BinlogEvent.TaggedGtid;
+            if (last.Open is not var (source, number))
+            {
+                content = begins && last.BeginsWith(log) ? new Content { Start = log.Start } : throw Damaged(log.Start);
+                continue;
+            }
+
+            if (begins || log.Type == BinlogEvent.Incident)
+            {
+                throw Damaged(log.Start);
+            }
+
+            content.Add(log);
+            var ends = last.EndsWith(log);
+            if (ends || (last.IsUnclear && !IsFollowedByRows(log)))
+            {
+                (last.Open, _lastEnd) = (null, log.End);
+                yield return new LoggedCommit(source, number, content.Kind, content.Branch) { Start = content.Start };
+            }
+        }
+
+        if (log.Torn && !log.EndedWhileWritten())
+        {
+            throw Damaged(log.Start);
+        }
+
+        _isTorn = log.Torn || last.Open is not null;
+    }
+
+    /// <summary>
+    /// The ends of these XA transactions in earlier logs. A rotation does not wait for such ends, so its sync may lack them.
+    /// </summary>
+    public IEnumerable<XaEnd> EarlierEnds(IReadOnlySet<string> branches)
+    {
+        var earlier = BinlogArchive.LogFiles(dataDirectory, "binlog").TakeWhile(path => path != _path);
+        return ErrantLog.LastStatements(earlier, branches, found => found.Count == branches.Count).Values.OfType<XaEnd>();
+    }
+
+    /// <summary>Removes half a transaction at the end, so that the next start counts no more than was replayed.</summary>
+    public void CutTornEnd()
+    {
+        if (_isTorn)
+        {
+            using var file = new FileStream(_path, FileMode.Open, FileAccess.Write);
+            file.SetLength(_lastEnd);
+            file.Flush(flushToDisk: true);
+        }
+    }
+
+    /// <summary>Writes the transactions from this one on as the relay log of <see cref="Channel"/>, and returns its name.</summary>
+    public string WriteRelayLog(LoggedCommit first)
+    {
+        const string Name = $"./{RelayName}.000001";
+        using var source = File.OpenRead(_path);
+        var head = new byte[_formatEnd];
+        source.ReadExactly(head);
+        head[BinlogReader.Magic.Length + BinlogReader.FlagsAt] &= unchecked((byte)~BinlogReader.InUse);
+        using var relay = AtomicFile.Create(Path.Combine(dataDirectory, Name), DurableFile.Private);
+        relay.Write(head);
+        relay.Write(PreviousGtids.None(head));
+        var end = relay.Position + _lastEnd - first.Start;
+        source.Position = first.Start;
+        source.CopyTo(relay);
+        relay.SetLength(end);
+        relay.Flush(flushToDisk: true);
+        SecretFile.Write(Path.Combine(dataDirectory, $"{RelayName}.index"), $"{Name}\n");
+        DurableDirectory.Sync(dataDirectory);
+        return Name;
+    }
+
+    /// <summary>Deletes the files of an attempt that ended before MySQL had stored the channel.</summary>
+    public void RemoveRelayLogs()
+    {
+        string[] patterns = [$"{RelayName}.0?????", $"{RelayName}.index"];
+        foreach (var file in patterns.SelectMany(pattern => Directory.GetFiles(dataDirectory, pattern)))
+        {
+            File.Delete(file);
+        }
+    }
+
+    public static SupervisionException Failed(string why) => new(
+        SupervisionError.ReplayFailed,
+        $"the last commits cannot be replayed from the binary log: {why}. Replace this data; see docs/operation/one-flush.md");
+
+    /// <summary>MySQL logs CREATE TABLE … SELECT with this ending.</summary>
+    private static bool IsFollowedByRows(BinlogReader log) =>
+        log.Body(LongestDefinition).AsSpan(..^sizeof(uint)).EndsWith(" START TRANSACTION"u8);
+
+    private void ReadHead(BinlogReader log)
+    {
+        foreach (var expected in (BinlogEvent[])[BinlogEvent.FormatDescription, BinlogEvent.PreviousGtids])
+        {
+            if (!log.Next() || log.Type != expected)
+            {
+                throw Damaged(log.Start);
+            }
+
+            RequireIntact(log);
+        }
+
+        (_formatEnd, _lastEnd) = (log.Start, log.End);
+    }
+
+    private void RequireIntact(BinlogReader log)
+    {
+        if (!log.InPlace || !log.IsIntact())
+        {
+            throw Damaged(log.Start);
+        }
+    }
+
+    private SupervisionException Damaged(long at) => Failed($"{Path.GetFileName(_path)} is damaged at byte {at}");
+
+    /// <summary>What the events of one transaction have shown so far.</summary>
+    private sealed class Content
+    {
+        private bool _hasRows;
+        private string? _started;
+
+        public long Start { get; init; }
+
+        public CommitKind Kind { get; private set; }
+
+        public string? Branch { get; private set; }
+
+        public void Add(BinlogReader log)
+        {
+            switch (log.Type)
+            {
+                case BinlogEvent.TableMap:
+                    _hasRows = true;
+                    break;
+                case BinlogEvent.TransactionPayload:
+                    Kind = CommitKind.Rows;
+                    break;
+                case BinlogEvent.Xid:
+                    Kind = _hasRows ? CommitKind.Rows : CommitKind.Definition;
+                    break;
+                case BinlogEvent.XaPrepare when _hasRows:
+                    var isOnePhase = log.Body(1) is [1];
+                    (Kind, Branch) = isOnePhase ? (CommitKind.Rows, null) : (CommitKind.XaPrepare, _started);
+                    break;
+                case BinlogEvent.Query:
+                    Add(BinlogQuery.Read(log.Body(BinlogQuery.LongestHead)) ?? throw Failed("a statement has an unknown format"));
+                    break;
+            }
+        }
+
+        private void Add(BinlogQuery query)
+        {
+            if (query.EngineCommits)
+            {
+                Kind = CommitKind.Definition;
+            }
+            else if (query.Text.StartsWith(XaStart, StringComparison.Ordinal))
+            {
+                _started = query.Text[XaStart.Length..];
+            }
+            else if (XaEnd.Read("", 0, query.Text) is { } end)
+            {
+                (Kind, Branch) = (end.Commit ? CommitKind.XaCommit : CommitKind.XaRollback, end.Branch);
+            }
+        }
+    }
+}
