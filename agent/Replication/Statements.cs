@@ -43,7 +43,12 @@ public static class Statements
     /// statement here takes a lock that a waiting commit, a hanging super_read_only or a hanging STOP REPLICA holds (SHOW BINARY LOG STATUS
     /// would).
     /// </summary>
-    public const string Probe =
+    public const string Probe = ServerState + ChannelState + Sets;
+
+    /// <summary>The same for a server without a source, at half the cost.</summary>
+    public const string ProbeWithoutChannel = ServerState + Sets;
+
+    private const string ServerState =
         """
         SELECT @@global.server_uuid AS server_uuid, @@global.version AS version, @@global.super_read_only AS super_read_only,
           @@global.read_only AS read_only, @@global.offline_mode AS offline_mode, @@global.gtid_purged AS gtid_purged,
@@ -61,6 +66,11 @@ public static class Statements
           FROM performance_schema.global_status WHERE VARIABLE_NAME IN
           ('Rpl_semi_sync_source_status', 'Rpl_semi_sync_source_clients', 'Rpl_semi_sync_source_wait_sessions',
            'Rpl_semi_sync_replica_status', 'Threads_connected', 'Innodb_buffer_pool_load_status');
+
+        """;
+
+    private const string ChannelState =
+        """
         SELECT c.HOST AS host, c.PORT AS port, c.USER AS user, CONCAT(s.SOURCE_UUID, ' ') AS source_uuid, s.SERVICE_STATE AS state,
           s.LAST_ERROR_NUMBER AS error_number, s.LAST_ERROR_MESSAGE AS error_text,
           TIMESTAMPDIFF(SECOND, '2000-01-01', s.LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP) AS queued_at, TIMESTAMPDIFF(
@@ -84,7 +94,7 @@ public static class Statements
             GROUP BY CHANNEL_NAME) w USING (CHANNEL_NAME)
           WHERE CHANNEL_NAME = '';
 
-        """ + Sets;
+        """;
 
     /// <summary>
     /// The transactions that the server holds. Received ones are read first, so a transaction that is applied in between is in both sets,

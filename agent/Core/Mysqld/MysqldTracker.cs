@@ -89,6 +89,7 @@ internal sealed class MysqldTracker(Timing timing)
         UnansweredForLong = State == MysqldState.Running && now - (_timedOutSince ?? _probe?.Since ?? now) >= timing.HungTimeout,
         LoginsWait = _loginsWaitSince is { } since && now - since >= timing.Lease,
         MarkerUnderWay = _markers.Count > 0,
+        CommitsStandStill = _commits.StandStill,
         LongUnderWay = _commits.TooLong(now),
         FinalSet = FinalSet,
         ClonesFailed = _clonesFailed,
@@ -207,7 +208,7 @@ internal sealed class MysqldTracker(Timing timing)
                 Status = status;
                 Applier.Observe(status);
                 Applier.TrackFailure(status);
-                _commits.Observe(now, status.WaitingSessions > 0 ? status.UnderWay : GtidSet.Empty);
+                _commits.Observe(now, status);
                 _loginsWaitSince = status.LoginsWait ? _loginsWaitSince ?? now : null;
                 Pid = result.MysqldPid > 0 ? result.MysqldPid : Pid;
             }
@@ -387,7 +388,7 @@ internal sealed class MysqldTracker(Timing timing)
         (Role, RoleEpoch, Status, Pid, _probe, Access) = (MysqldRole.None, 0, null, 0, null, null);
         _markers.Clear();
         (_loginsWaitSince, _timedOutSince) = (null, null);
-        _commits.Observe(Instant.Zero, GtidSet.Empty);
+        _commits.Observe(Instant.Zero, null);
         (_eventsId, _eventsEpoch, _eventsHeldUntil) = (0, 0, Instant.Zero);
         (_firstValidProbe, _nextProbe) = (_nextId, Instant.Zero);
     }

@@ -62,6 +62,9 @@ public sealed record MysqldView
     public GtidSet LongUnderWay { get; init; } = GtidSet.Empty;
     public bool MarkerUnderWay { get; init; }
 
+    /// <summary>Commits waited at the last two status queries, and none was completed in between.</summary>
+    public bool CommitsStandStill { get; init; }
+
     /// <summary>
     /// The scheduled events are enabled, or are being enabled, for this epoch and this run of mysqld; or that failed a moment ago.
     /// </summary>

@@ -120,7 +120,9 @@ internal static class ServingPolicy
                     + " a new commit settles this"));
         }
 
-        if (status is { WaitingSessions: > 0, AttachedAckers: > 0 } && input.Rules.MarkForWaiters)
+        // Under load some commit always waits, and a marker would only delay the next one.
+        var mayLackAck = input.Mysqld.CommitsStandStill && status is { WaitingSessions: > 0, AttachedAckers: > 0 };
+        if (mayLackAck && input.Rules.MarkForWaiters)
         {
             // R12: MySQL never repeats an acknowledgement that was lost with its connection, but a later one completes the earlier commits
             // too.

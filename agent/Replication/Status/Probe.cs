@@ -16,6 +16,7 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
     private const int MaxHanging = 8;
     private readonly MysqlSession _session = new(access) { Blocks = true };
     private readonly ClockDifference _clocks = new();
+    private bool _hasChannel = true;
 
     public async Task<ProbeOutcome> RunAsync(CancellationToken cancellation)
     {
@@ -27,7 +28,7 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
         var started = Stopwatch.GetTimestamp();
         try
         {
-            var answers = await _session.UseAsync(connection => Task.FromResult(connection.QueryAll(Statements.Probe)), cancellation);
+            var answers = await _session.UseAsync(connection => Task.FromResult(Query(connection)), cancellation);
             return new ProbeOutcome.Answered(Read(answers), Stopwatch.GetElapsedTime(started));
         }
         catch (OperationCanceledException)
@@ -47,6 +48,19 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
+
+    private ImmutableArray<ImmutableArray<Row>> Query(DbConnection connection)
+    {
+        var fewer = _hasChannel ? [] : connection.QueryAll(Statements.ProbeWithoutChannel);
+        if (fewer is [var variables, var counters, { IsEmpty: true } received, var executed])
+        {
+            return [variables, counters, [], [], received, executed];
+        }
+
+        var answers = connection.QueryAll(Statements.Probe);
+        _hasChannel = !answers[2].IsEmpty;
+        return answers;
+    }
 
     private ServerStatus Read(ImmutableArray<ImmutableArray<Row>> answers)
     {

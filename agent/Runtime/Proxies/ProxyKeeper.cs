@@ -23,6 +23,7 @@ internal sealed class ProxyKeeper(
     // A build from changed sources may have the same version.
     private readonly string _build = $"{AgentRunner.Version} {File.GetLastWriteTimeUtc(LinuxProcess.OwnProgram()[^1]).Ticks}";
     private readonly List<ProcessName> _closing = [];
+    private (NodeProxyFile? Content, DateTime At) _written;
     private int _closings;
     private ProcessName _child = ProcessName.None;
     private Instant _nextStart = Instant.Zero;
@@ -58,8 +59,13 @@ internal sealed class ProxyKeeper(
             agent, settings.Wait, settings.MaxConnections, TokenText.OfProxies(certificate.Keys.First.ApiToken),
             certificate.Keys.AuthorityPem,
             shown);
-        SecretFile.CreateDirectory(Path.GetDirectoryName(path)!);
-        CertificateKeeper.Write(path, JsonSerializer.Serialize(file, NodeProxyJson.Default.NodeProxyFile));
+        if (_written != (file, File.GetLastWriteTimeUtc(path)))
+        {
+            SecretFile.CreateDirectory(Path.GetDirectoryName(path)!);
+            CertificateKeeper.Write(path, JsonSerializer.Serialize(file, NodeProxyJson.Default.NodeProxyFile));
+            _written = (file, File.GetLastWriteTimeUtc(path));
+        }
+
         ReleaseClosing();
         if (!hub.Reboots)
         {

@@ -38,8 +38,7 @@ internal sealed class UpgradeChecks(AgentOptions options, MysqldSetup setup, Bac
         }
     }
 
-    private static async Task PauseAsync(CancellationToken cancellation) =>
-        await Task.Delay(Every, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private static Task PauseAsync(CancellationToken cancellation) => Watching.PauseAsync(Every, cancellation);
 
     private UpgradeView? Asked() => loop.View?.Upgrade is { Phase: UpgradePhase.Checking } upgrade ? upgrade : null;
 

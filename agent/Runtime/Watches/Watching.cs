@@ -5,6 +5,9 @@ namespace MySqlHa.Runtime;
 /// <summary>Repeats checks beside the loop.</summary>
 internal static class Watching
 {
+    /// <summary>Agents that share a machine wake up at different moments.</summary>
+    private static readonly long Origin = Random.Shared.Next(1000);
+
     /// <summary>
     /// Repeats a check until cancelled. A failure, such as a disk error, is logged once for each new reason. The check continues, and the
     /// last known result stays valid.
@@ -37,7 +40,23 @@ internal static class Watching
                 }
             }
 
-            await Task.Delay(every, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await PauseAsync(every, cancellation);
         }
+    }
+
+    /// <summary>
+    /// Waits for about this time, or until cancelled. Pauses end at common moments, because a wake-up costs more than most checks, and
+    /// checks that run together share one view of the cluster.
+    /// </summary>
+    public static async Task PauseAsync(TimeSpan every, CancellationToken cancellation) =>
+        await Task.Delay(Aligned(every, Environment.TickCount64 - Origin), cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Rounds the end of a pause to a multiple of its length, or of a second if it is longer.</summary>
+    internal static TimeSpan Aligned(TimeSpan every, long nowMilliseconds)
+    {
+        var grid = Math.Clamp(every.TotalMilliseconds, 1, 1000);
+        var end = Math.Round((nowMilliseconds + every.TotalMilliseconds) / grid) * grid;
+        return TimeSpan.FromMilliseconds(Math.Max(0, end - nowMilliseconds));
     }
 }

@@ -13,6 +13,14 @@ public sealed class WatchingTests
 {
     private const long MiB = 1 << 20;
 
+    [Theory]
+    [InlineData(200, 1003, 197)]
+    [InlineData(200, 1199, 201)]
+    [InlineData(500, 1503, 497)]
+    [InlineData(5000, 1400, 4600)]
+    public void Pauses_end_at_common_moments(int every, long now, int expected) =>
+        Assert.Equal(TimeSpan.FromMilliseconds(expected), Watching.Aligned(TimeSpan.FromMilliseconds(every), now));
+
     [Fact]
     public async Task A_failed_check_is_logged_once_per_reason_and_checking_continues()
     {

@@ -32,6 +32,13 @@ public sealed class CheckRulesTests
         Assert.InRange(step * 1000 / clock.GetElapsedTime(begun), 0.02, 0.0203);
     }
 
+    [Theory]
+    [InlineData(0.01, 190)]
+    [InlineData(0.2, 40)]
+    [InlineData(CheckPace.Urgent, 0)]
+    public void Only_an_urgent_check_spends_saved_time_without_a_rest(double share, int milliseconds) =>
+        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), new CheckPace(share, new HandClock()).After(TimeSpan.FromMilliseconds(10)));
+
     [Fact]
     public void An_altered_table_is_followed_through_a_rename_and_many_become_all()
     {

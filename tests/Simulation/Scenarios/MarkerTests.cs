@@ -1,0 +1,28 @@
+using MySqlHa.Tests.Simulator;
+using Xunit;
+
+namespace MySqlHa.Tests.Simulation.Scenarios;
+
+/// <summary>R12: markers are for commits that stand still.</summary>
+public sealed class MarkerTests
+{
+    [Fact]
+    public void A_leader_writes_no_marker_while_commits_wait_and_complete()
+    {
+        var script = new Script(nodes: 3, seed: 1, mutation: null, verbose: false);
+        script.Found();
+        script.For(3);
+        var leader = script[0];
+        var before = leader.Mysqld.Executed.Count;
+        var end = leader.LocalNow + TimeSpan.FromSeconds(2);
+        var commits = 0;
+
+        for (; leader.LocalNow < end; commits++)
+        {
+            var commit = script.Write(leader);
+            script.Until("the commit is acknowledged", () => commit.Ok == true);
+        }
+
+        Assert.Equal(commits, leader.Mysqld.Executed.Count - before);
+    }
+}
