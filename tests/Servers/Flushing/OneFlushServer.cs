@@ -107,7 +107,11 @@ internal sealed class OneFlushServer : IAsyncDisposable
     /// <summary>InnoDB will lose all later changes. The binary log must not be rotated afterwards, because that syncs InnoDB.</summary>
     public async Task SyncForTheLastTimeAsync()
     {
-        await Node.AgentDoesAsync(RedoSync.SyncNow);
+        // FLUSH ENGINE LOGS would also store the GTIDs that InnoDB lacks after a real power loss.
+        const string Status = "FROM performance_schema.global_status WHERE VARIABLE_NAME =";
+        var written = await ReadAsync($"VARIABLE_VALUE {Status} 'Innodb_redo_log_current_lsn'");
+        await Eventually.HoldsAsync("InnoDB has synced its log", async () =>
+            await ReadAsync($"VARIABLE_VALUE >= {written} {Status} 'Innodb_redo_log_flushed_to_disk_lsn'") == "1");
         var pid = Node.Mysqld.Pid;
         _ = await new ProgramCall("kill", "-STOP", $"{pid}").RunAsync();
         await Eventually.HoldsAsync("all threads are stopped", () => Directory.GetDirectories($"/proc/{pid}/task").All(IsStopped));

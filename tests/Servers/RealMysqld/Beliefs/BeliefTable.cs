@@ -1,3 +1,5 @@
+using MySqlHa.Tests.Servers.Flushing;
+
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
 /// <summary>All assumptions of the simulated MySQL, and the tests that verify each on real servers.</summary>
