@@ -24,8 +24,8 @@ internal static partial class Delivered
             (await FioAsync($"--rw=rand{what}", "--bs=16k", "--direct=1", "--ioengine=libaio", "--iodepth=16"))
                 .GetProperty(what).GetProperty("iops").GetDouble();
 
-        var flush = (await FioAsync("--rw=write", "--bs=4k", "--fdatasync=1")).GetProperty("sync").GetProperty("lat_ns")
-            .GetProperty("percentile").GetProperty("50.000000").GetDouble() / 1e6;
+        var flush = (await FioAsync("--rw=write", "--overwrite=1", "--bs=4k", "--fdatasync=1")).GetProperty("sync")
+            .GetProperty("lat_ns").GetProperty("percentile").GetProperty("50.000000").GetDouble() / 1e6;
         double[] values = [flush, await PerSecondAsync("read"), await PerSecondAsync("write"), await RoundTripAsync(hosts)];
         return Columns.Zip(values, (of, value) => (Floor.Id, Kind, of, value));
     }
