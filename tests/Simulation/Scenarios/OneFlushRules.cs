@@ -2,10 +2,10 @@ using MySqlHa.Tests.Simulator;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>The rows of R24.</summary>
-internal static partial class RuleTable
+/// <summary>The rows of R24 in <see cref="RuleTable"/>.</summary>
+internal static class OneFlushRules
 {
-    private static RuleRow[] FlushRows =>
+    public static RuleRow[] Rows =>
     [
         new("R24", OneFlushScenarios.PowerLoss, "a server starts without a replay",
             new() { Effects = new EffectFaults { SkipsReplay = true } }, "RowsMatchLog"),
