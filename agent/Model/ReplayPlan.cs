@@ -24,6 +24,8 @@ public enum CommitKind
 /// <param name="Branch">The XA transaction that it prepares or ends; null: none.</param>
 public sealed record LoggedCommit(string Source, long Number, CommitKind Kind, string? Branch = null)
 {
+    public string File { get; init; } = "";
+
     /// <summary>Where it begins in its file, in bytes.</summary>
     public long Start { get; init; }
 }
@@ -36,13 +38,13 @@ public sealed record LoggedCommit(string Source, long Number, CommitKind Kind, s
 /// <param name="Branches">The last statement of each XA transaction, up to the anchor.</param>
 /// <param name="Hole">A transaction with rows before the anchor that InnoDB lacks, so that no replay is right; null: none.</param>
 public sealed record ReplayPlan(
-    IReadOnlyList<LoggedCommit> Replayed, IReadOnlyDictionary<string, CommitKind> Branches, LoggedCommit? Hole)
+    IReadOnlyList<LoggedCommit> Replayed, IReadOnlyDictionary<string, LoggedCommit> Branches, LoggedCommit? Hole)
 {
     /// <param name="inEngine">The gtid_executed of a server that was started without its binary log.</param>
     public static ReplayPlan For(IEnumerable<LoggedCommit> log, GtidSet inEngine)
     {
         var sinceAnchor = new List<LoggedCommit>();
-        var branches = new Dictionary<string, CommitKind>(StringComparer.OrdinalIgnoreCase);
+        var branches = new Dictionary<string, LoggedCommit>(StringComparer.OrdinalIgnoreCase);
         LoggedCommit? hole = null;
         foreach (var commit in log)
         {
@@ -56,7 +58,7 @@ public sealed record ReplayPlan(
             hole ??= sinceAnchor.Find(passed => passed.Kind == CommitKind.Rows);
             foreach (var statement in sinceAnchor.Append(commit).Where(passed => passed.Branch is not null))
             {
-                branches[statement.Branch!] = statement.Kind;
+                branches[statement.Branch!] = statement;
             }
 
             sinceAnchor.Clear();

@@ -235,6 +235,7 @@ public static partial class MysqldSettings
         super_read_only = OFF
         replica_parallel_workers = 1
         rpl_stop_replica_timeout = 60
+        max_allowed_packet = 1G
         innodb_strict_mode = OFF
         innodb_buffer_pool_load_at_startup = OFF
         innodb_buffer_pool_dump_at_shutdown = OFF

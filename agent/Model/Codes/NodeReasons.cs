@@ -80,6 +80,8 @@ internal static class NodeReasons
         new(["waiting-for-adoption"],
             "The data of one node is to be taken over, and that node is not ready",
             "The message has the reason"),
+        new(["log-replayed"], "The node ran with one flush, and restored its last commits from the binary log",
+            "Nothing, if the machine lost its power or the agent was killed"),
         new(["adopt-note"], "Something in the data that is taken over will not work as before",
             "The message names it, and the remedy"),
         new(["adopt-refused"], "The data cannot be taken over. It is unchanged",

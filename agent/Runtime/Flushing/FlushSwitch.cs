@@ -27,7 +27,13 @@ internal sealed class FlushSwitch(string dataDirectory, Func<ServerAccess> acces
         await _turn.WaitAsync();
         try
         {
-            return await SetInTurnAsync(Volatile.Read(ref _suspensions) > 0 ? Suspended : obstacle);
+            var isSuspended = Volatile.Read(ref _suspensions) > 0;
+            if (isSuspended && !MayBeInForce)
+            {
+                return new OneFlushState(InForce: false, Suspended); // a server that is being cloned does not answer
+            }
+
+            return await SetInTurnAsync(isSuspended ? Suspended : obstacle);
         }
         finally
         {

@@ -60,12 +60,12 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
 
         _log.CutTornEnd();
         await RemoveChannelAsync(server);
+        _ = (await ForeignKeys.LoadAsync(access, cancellation)).OrThrow();
         await SettleBranchesAsync(server, plan, inEngine);
         if (plan.Replayed.Count > 0)
         {
             var schemas = (await server.SchemasAsync(cancellation)).OrThrow();
             _ = SchemaFolders.RemoveUnowned(options.DataDirectory, schemas, options.Settings.Values);
-            _ = (await ForeignKeys.LoadAsync(access, cancellation)).OrThrow();
             await ApplyAsync(server, plan.Replayed);
             await RemoveChannelAsync(server);
         }
@@ -80,33 +80,42 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
         _log.RemoveRelayLogs();
     }
 
-    /// <summary>InnoDB stores the GTID of XA COMMIT and XA ROLLBACK before their effect.</summary>
+    /// <summary>
+    /// Makes exactly those XA transactions prepared that the log has so at the anchor. Their GTIDs do not tell: InnoDB can have one without
+    /// its effect. A transaction that is prepared again held its locks until the anchor, so no commit in between depends on its rows.
+    /// </summary>
     private async Task SettleBranchesAsync(ReplayServer server, ReplayPlan plan, GtidSet inEngine)
     {
         var prepared = (await server.PreparedAsync(cancellation)).OrThrow().ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var (branch, last) in plan.Branches)
+        var last = plan.Branches.Values.Concat(_log.EarlierXaStatements()).DistinctBy(statement => statement.Branch).ToList();
+        var unfinished = last.Where(end => end.Kind != CommitKind.XaPrepare && prepared.Contains(end.Branch!));
+        var lost = last.Where(prepare => prepare.Kind == CommitKind.XaPrepare && !prepared.Contains(prepare.Branch!));
+        foreach (var statement in unfinished.Select(end => EndAgain(end, inEngine)).Concat(lost.SelectMany(ReplayLog.PrepareAgain)))
         {
-            var isPrepared = prepared.Contains(branch);
-            if (last == CommitKind.XaPrepare && !isPrepared)
+            var outcome = await server.DoAsync(statement, cancellation);
+            if (outcome is Outcome<Nothing>.Failed failed)
             {
-                throw ReplayLog.Failed($"InnoDB lacks the prepared XA transaction {branch}");
+                throw Stopped(failed.ErrorNumber, "in an XA transaction");
             }
 
-            if (last != CommitKind.XaPrepare && isPrepared)
-            {
-                var end = new XaEnd("", 0, last == CommitKind.XaCommit, branch);
-                _ = (await server.DoAsync(end.ToStatement(), cancellation)).OrThrow();
-            }
+            _ = outcome.OrThrow();
         }
+    }
 
-        prepared.ExceptWith(plan.Branches.Keys);
-        foreach (var end in _log.EarlierEnds(prepared))
-        {
-            var statement = inEngine.Contains(end.Source, end.Number)
-                ? end.ToStatement()
-                : Statements.WithGtid($"{end.Source}:{end.Number}", end.ToStatement());
-            _ = (await server.DoAsync(statement, cancellation)).OrThrow();
-        }
+    /// <summary>The head of the next log lacks the GTID of an end that a rotation has overtaken, so InnoDB needs it.</summary>
+    private static string EndAgain(LoggedCommit end, GtidSet inEngine)
+    {
+        var statement = new XaEnd(end.Source, end.Number, end.Kind == CommitKind.XaCommit, end.Branch!).ToStatement();
+        return inEngine.Contains(end.Source, end.Number) ? statement : Statements.WithGtid($"{end.Source}:{end.Number}", statement);
+    }
+
+    /// <summary>Leaves out MySQL's message, which may quote a row.</summary>
+    private Exception Stopped(long error, string where)
+    {
+        var why = $"MySQL stopped with error {error} {where}";
+        return PassingErrors.Contains(error)
+            ? new InvalidOperationException($"the replay of the binary log will be repeated: {why}; see {options.ErrorLog}")
+            : ReplayLog.Failed(why);
     }
 
     private async Task ApplyAsync(ReplayServer server, IReadOnlyList<LoggedCommit> commits)
@@ -130,11 +139,7 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
 
             if (!state.Runs || unchanged.Elapsed > WithoutProgress)
             {
-                // MySQL's message may quote a row.
-                var why = $"MySQL stopped with error {state.ErrorNumber} before {awaited.Minus(state.Executed)}";
-                throw PassingErrors.Contains(state.ErrorNumber)
-                    ? new InvalidOperationException($"the replay of the binary log will be repeated: {why}; see {options.ErrorLog}")
-                    : ReplayLog.Failed(why);
+                throw Stopped(state.ErrorNumber, $"before {awaited.Minus(state.Executed)}");
             }
         }
     }

@@ -83,20 +83,10 @@ public sealed class ErrantLog(string dataDirectory)
     public static IReadOnlySet<string> Prepared(
         string dataDirectory, IReadOnlySet<string> branches, int enough, CancellationToken cancellation)
     {
-        var last = LastStatements(
-            BinlogArchive.LogFiles(dataDirectory, "binlog"), branches,
-            found => found.Count(end => end is null) >= enough || cancellation.IsCancellationRequested);
-        return last.Where(b => b.Value is null).Select(b => b.Key).ToHashSet();
-    }
-
-    /// <summary>For each of these XA transactions that the logs have: its last end, or null if it was prepared after that.</summary>
-    /// <param name="isEnough">Ends the search, which begins with the newest log.</param>
-    internal static Dictionary<string, XaEnd?> LastStatements(
-        IEnumerable<string> logs, IReadOnlySet<string> branches, Func<ICollection<XaEnd?>, bool> isEnough)
-    {
         const string Prepares = "XA END ";
-        var last = new Dictionary<string, XaEnd?>();
-        foreach (var path in logs.Reverse().TakeWhile(_ => !isEnough(last.Values)))
+        var isOpen = new Dictionary<string, bool>();
+        foreach (var path in BinlogArchive.LogFiles(dataDirectory, "binlog").Reverse()
+            .TakeWhile(_ => isOpen.Count(b => b.Value) < enough && !cancellation.IsCancellationRequested))
         {
             using var log = BinlogReader.Open(path);
             if (log is null)
@@ -104,24 +94,21 @@ public sealed class ErrantLog(string dataDirectory)
                 break; // this log may end transactions that older logs prepared
             }
 
-            var inFile = new Dictionary<string, XaEnd?>();
-            var gtid = (Source: "", Number: 0L);
+            var inFile = new Dictionary<string, bool>();
             while (log.Next())
             {
-                gtid = BinlogGtids.Read(log) ?? gtid;
                 var text = log.Type == BinlogEvent.Query ? BinlogQuery.Read(log.Body(BinlogQuery.LongestHead))?.Text ?? "" : "";
                 var prepares = text.StartsWith(Prepares, StringComparison.Ordinal);
-                var end = XaEnd.Read(gtid.Source, gtid.Number, text);
-                if ((prepares ? text[Prepares.Length..] : end?.Branch) is { } branch && branches.Contains(branch))
+                if ((prepares ? text[Prepares.Length..] : XaEnd.Read("", 0, text)?.Branch) is { } branch && branches.Contains(branch))
                 {
-                    inFile[branch] = end;
+                    inFile[branch] = prepares;
                 }
             }
 
-            last = last.UnionBy(inFile, b => b.Key).ToDictionary(); // a later log counts
+            isOpen = isOpen.UnionBy(inFile, b => b.Key).ToDictionary(); // a later log counts
         }
 
-        return last;
+        return isOpen.Where(b => b.Value).Select(b => b.Key).ToHashSet();
     }
 
     /// <summary>Returns where the last whole transaction ends.</summary>

@@ -6,18 +6,23 @@ namespace MySqlHa.Supervision;
 
 /// <summary>
 /// R24: the last binary log of a server that ran with one flush. MySQL syncs the redo log before it begins a new file, so InnoDB has all
-/// earlier ones, except for <see cref="EarlierEnds"/>. A log that cannot be read throws
+/// earlier ones, except for <see cref="EarlierXaStatements"/>. A log that cannot be read throws
 /// <see cref="SupervisionException"/> with <see cref="SupervisionError.ReplayFailed"/>.
 /// </summary>
-public sealed class ReplayLog(string dataDirectory)
+/// <param name="path">Another log than the last one.</param>
+public sealed class ReplayLog(string dataDirectory, string? path = null)
 {
     public const string Channel = "replay";
 
     private const string RelayName = $"relay-{Channel}";
     private const string XaStart = "XA START ";
     private const int LongestDefinition = 64 << 20;
+    private const int RowFlagsAt = 6;
 
-    private readonly string _path = BinlogPurge.LastListed(dataDirectory) ?? throw Failed("the last binary log is missing");
+    /// <summary>Small logs may have been rotated within one commit, so whole logs are searched until they have this size.</summary>
+    private const int SearchedBytes = 1 << 20;
+
+    private readonly string _path = path ?? BinlogPurge.LastListed(dataDirectory) ?? throw Failed("the last binary log is missing");
     private long _formatEnd;
     private long _lastEnd;
     private bool _isTorn;
@@ -54,7 +59,7 @@ public sealed class ReplayLog(string dataDirectory)
             if (ends || (last.IsUnclear && !IsFollowedByRows(log)))
             {
                 (last.Open, _lastEnd) = (null, log.End);
-                yield return new LoggedCommit(source, number, content.Kind, content.Branch) { Start = content.Start };
+                yield return new LoggedCommit(source, number, content.Kind, content.Branch) { File = _path, Start = content.Start };
             }
         }
 
@@ -67,12 +72,59 @@ public sealed class ReplayLog(string dataDirectory)
     }
 
     /// <summary>
-    /// The ends of these XA transactions in earlier logs. A rotation does not wait for such ends, so its sync may lack them.
+    /// The XA statements of the logs right before this one, newest first. A rotation does not wait for XA COMMIT and XA ROLLBACK, so
+    /// its sync may lack them. A log that is encrypted or has no checksums was written with two flushes, and ends the search.
     /// </summary>
-    public IEnumerable<XaEnd> EarlierEnds(IReadOnlySet<string> branches)
+    public IEnumerable<LoggedCommit> EarlierXaStatements()
     {
-        var earlier = BinlogArchive.LogFiles(dataDirectory, "binlog").TakeWhile(path => path != _path);
-        return ErrantLog.LastStatements(earlier, branches, found => found.Count == branches.Count).Values.OfType<XaEnd>();
+        var searched = 0L;
+        var earlier = BinlogArchive.LogFiles(dataDirectory, "binlog").TakeWhile(log => Path.GetFileName(log) != Path.GetFileName(_path));
+        foreach (var log in earlier.Reverse().TakeWhile(log => searched < SearchedBytes && HasChecksums(log)))
+        {
+            searched += new FileInfo(log).Length;
+            foreach (var statement in new ReplayLog(dataDirectory, log).Read().Where(commit => commit.Branch is not null).Reverse())
+            {
+                yield return statement;
+            }
+        }
+    }
+
+    /// <summary>The statements with which a session prepares a logged XA transaction. An applier would skip it for its GTID.</summary>
+    public static IEnumerable<string> PrepareAgain(LoggedCommit prepared)
+    {
+        using var log = BinlogReader.Open(prepared.File)!;
+        using var events = new MemoryStream();
+        _ = log.Next();
+        log.CopyTo(events, 0, long.MaxValue);
+        yield return Take();
+        yield return "SET SESSION gtid_next = 'AUTOMATIC'";
+        yield return "SET SESSION xa_detach_on_prepare = ON, transaction_isolation = 'READ-COMMITTED'";
+        yield return XaStart + prepared.Branch;
+
+        log.ResumeAt(prepared.Start);
+        while (log.Next() && log.Type != BinlogEvent.XaPrepare)
+        {
+            var hasRows = log.Type is (>= BinlogEvent.WriteRows and <= BinlogEvent.DeleteRows) or BinlogEvent.PartialUpdateRows;
+            if (hasRows || log.Type == BinlogEvent.TableMap)
+            {
+                log.CopyTo(events, 0, long.MaxValue);
+            }
+
+            var endsStatement = hasRows && (log.Body(RowFlagsAt + 1)[RowFlagsAt] & 1) != 0;
+            if (endsStatement)
+            {
+                yield return Take();
+            }
+        }
+
+        yield return $"XA END {prepared.Branch}; XA PREPARE {prepared.Branch}";
+
+        string Take()
+        {
+            var statement = $"BINLOG '{Convert.ToBase64String(events.ToArray())}'";
+            events.SetLength(0);
+            return statement;
+        }
     }
 
     /// <summary>Removes half a transaction at the end, so that the next start counts no more than was replayed.</summary>
@@ -124,6 +176,12 @@ public sealed class ReplayLog(string dataDirectory)
     /// <summary>MySQL logs CREATE TABLE … SELECT with this ending.</summary>
     private static bool IsFollowedByRows(BinlogReader log) =>
         log.Body(LongestDefinition).AsSpan(..^sizeof(uint)).EndsWith(" START TRANSACTION"u8);
+
+    private static bool HasChecksums(string file)
+    {
+        using var log = BinlogReader.Open(file);
+        return log is not null && log.Next() && log.HasChecksums();
+    }
 
     private void ReadHead(BinlogReader log)
     {

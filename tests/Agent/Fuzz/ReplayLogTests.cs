@@ -108,7 +108,7 @@ public sealed class ReplayLogTests : IDisposable
 
     private void Expect(LogWriter written, string source, long number, CommitKind kind)
     {
-        _commits.Add(new LoggedCommit(source, number, kind) { Start = _ends[^1] });
+        _commits.Add(new LoggedCommit(source, number, kind) { File = LogFile, Start = _ends[^1] });
         _ends.Add(written.Length);
     }
 

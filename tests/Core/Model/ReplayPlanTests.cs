@@ -17,7 +17,7 @@ public sealed class ReplayPlanTests
         Assert.Equal(log.Skip(kept.FindLastIndex(IsOrdered) + 1), plan.Replayed);
         var branches = kept.Where(c => c.Branch is not null).GroupBy(c => c.Branch!).ToList();
         Assert.Equal(branches.Count, plan.Branches.Count);
-        Assert.All(branches, statements => Assert.Equal(statements.Last().Kind, plan.Branches[statements.Key]));
+        Assert.All(branches, statements => Assert.Equal(statements.Last(), plan.Branches[statements.Key]));
     });
 
     [Fact]

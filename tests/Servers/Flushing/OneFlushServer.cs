@@ -68,7 +68,7 @@ internal sealed class OneFlushServer : IAsyncDisposable
     }
 
     /// <summary>Runs statements in one session with all rights, and returns the GTIDs that they got.</summary>
-    public async Task<GtidSet> RunAsync(params string[] statements)
+    public async Task<GtidSet> RunAsync(params IEnumerable<string> statements)
     {
         var before = await ExecutedAsync();
         await using var connection = await OpenAsync(Node.Options.Socket);
@@ -112,10 +112,25 @@ internal sealed class OneFlushServer : IAsyncDisposable
         var written = await ReadAsync($"VARIABLE_VALUE {Status} 'Innodb_redo_log_current_lsn'");
         await Eventually.HoldsAsync("InnoDB has synced its log", async () =>
             await ReadAsync($"VARIABLE_VALUE >= {written} {Status} 'Innodb_redo_log_flushed_to_disk_lsn'") == "1");
+        await CopyAsync();
+    }
+
+    /// <summary>Whether the log is still that of the copy, as after a real power loss.</summary>
+    public bool CopyHasLastLog => Path.GetFileName(BinlogPurge.LastListed(Synced)) == Path.GetFileName(LastLog);
+
+    /// <summary>InnoDB will lose all that it has not written yet, even in the middle of a commit.</summary>
+    public async Task CopyAsync(Action? whileStopped = null)
+    {
+        if (Directory.Exists(Synced))
+        {
+            Directory.Delete(Synced, recursive: true);
+        }
+
         var pid = Node.Mysqld.Pid;
         _ = await new ProgramCall("kill", "-STOP", $"{pid}").RunAsync();
         await Eventually.HoldsAsync("all threads are stopped", () => Directory.GetDirectories($"/proc/{pid}/task").All(IsStopped));
         _ = await new ProgramCall("cp", "-a", "--reflink=auto", Data, Synced).RunAsync();
+        whileStopped?.Invoke();
         _ = await new ProgramCall("kill", "-CONT", $"{pid}").RunAsync();
 
         static bool IsStopped(string thread) => LinuxProcess.Text($"{thread}/status").Contains("State:\tT", StringComparison.Ordinal);
@@ -124,7 +139,11 @@ internal sealed class OneFlushServer : IAsyncDisposable
     public async Task LosePowerAsync()
     {
         await KillWithAgentAsync();
-        File.Copy(LastLog, Path.Combine(Synced, Path.GetFileName(LastLog)), overwrite: true);
+        foreach (var log in Directory.GetFiles(Data, "binlog.*"))
+        {
+            File.Copy(log, Path.Combine(Synced, Path.GetFileName(log)), overwrite: true);
+        }
+
         Directory.Delete(Data, recursive: true);
         Directory.Move(Synced, Data);
     }

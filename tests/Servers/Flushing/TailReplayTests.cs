@@ -100,6 +100,32 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         IEnumerable<string> Ends(string end, string name) => works.Select((_, i) => $"XA {end} '{name}{i}'");
     }
 
+    /// <summary>InnoDB learns that XA PREPARE is logged only after the later commits of its group. Otherwise it is undone.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task An_XA_PREPARE_that_InnoDB_lost_before_the_anchor_is_prepared_again(bool isCommitted)
+    {
+        await using var server = await OneFlushServer.StartAsync(template);
+        _ = await server.RunAsync(Insert(1));
+        await server.Node.LeadAsync(acknowledgements: 1);
+        var prepare = server.RunAsync(Prepare("late", $"UPDATE shop.t SET id = 2; {Insert(3)}"));
+        _ = await server.Node.UntilAsync("a commit waits", status => status.SemiSync.WaitSessions == 1, seconds: 30);
+        await server.SyncForTheLastTimeAsync();
+        await server.Node.AgentDoesAsync("SET GLOBAL rpl_semi_sync_source_enabled = OFF");
+        _ = await prepare;
+        _ = await server.RunAsync("FLUSH BINARY LOGS", isCommitted ? "XA COMMIT 'late'" : "DO 1");
+        var expected = await server.DescribeAsync();
+        await server.LosePowerAsync();
+
+        Assert.NotNull(await server.RecoverAndStartAsync());
+        Assert.Equal(expected, await server.DescribeAsync());
+        await server.Node.LeadAsync(acknowledgements: 0);
+        _ = await server.RunAsync(isCommitted ? "DO 1" : "XA COMMIT 'late'");
+        Assert.Equal("2,3", await server.ReadAsync(Ids));
+    }
+
     /// <summary>If a rotation overtakes a commit, InnoDB can lack a transaction that is not in the last log.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
@@ -125,6 +151,59 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         {
             await server.Node.AgentDoesAsync("FLUSH BINARY LOGS");
             await server.SyncForTheLastTimeAsync();
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Concurrent_XA_transactions_and_rotations_survive_a_power_loss_at_any_moment()
+    {
+        var random = new Random(Scale.Seed);
+        var lastId = 0;
+        await using var server = await OneFlushServer.StartAsync(template);
+        _ = await server.RunAsync(
+            "CREATE TABLE shop.chained (id INT PRIMARY KEY, n INT)", "INSERT shop.chained VALUES (0, 1), (1, 1), (2, 1), (3, 1)");
+        for (var cut = 0; cut < (Scale.Number("TEST_CUTS") ?? Scale.Of(nightly: 12, soak: 200));)
+        {
+            _ = await server.RunAsync("SET GLOBAL max_binlog_size = 16384");
+            using var stop = new CancellationTokenSource();
+            var before = lastId;
+            var writers = Enumerable.Range(0, 4).Select(n => server.RunAsync(Work(n, new Random(random.Next()), stop.Token))).ToList();
+            await Eventually.HoldsAsync("the writers work", () => lastId > before + 40);
+            await server.CopyAsync(stop.Cancel);
+            _ = await Task.WhenAll(writers);
+            if (!server.CopyHasLastLog)
+            {
+                continue;
+            }
+
+            var expected = await server.DescribeAsync();
+            await server.LosePowerAsync();
+            if (++cut % 2 == 0)
+            {
+                _ = await server.InEngineAsync();
+            }
+
+            Assert.NotNull(await server.RecoverAndStartAsync());
+            Assert.Equal(expected, await server.DescribeAsync());
+            await server.Node.LeadAsync(acknowledgements: 0);
+            await RequireSwitchedOnAsync(server);
+        }
+
+        IEnumerable<string> Work(int writer, Random own, CancellationToken stop)
+        {
+            while (!stop.IsCancellationRequested)
+            {
+                var id = Interlocked.Increment(ref lastId);
+                var work = $"UPDATE shop.chained SET n = (n * 31 + {id}) % 1000003 WHERE id = {writer}; {Insert(id)}";
+                yield return own.Next(4) switch
+                {
+                    0 => Insert(id),
+                    1 => $"XA START 'x{id}'; {work}; XA END 'x{id}'; XA COMMIT 'x{id}' ONE PHASE",
+                    2 => $"{Prepare($"x{id}", work)}; XA ROLLBACK 'x{id}'",
+                    _ => $"{Prepare($"x{id}", work)}; XA COMMIT 'x{id}'",
+                };
+            }
         }
     }
 

@@ -92,9 +92,9 @@ internal sealed class SimFlushSwitch(World world, SimNode node)
             world.Checkers.Fail("RowsMatchLog", $"n{node.Number} refuses the replay because of {hole.Source}:{hole.Number}");
         }
 
-        foreach (var (branch, end) in plan.Branches.Where(b => b.Value != CommitKind.XaPrepare && !Faults.LeavesXaEndsUnfinished))
+        foreach (var (branch, end) in plan.Branches.Where(b => b.Value.Kind != CommitKind.XaPrepare && !Faults.LeavesXaEndsUnfinished))
         {
-            Engine.Finish(branch, end);
+            Engine.Finish(branch, end.Kind);
         }
 
         bool IsStored(LoggedCommit commit) => inEngine.Contains(commit.Source, commit.Number);
