@@ -31,7 +31,7 @@ public sealed record LoggedCommit(string Source, long Number, CommitKind Kind, s
 }
 
 /// <summary>
-/// R24: what InnoDB lacks of the last binary log after a power loss with one flush. The anchor is the last transaction that InnoDB commits
+/// R24: what InnoDB lacks of the binary log after a power loss with one flush. The anchor is the last transaction that InnoDB commits
 /// in order and has. Everything after it is replayed, and nothing before it.
 /// </summary>
 /// <param name="Replayed">The transactions after the anchor.</param>

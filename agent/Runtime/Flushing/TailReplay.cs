@@ -22,8 +22,6 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
     /// <summary>A stall, an interruption, a lack of disk space or memory, or a lock of a transaction that is being rolled back.</summary>
     private static readonly long[] PassingErrors = [0, 3, 1021, 1037, 1041, 1053, 1114, 1135, 1205, 1213, 1317];
 
-    private readonly ReplayLog _log = new(options.DataDirectory);
-
     /// <summary>
     /// Returns the number of replayed transactions. Throws <see cref="SupervisionException"/> with
     /// <see cref="SupervisionError.ReplayFailed"/> if another attempt would fail too.
@@ -52,42 +50,43 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
     {
         await using var server = new ReplayServer(access, ReplayLog.Channel);
         var inEngine = (await server.ExecutedAsync(cancellation)).OrThrow();
-        var plan = ReplayPlan.For(_log.Read(), inEngine);
+        var logs = ReplayLog.Needed(options.DataDirectory, inEngine);
+        var plan = ReplayPlan.For(logs.SelectMany(log => log.Read()), inEngine);
         if (plan.Hole is { } hole)
         {
             throw ReplayLog.Failed($"InnoDB lacks {hole.Source}:{hole.Number}, but has later transactions");
         }
 
-        _log.CutTornEnd();
-        await RemoveChannelAsync(server);
+        logs[^1].CutTornEnd();
+        await RemoveChannelAsync(server, logs[0]);
         _ = (await ForeignKeys.LoadAsync(access, cancellation)).OrThrow();
-        await SettleBranchesAsync(server, plan, inEngine);
-        if (plan.Replayed.Count > 0)
+        await SettleBranchesAsync(server, plan.Branches.Values.Concat(logs[0].EarlierXaStatements()), inEngine);
+        var schemas = (await server.SchemasAsync(cancellation)).OrThrow();
+        _ = SchemaFolders.RemoveUnowned(options.DataDirectory, schemas, options.Settings.Values);
+        foreach (var log in logs.Where(log => plan.Replayed.Any(log.Holds)))
         {
-            var schemas = (await server.SchemasAsync(cancellation)).OrThrow();
-            _ = SchemaFolders.RemoveUnowned(options.DataDirectory, schemas, options.Settings.Values);
-            await ApplyAsync(server, plan.Replayed);
-            await RemoveChannelAsync(server);
+            await ApplyAsync(server, log, [.. plan.Replayed.Where(log.Holds)]);
+            await RemoveChannelAsync(server, log);
         }
 
         _ = (await server.DoAsync($"{RedoSync.SyncNow}; {DropUser}", cancellation)).OrThrow();
         return plan.Replayed.Count;
     }
 
-    private async Task RemoveChannelAsync(ReplayServer server)
+    private async Task RemoveChannelAsync(ReplayServer server, ReplayLog log)
     {
         _ = (await server.ForgetSourceAsync(cancellation)).OrThrow();
-        _log.RemoveRelayLogs();
+        log.RemoveRelayLogs();
     }
 
     /// <summary>
     /// Makes exactly those XA transactions prepared that the log has so at the anchor. Their GTIDs do not tell: InnoDB can have one without
     /// its effect. A transaction that is prepared again held its locks until the anchor, so no commit in between depends on its rows.
     /// </summary>
-    private async Task SettleBranchesAsync(ReplayServer server, ReplayPlan plan, GtidSet inEngine)
+    private async Task SettleBranchesAsync(ReplayServer server, IEnumerable<LoggedCommit> newestFirst, GtidSet inEngine)
     {
         var prepared = (await server.PreparedAsync(cancellation)).OrThrow().ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var last = plan.Branches.Values.Concat(_log.EarlierXaStatements()).DistinctBy(statement => statement.Branch).ToList();
+        var last = newestFirst.DistinctBy(statement => statement.Branch).ToList();
         var unfinished = last.Where(end => end.Kind != CommitKind.XaPrepare && prepared.Contains(end.Branch!));
         var lost = last.Where(prepare => prepare.Kind == CommitKind.XaPrepare && !prepared.Contains(prepare.Branch!));
         foreach (var statement in unfinished.Select(end => EndAgain(end, inEngine)).Concat(lost.SelectMany(ReplayLog.PrepareAgain)))
@@ -118,10 +117,10 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
             : ReplayLog.Failed(why);
     }
 
-    private async Task ApplyAsync(ReplayServer server, IReadOnlyList<LoggedCommit> commits)
+    private async Task ApplyAsync(ReplayServer server, ReplayLog log, IReadOnlyList<LoggedCommit> commits)
     {
         var awaited = commits.Aggregate(GtidSet.Empty, (set, commit) => set.Union(GtidSet.Of(commit.Source, commit.Number)));
-        _ = (await server.BeginAsync(_log.WriteRelayLog(commits[0]), cancellation)).OrThrow();
+        _ = (await server.BeginAsync(log.WriteRelayLog(commits[0]), cancellation)).OrThrow();
         var (work, unchanged) = ("", Stopwatch.StartNew());
         while (true)
         {

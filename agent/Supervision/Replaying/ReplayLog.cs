@@ -5,9 +5,8 @@ using MySqlHa.Storage;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// R24: the last binary log of a server that ran with one flush. MySQL syncs the redo log before it begins a new file, so InnoDB has all
-/// earlier ones, except for <see cref="EarlierXaStatements"/>. A log that cannot be read throws
-/// <see cref="SupervisionException"/> with <see cref="SupervisionError.ReplayFailed"/>.
+/// R24: a binary log of a server that ran with one flush. A log that cannot be read throws <see cref="SupervisionException"/> with
+/// <see cref="SupervisionError.ReplayFailed"/>.
 /// </summary>
 /// <param name="path">Another log than the last one.</param>
 public sealed class ReplayLog(string dataDirectory, string? path = null)
@@ -26,6 +25,29 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
     private long _formatEnd;
     private long _lastEnd;
     private bool _isTorn;
+
+    /// <summary>
+    /// The logs of which InnoDB may lack transactions, oldest first. MySQL begins a new file without syncing the redo log, so the last one
+    /// is not enough.
+    /// </summary>
+    public static List<ReplayLog> Needed(string dataDirectory, GtidSet inEngine)
+    {
+        var last = new ReplayLog(dataDirectory);
+        var logs = new List<ReplayLog>();
+        foreach (var log in last.Earlier().Prepend(last))
+        {
+            logs.Insert(0, log);
+            var before = BinlogFile.ReadBefore(log._path) ?? throw log.Damaged(0);
+            if (inEngine.Contains(before))
+            {
+                return logs;
+            }
+        }
+
+        throw Failed($"InnoDB lacks transactions from before {Path.GetFileName(logs[0]._path)}, the oldest log");
+    }
+
+    public bool Holds(LoggedCommit commit) => commit.File == _path;
 
     /// <summary>Reads the complete transactions. The other methods need all of them to be read.</summary>
     public IEnumerable<LoggedCommit> Read()
@@ -73,16 +95,15 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
 
     /// <summary>
     /// The XA statements of the logs right before this one, newest first. A rotation does not wait for XA COMMIT and XA ROLLBACK, so
-    /// its sync may lack them. A log that is encrypted or has no checksums was written with two flushes, and ends the search.
+    /// the next head lacks them. A log that is encrypted or has no checksums was written with two flushes, and is left out.
     /// </summary>
     public IEnumerable<LoggedCommit> EarlierXaStatements()
     {
         var searched = 0L;
-        var earlier = BinlogArchive.LogFiles(dataDirectory, "binlog").TakeWhile(log => Path.GetFileName(log) != Path.GetFileName(_path));
-        foreach (var log in earlier.Reverse().TakeWhile(log => searched < SearchedBytes && HasChecksums(log)))
+        foreach (var log in Earlier().TakeWhile(log => searched < SearchedBytes && HasChecksums(log._path)))
         {
-            searched += new FileInfo(log).Length;
-            foreach (var statement in new ReplayLog(dataDirectory, log).Read().Where(commit => commit.Branch is not null).Reverse())
+            searched += new FileInfo(log._path).Length;
+            foreach (var statement in log.Read().Where(commit => commit.Branch is not null).Reverse())
             {
                 yield return statement;
             }
@@ -182,6 +203,12 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
         using var log = BinlogReader.Open(file);
         return log is not null && log.Next() && log.HasChecksums();
     }
+
+    /// <summary>Newest first.</summary>
+    private IEnumerable<ReplayLog> Earlier() => BinlogArchive.LogFiles(dataDirectory, "binlog")
+        .TakeWhile(file => Path.GetFileName(file) != Path.GetFileName(_path))
+        .Reverse()
+        .Select(file => new ReplayLog(dataDirectory, file));
 
     private void ReadHead(BinlogReader log)
     {

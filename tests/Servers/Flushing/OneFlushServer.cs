@@ -104,7 +104,7 @@ internal sealed class OneFlushServer : IAsyncDisposable
         return string.Join('\n', lines.Order(StringComparer.Ordinal));
     }
 
-    /// <summary>InnoDB will lose all later changes. The binary log must not be rotated afterwards, because that syncs InnoDB.</summary>
+    /// <summary>InnoDB will lose all later changes.</summary>
     public async Task SyncForTheLastTimeAsync()
     {
         // FLUSH ENGINE LOGS would also store the GTIDs that InnoDB lacks after a real power loss.
@@ -115,17 +115,9 @@ internal sealed class OneFlushServer : IAsyncDisposable
         await CopyAsync();
     }
 
-    /// <summary>Whether the log is still that of the copy, as after a real power loss.</summary>
-    public bool CopyHasLastLog => Path.GetFileName(BinlogPurge.LastListed(Synced)) == Path.GetFileName(LastLog);
-
     /// <summary>InnoDB will lose all that it has not written yet, even in the middle of a commit.</summary>
     public async Task CopyAsync(Action? whileStopped = null)
     {
-        if (Directory.Exists(Synced))
-        {
-            Directory.Delete(Synced, recursive: true);
-        }
-
         var pid = Node.Mysqld.Pid;
         _ = await new ProgramCall("kill", "-STOP", $"{pid}").RunAsync();
         await Eventually.HoldsAsync("all threads are stopped", () => Directory.GetDirectories($"/proc/{pid}/task").All(IsStopped));

@@ -11,6 +11,7 @@ namespace MySqlHa.Tests.Servers.Flushing;
 /// <summary>R24: after a power loss with one flush, a server has the same data as before, or does not start.</summary>
 public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
+    private const string Rotation = "FLUSH BINARY LOGS";
     private const string Ids = "GROUP_CONCAT(id ORDER BY id) FROM shop.t";
 
     [Fact]
@@ -20,7 +21,8 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         await using var server = await OneFlushServer.StartAsync(template);
         _ = await server.RunAsync(OfEachKind("shop_synced"));
         await server.SyncForTheLastTimeAsync();
-        var lost = await server.RunAsync(["DELETE FROM shop_synced.parent WHERE id = 2", .. OfEachKind("shop_lost")]);
+        var lost = await server.RunAsync(
+            ["DELETE FROM shop_synced.parent WHERE id = 2", Rotation, Insert(98), Rotation, Rotation, .. OfEachKind("shop_lost")]);
         var expected = await server.DescribeAsync();
         _ = await server.RunAsync(Insert(99));
         await server.LosePowerAsync();
@@ -163,23 +165,18 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         await using var server = await OneFlushServer.StartAsync(template);
         _ = await server.RunAsync(
             "CREATE TABLE shop.chained (id INT PRIMARY KEY, n INT)", "INSERT shop.chained VALUES (0, 1), (1, 1), (2, 1), (3, 1)");
-        for (var cut = 0; cut < (Scale.Number("TEST_CUTS") ?? Scale.Of(nightly: 12, soak: 200));)
+        for (var cut = 0; cut < (Scale.Number("TEST_CUTS") ?? Scale.Of(nightly: 12, soak: 200)); cut++)
         {
-            _ = await server.RunAsync("SET GLOBAL max_binlog_size = 16384");
+            _ = await server.RunAsync("SET GLOBAL max_binlog_size = 4096");
             using var stop = new CancellationTokenSource();
             var before = lastId;
             var writers = Enumerable.Range(0, 4).Select(n => server.RunAsync(Work(n, new Random(random.Next()), stop.Token))).ToList();
             await Eventually.HoldsAsync("the writers work", () => lastId > before + 40);
             await server.CopyAsync(stop.Cancel);
             _ = await Task.WhenAll(writers);
-            if (!server.CopyHasLastLog)
-            {
-                continue;
-            }
-
             var expected = await server.DescribeAsync();
             await server.LosePowerAsync();
-            if (++cut % 2 == 0)
+            if (cut % 2 == 1)
             {
                 _ = await server.InEngineAsync();
             }
@@ -258,6 +255,20 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         Assert.Equal("1", await server.ReadAsync(Ids));
         await server.KillWithAgentAsync();
         await RequireFailedReplayAsync(server, "auto.cnf");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_replay_fails_if_a_log_that_it_needs_is_purged()
+    {
+        await using var server = await OneFlushServer.StartAsync(template);
+        await server.SyncForTheLastTimeAsync();
+        _ = await server.RunAsync(Insert(1), Rotation, Insert(2));
+        var executed = await server.ExecutedAsync();
+        await server.LosePowerAsync();
+        _ = BinlogPurge.Run(server.Data, executed);
+
+        await RequireFailedReplayAsync(server, "the oldest log");
     }
 
     [Fact]
