@@ -27,7 +27,7 @@ public sealed partial class EventCodesTests
             "agent/Replication/Accounts/AccountKeeper.cs", "agent/Runtime/Effects/DataEffects.cs", "agent/Runtime/Upkeep/EngineUpkeep.cs",
             "agent/Backups/Keeping/BaseCopying.cs", "agent/Backups/Keeping/BackupProving.cs", "agent/Replication/Accounts/ChangeReaders.cs",
             "agent/Replication/Clients/ReadLockWatch.cs", "agent/Replication/Accounts/AccountGate.cs",
-            "agent/Verification/AlteredTables.cs", "agent/Verification/Verifier.cs",
+            "agent/Verification/AlteredTables.cs", "agent/Verification/Verifier.cs", "agent/Runtime/Mysqld/MysqldHost.cs",
         ];
         var keeper = string.Join('\n', taskFiles.SelectMany(Repository.Lines));
         var accounts = EventReason().Matches(keeper).Select(m => m.Groups[1].Value);
