@@ -33,6 +33,7 @@ public sealed class BinlogReader : IDisposable
 
     private const int HeaderLength = 19;
     private const int ChecksumLength = 4;
+    private const int SectorLength = 512;
     private const int NextAt = 13;
     public const int FlagsAt = 17;
     private readonly Stream _file;
@@ -105,23 +106,17 @@ public sealed class BinlogReader : IDisposable
     /// Whether a torn log ends like an interrupted write: with part of a correctly positioned event, or with zeros. Otherwise the log is
     /// damaged, and the rest may contain anything.
     /// </summary>
-    public bool EndedWhileWritten()
+    public bool EndedWhileWritten() => _read < HeaderLength || HasValidHeader || HasOnlyZerosFrom(Start);
+
+    /// <summary>
+    /// Call this at an invalid event. True: it turns into zeros at a sector, like a file whose size reached the disk before its data.
+    /// </summary>
+    public bool EndsInUnwrittenSectors()
     {
-        if (_read < HeaderLength || (Length >= HeaderLength && EndsAt(Start + Length)))
-        {
-            return true;
-        }
-
-        _file.Position = Start;
-        while (_file.Read(_part) is > 0 and var count)
-        {
-            if (_part.AsSpan(0, count).ContainsAnyExcept((byte)0))
-            {
-                return false;
-            }
-        }
-
-        return true;
+        var end = Start + (HasValidHeader ? Length : HeaderLength);
+        var lastSector = (end - 1) / SectorLength * SectorLength;
+        var isMoreThanChance = Reaches(lastSector + ChecksumLength);
+        return lastSector > Start && isMoreThanChance && HasOnlyZerosFrom(lastSector);
     }
 
     /// <summary>Returns the bytes after the header, including the checksum, up to a limit, because the length may be damaged.</summary>
@@ -188,6 +183,22 @@ public sealed class BinlogReader : IDisposable
     public void Dispose() => _file.Dispose();
 
     private uint Length => _read == HeaderLength ? BinaryPrimitives.ReadUInt32LittleEndian(_header.AsSpan(9)) : 0;
+
+    private bool HasValidHeader => Length >= HeaderLength && EndsAt(Start + Length);
+
+    private bool HasOnlyZerosFrom(long position)
+    {
+        _file.Position = position;
+        while (_file.Read(_part) is > 0 and var count)
+        {
+            if (_part.AsSpan(0, count).ContainsAnyExcept((byte)0))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Reads the size again only if it seems too small: that is a system call, and a log has millions of events.</summary>
     private bool Reaches(long end) => end <= _size || end <= (_size = _file.Length);

@@ -26,8 +26,10 @@ public sealed record LoggedCommit(string Source, long Number, CommitKind Kind, s
 {
     public string File { get; init; } = "";
 
-    /// <summary>Where it begins in its file, in bytes.</summary>
+    /// <summary>Where it begins and ends in its file, in bytes.</summary>
     public long Start { get; init; }
+
+    public long End { get; init; }
 }
 
 /// <summary>

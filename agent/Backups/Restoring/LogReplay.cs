@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
@@ -89,7 +88,6 @@ internal sealed class LogReplay(
         SecretFile.Write(Path.Combine(folder.Relay, IndexName), string.Concat(files.Select(f => $"{f}\n")));
         _ = RestoreFailedException.Of(await server.BeginAsync(files[0], cancellation));
 
-        var (work, since) = ("", Stopwatch.GetTimestamp());
         while (true)
         {
             var state = RestoreFailedException.Of(await server.WaitAsync(awaited, cancellation));
@@ -111,11 +109,7 @@ internal sealed class LogReplay(
                 throw new RestoreFailedException(why) { Missing = missing };
             }
 
-            if ($"{state.Work} {state.Executed}" is var seen && seen != work)
-            {
-                (work, since) = (seen, Stopwatch.GetTimestamp());
-            }
-            else if (Stopwatch.GetElapsedTime(since) > Timeout)
+            if (state.Stalled > Timeout)
             {
                 throw new RestoreFailedException(
                     $"MySQL has applied nothing of the archived log for {Timeout.TotalSeconds:0} s, and {Count(missing)} are missing")

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
@@ -22,6 +23,8 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
 
     private readonly MysqlSession _session = new(access);
     private readonly string _channel = channel is null ? "" : $" FOR CHANNEL {Sql.Quoted(channel)}";
+    private readonly Stopwatch _withoutProgress = new();
+    private string? _work;
 
     public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) => LocalServer.RunAsync(
         _session, async connection => (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed"),
@@ -56,9 +59,10 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
             : throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");
         var work = string.Join(
             ' ', answers[1].Select(r => r.Text("Value")).Append(status.Text("Relay_Log_File")).Append(status.Text("Relay_Log_Pos")));
+        var executed = answers[2][0].Gtids("executed");
         return new ReplayState(
-            answers[2][0].Gtids("executed"), status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), work,
-            status.Number("Last_SQL_Errno"));
+            executed, status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), status.Number("Last_SQL_Errno"),
+            TimeWithoutProgress($"{work} {set} {executed}"));
     }, cancellation);
 
     /// <summary>
@@ -77,6 +81,17 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
         return default(Nothing);
     }, cancellation);
 
+    private TimeSpan TimeWithoutProgress(string work)
+    {
+        if (work != _work)
+        {
+            _work = work;
+            _withoutProgress.Restart();
+        }
+
+        return _withoutProgress.Elapsed;
+    }
+
     private Task<Outcome<List<string>>> ListAsync(string query, Func<Row, string> text, CancellationToken cancellation) =>
         LocalServer.RunAsync(_session, async connection => (await connection.QueryAsync(query)).Select(text).ToList(), cancellation);
 }
@@ -84,5 +99,5 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
 /// <param name="Executed">All transactions of the server.</param>
 /// <param name="Runs">The applier has not ended.</param>
 /// <param name="Error">Why the applier ended; empty: no error was reported.</param>
-/// <param name="Work">Changes as long as the server works.</param>
-public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, string Work, long ErrorNumber);
+/// <param name="Stalled">For how long the server has shown no progress.</param>
+public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, long ErrorNumber, TimeSpan Stalled);

@@ -229,25 +229,18 @@ internal sealed class EffectRunner : IAsyncDisposable
         }
 
         var needsTwoFlushes = effect is RepairTables or ReseedServer or RunLinkStep or ApplySettings or CheckSettings;
-        var hasBegun = false;
-        try
-        {
-            return await (needsTwoFlushes ? _host.Flushes.WithTwoFlushesAsync(RunAsync) : RunAsync());
-        }
-        catch (InvalidOperationException e) when (!hasBegun)
+        return await (needsTwoFlushes ? _host.Flushes.WithTwoFlushesAsync(RunAsync, RefuseAsync) : RunAsync());
+
+        Task<EffectResult> RunAsync() => DoOnServerAsync(server, effect, kept, leads, life);
+
+        async Task<EffectResult> RefuseAsync(string why)
         {
             if (effect is ReseedServer)
             {
                 await _host.KillExpectedlyAsync(); // the core takes mysqld for stopped after each clone
             }
 
-            return EffectResults.Failed("effect-failed", $"mysqld did not return to two flushes: {e.Message}");
-        }
-
-        Task<EffectResult> RunAsync()
-        {
-            hasBegun = true;
-            return DoOnServerAsync(server, effect, kept, leads, life);
+            return EffectResults.Failed("effect-failed", $"mysqld did not return to two flushes: {why}");
         }
     }
 

@@ -42,18 +42,14 @@ internal sealed class FlushSwitch(string dataDirectory, Func<ServerAccess> acces
     }
 
     /// <summary>Runs work that a replay could not repeat, or that changes what a replay relies on.</summary>
-    public async Task<T> WithTwoFlushesAsync<T>(Func<Task<T>> work)
+    /// <param name="instead">Runs if the server does not return to two flushes, and gets the reason.</param>
+    public async Task<T> WithTwoFlushesAsync<T>(Func<Task<T>> work, Func<string, Task<T>> instead)
     {
         _ = Interlocked.Increment(ref _suspensions);
         try
         {
-            var isSwitching = _turn.CurrentCount == 0;
-            if (isSwitching || MayBeInForce)
-            {
-                _ = await SetAsync(Suspended);
-            }
-
-            return await work();
+            var failure = await TrySuspendAsync();
+            return await (failure is null ? work() : instead(failure));
         }
         finally
         {
@@ -100,6 +96,20 @@ internal sealed class FlushSwitch(string dataDirectory, Func<ServerAccess> acces
         _note.Dispose();
         var isSwitching = _turn.CurrentCount == 0;
         return isSwitching ? ValueTask.CompletedTask : CloseSessionAsync();
+    }
+
+    /// <summary>Returns why it failed; null: the server uses two flushes.</summary>
+    private async Task<string?> TrySuspendAsync()
+    {
+        try
+        {
+            _ = await SetAsync(Suspended);
+            return null;
+        }
+        catch (Exception e) when (e is InvalidOperationException or IOException or UnauthorizedAccessException)
+        {
+            return e.Message;
+        }
     }
 
     /// <summary>It is never cancelled, so that no late step meets the next server. The end of this server breaks the connection.</summary>

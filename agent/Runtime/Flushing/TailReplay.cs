@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -19,7 +18,7 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
     /// <summary>Large statements show progress while they run.</summary>
     private static readonly TimeSpan WithoutProgress = TimeSpan.FromMinutes(5);
 
-    /// <summary>A stall, an interruption, a lack of disk space or memory, or a lock of a transaction that is being rolled back.</summary>
+    /// <summary>An interruption, a lack of disk space or memory, or a lock of a transaction that is being rolled back.</summary>
     private static readonly long[] PassingErrors = [0, 3, 1021, 1037, 1041, 1053, 1114, 1135, 1205, 1213, 1317];
 
     /// <summary>
@@ -48,7 +47,7 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
 
     private async Task<int> ReplayAsync(ServerAccess access)
     {
-        await using var server = new ReplayServer(access, ReplayLog.Channel);
+        await using var server = new ReplayServer(access, ReplayInput.Channel);
         var inEngine = (await server.ExecutedAsync(cancellation)).OrThrow();
         var logs = ReplayLog.Needed(options.DataDirectory, inEngine);
         var plan = ReplayPlan.For(logs.SelectMany(log => log.Read()), inEngine);
@@ -58,25 +57,25 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
         }
 
         logs[^1].CutTornEnd();
-        await RemoveChannelAsync(server, logs[0]);
+        await RemoveChannelAsync(server);
         _ = (await ForeignKeys.LoadAsync(access, cancellation)).OrThrow();
         await SettleBranchesAsync(server, plan.Branches.Values.Concat(logs[0].EarlierXaStatements()), inEngine);
         var schemas = (await server.SchemasAsync(cancellation)).OrThrow();
         _ = SchemaFolders.RemoveUnowned(options.DataDirectory, schemas, options.Settings.Values);
-        foreach (var log in logs.Where(log => plan.Replayed.Any(log.Holds)))
+        foreach (var ofOneLog in plan.Replayed.GroupBy(commit => commit.File))
         {
-            await ApplyAsync(server, log, [.. plan.Replayed.Where(log.Holds)]);
-            await RemoveChannelAsync(server, log);
+            await ApplyAsync(server, [.. ofOneLog]);
+            await RemoveChannelAsync(server);
         }
 
         _ = (await server.DoAsync($"{RedoSync.SyncNow}; {DropUser}", cancellation)).OrThrow();
         return plan.Replayed.Count;
     }
 
-    private async Task RemoveChannelAsync(ReplayServer server, ReplayLog log)
+    private async Task RemoveChannelAsync(ReplayServer server)
     {
         _ = (await server.ForgetSourceAsync(cancellation)).OrThrow();
-        log.RemoveRelayLogs();
+        ReplayInput.RemoveRelayLogs(options.DataDirectory);
     }
 
     /// <summary>
@@ -89,7 +88,7 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
         var last = newestFirst.DistinctBy(statement => statement.Branch).ToList();
         var unfinished = last.Where(end => end.Kind != CommitKind.XaPrepare && prepared.Contains(end.Branch!));
         var lost = last.Where(prepare => prepare.Kind == CommitKind.XaPrepare && !prepared.Contains(prepare.Branch!));
-        foreach (var statement in unfinished.Select(end => EndAgain(end, inEngine)).Concat(lost.SelectMany(ReplayLog.PrepareAgain)))
+        foreach (var statement in unfinished.Select(end => EndAgain(end, inEngine)).Concat(lost.SelectMany(ReplayInput.PrepareAgain)))
         {
             var outcome = await server.DoAsync(statement, cancellation);
             if (outcome is Outcome<Nothing>.Failed failed)
@@ -117,11 +116,13 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
             : ReplayLog.Failed(why);
     }
 
-    private async Task ApplyAsync(ReplayServer server, ReplayLog log, IReadOnlyList<LoggedCommit> commits)
+    private async Task ApplyAsync(ReplayServer server, List<LoggedCommit> commits)
     {
-        var awaited = commits.Aggregate(GtidSet.Empty, (set, commit) => set.Union(GtidSet.Of(commit.Source, commit.Number)));
-        _ = (await server.BeginAsync(log.WriteRelayLog(commits[0]), cancellation)).OrThrow();
-        var (work, unchanged) = ("", Stopwatch.StartNew());
+        var gtids = new GtidCollector();
+        commits.ForEach(commit => gtids.Add(commit.Source, commit.Number));
+        var awaited = gtids.ToSet();
+        var relayLog = ReplayInput.WriteRelayLog(options.DataDirectory, commits);
+        _ = (await server.BeginAsync(relayLog, cancellation)).OrThrow();
         while (true)
         {
             var state = (await server.WaitAsync(awaited, cancellation)).OrThrow();
@@ -130,15 +131,15 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
                 return;
             }
 
-            if (state.Work != work)
-            {
-                work = state.Work;
-                unchanged.Restart();
-            }
-
-            if (!state.Runs || unchanged.Elapsed > WithoutProgress)
+            if (!state.Runs)
             {
                 throw Stopped(state.ErrorNumber, $"before {awaited.Minus(state.Executed)}");
+            }
+
+            if (state.Stalled > WithoutProgress)
+            {
+                DiskWatch.RequireRoom(options.DataDirectory); // mysqld waits on a full disk, which is no damage
+                throw ReplayLog.Failed($"MySQL has made no progress for {WithoutProgress.TotalMinutes} minutes");
             }
         }
     }

@@ -1,6 +1,5 @@
 using MySqlHa.Binlogs;
 using MySqlHa.Model;
-using MySqlHa.Storage;
 
 namespace MySqlHa.Supervision;
 
@@ -11,18 +10,13 @@ namespace MySqlHa.Supervision;
 /// <param name="path">Another log than the last one.</param>
 public sealed class ReplayLog(string dataDirectory, string? path = null)
 {
-    public const string Channel = "replay";
-
-    private const string RelayName = $"relay-{Channel}";
     private const string XaStart = "XA START ";
     private const int LongestDefinition = 64 << 20;
-    private const int RowFlagsAt = 6;
 
     /// <summary>Small logs may have been rotated within one commit, so whole logs are searched until they have this size.</summary>
     private const int SearchedBytes = 1 << 20;
 
     private readonly string _path = path ?? BinlogPurge.LastListed(dataDirectory) ?? throw Failed("the last binary log is missing");
-    private long _formatEnd;
     private long _lastEnd;
     private bool _isTorn;
 
@@ -47,9 +41,7 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
         throw Failed($"InnoDB lacks transactions from before {Path.GetFileName(logs[0]._path)}, the oldest log");
     }
 
-    public bool Holds(LoggedCommit commit) => commit.File == _path;
-
-    /// <summary>Reads the complete transactions. The other methods need all of them to be read.</summary>
+    /// <summary>Reads the complete transactions. <see cref="CutTornEnd"/> needs all of them to be read.</summary>
     public IEnumerable<LoggedCommit> Read()
     {
         using var log = BinlogReader.Open(_path) ?? throw Damaged(0);
@@ -58,7 +50,17 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
         var content = new Content();
         while (log.Next())
         {
-            RequireIntact(log);
+            if (!IsWhole(log))
+            {
+                if (!log.EndsInUnwrittenSectors())
+                {
+                    throw Damaged(log.Start);
+                }
+
+                _isTorn = true;
+                yield break;
+            }
+
             if (last.Open is null && log.Type is BinlogEvent.Rotate or BinlogEvent.Stop)
             {
                 continue;
@@ -81,11 +83,16 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
             if (ends || (last.IsUnclear && !IsFollowedByRows(log)))
             {
                 (last.Open, _lastEnd) = (null, log.End);
-                yield return new LoggedCommit(source, number, content.Kind, content.Branch) { File = _path, Start = content.Start };
+                yield return new LoggedCommit(source, number, content.Kind, content.Branch)
+                {
+                    File = _path,
+                    Start = content.Start,
+                    End = log.End,
+                };
             }
         }
 
-        if (log.Torn && !log.EndedWhileWritten())
+        if (log.Torn && !log.EndedWhileWritten() && !log.EndsInUnwrittenSectors())
         {
             throw Damaged(log.Start);
         }
@@ -110,44 +117,6 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
         }
     }
 
-    /// <summary>The statements with which a session prepares a logged XA transaction. An applier would skip it for its GTID.</summary>
-    public static IEnumerable<string> PrepareAgain(LoggedCommit prepared)
-    {
-        using var log = BinlogReader.Open(prepared.File)!;
-        using var events = new MemoryStream();
-        _ = log.Next();
-        log.CopyTo(events, 0, long.MaxValue);
-        yield return Take();
-        yield return "SET SESSION gtid_next = 'AUTOMATIC'";
-        yield return "SET SESSION xa_detach_on_prepare = ON, transaction_isolation = 'READ-COMMITTED'";
-        yield return XaStart + prepared.Branch;
-
-        log.ResumeAt(prepared.Start);
-        while (log.Next() && log.Type != BinlogEvent.XaPrepare)
-        {
-            var hasRows = log.Type is (>= BinlogEvent.WriteRows and <= BinlogEvent.DeleteRows) or BinlogEvent.PartialUpdateRows;
-            if (hasRows || log.Type == BinlogEvent.TableMap)
-            {
-                log.CopyTo(events, 0, long.MaxValue);
-            }
-
-            var endsStatement = hasRows && (log.Body(RowFlagsAt + 1)[RowFlagsAt] & 1) != 0;
-            if (endsStatement)
-            {
-                yield return Take();
-            }
-        }
-
-        yield return $"XA END {prepared.Branch}; XA PREPARE {prepared.Branch}";
-
-        string Take()
-        {
-            var statement = $"BINLOG '{Convert.ToBase64String(events.ToArray())}'";
-            events.SetLength(0);
-            return statement;
-        }
-    }
-
     /// <summary>Removes half a transaction at the end, so that the next start counts no more than was replayed.</summary>
     public void CutTornEnd()
     {
@@ -156,37 +125,6 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
             using var file = new FileStream(_path, FileMode.Open, FileAccess.Write);
             file.SetLength(_lastEnd);
             file.Flush(flushToDisk: true);
-        }
-    }
-
-    /// <summary>Writes the transactions from this one on as the relay log of <see cref="Channel"/>, and returns its name.</summary>
-    public string WriteRelayLog(LoggedCommit first)
-    {
-        const string Name = $"./{RelayName}.000001";
-        using var source = File.OpenRead(_path);
-        var head = new byte[_formatEnd];
-        source.ReadExactly(head);
-        head[BinlogReader.Magic.Length + BinlogReader.FlagsAt] &= unchecked((byte)~BinlogReader.InUse);
-        using var relay = AtomicFile.Create(Path.Combine(dataDirectory, Name), DurableFile.Private);
-        relay.Write(head);
-        relay.Write(PreviousGtids.None(head));
-        var end = relay.Position + _lastEnd - first.Start;
-        source.Position = first.Start;
-        source.CopyTo(relay);
-        relay.SetLength(end);
-        relay.Flush(flushToDisk: true);
-        SecretFile.Write(Path.Combine(dataDirectory, $"{RelayName}.index"), $"{Name}\n");
-        DurableDirectory.Sync(dataDirectory);
-        return Name;
-    }
-
-    /// <summary>Deletes the files of an attempt that ended before MySQL had stored the channel.</summary>
-    public void RemoveRelayLogs()
-    {
-        string[] patterns = [$"{RelayName}.0?????", $"{RelayName}.index"];
-        foreach (var file in patterns.SelectMany(pattern => Directory.GetFiles(dataDirectory, pattern)))
-        {
-            File.Delete(file);
         }
     }
 
@@ -214,24 +152,16 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
     {
         foreach (var expected in (BinlogEvent[])[BinlogEvent.FormatDescription, BinlogEvent.PreviousGtids])
         {
-            if (!log.Next() || log.Type != expected)
+            if (!log.Next() || log.Type != expected || !IsWhole(log))
             {
                 throw Damaged(log.Start);
             }
-
-            RequireIntact(log);
         }
 
-        (_formatEnd, _lastEnd) = (log.Start, log.End);
+        _lastEnd = log.End;
     }
 
-    private void RequireIntact(BinlogReader log)
-    {
-        if (!log.InPlace || !log.IsIntact())
-        {
-            throw Damaged(log.Start);
-        }
-    }
+    private static bool IsWhole(BinlogReader log) => log.InPlace && log.IsIntact();
 
     private SupervisionException Damaged(long at) => Failed($"{Path.GetFileName(_path)} is damaged at byte {at}");
 

@@ -61,6 +61,32 @@ public sealed class ReplayLogTests : IDisposable
     }
 
     [Fact]
+    public void Unwritten_sectors_are_cut_unless_data_follows_them()
+    {
+        const int Sector = 512;
+        var random = new Random(FuzzTests.Seed);
+        for (var number = 4; number < 200; number++)
+        {
+            Expect(_log.Rows(Server, number, size: random.Next(1, 300)), $"{Server}", number, CommitKind.Rows);
+        }
+
+        var whole = _log.ToBytes();
+        for (var written = Sector; written < whole.Length - Sector; written += Sector)
+        {
+            byte[] torn = [.. whole[..written], .. new byte[whole.Length - written]];
+            Assert.Null(TryRead([.. torn, 1]));
+
+            var equal = torn.AsSpan().CommonPrefixLength(whole);
+            var complete = _ends.FindLastIndex(end => end <= equal);
+            File.WriteAllBytes(LogFile, torn);
+            var log = new ReplayLog(_data.Path);
+            Assert.Equal(_commits[..complete], log.Read().ToList());
+            log.CutTornEnd();
+            Assert.Equal(_ends[complete], new FileInfo(LogFile).Length);
+        }
+    }
+
+    [Fact]
     public void A_changed_byte_fails_the_replay_at_any_offset()
     {
         var random = new Random(FuzzTests.Seed);
@@ -108,7 +134,7 @@ public sealed class ReplayLogTests : IDisposable
 
     private void Expect(LogWriter written, string source, long number, CommitKind kind)
     {
-        _commits.Add(new LoggedCommit(source, number, kind) { File = LogFile, Start = _ends[^1] });
+        _commits.Add(new LoggedCommit(source, number, kind) { File = LogFile, Start = _ends[^1], End = written.Length });
         _ends.Add(written.Length);
     }
 

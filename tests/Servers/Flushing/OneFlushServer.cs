@@ -168,7 +168,7 @@ internal sealed class OneFlushServer : IAsyncDisposable
     {
         var replayed = await Flushes.RecoverAsync(Node.Options, TestNode.Within(240));
         Assert.False(Flushes.MayBeInForce);
-        Assert.Empty(Directory.GetFiles(Data, $"relay-{ReplayLog.Channel}*"));
+        Assert.Empty(Directory.GetFiles(Data, $"relay-{ReplayInput.Channel}*"));
         await Node.StartAgainAsync();
         return replayed;
     }

@@ -312,13 +312,16 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         {
             await RequireFlushesAsync(server, isOne: false);
             return await server.Flushes.SetAsync(null);
-        });
+        }, why => throw new InvalidOperationException(why));
         Assert.False(meanwhile.InForce);
         await RequireFlushesAsync(server, isOne: false);
 
         _ = await Assert.ThrowsAsync<IOException>(
-            () => server.Flushes.WithTwoFlushesAsync(() => Task.FromException<int>(new IOException("the work failed"))));
+            () => server.Flushes.WithTwoFlushesAsync(() => Task.FromException<string>(new IOException("the work failed")), Task.FromResult));
         await RequireSwitchedOnAsync(server);
+
+        await server.Node.KillAsync();
+        Assert.False(await server.Flushes.WithTwoFlushesAsync(() => Task.FromResult(true), _ => Task.FromResult(false)));
     }
 
     private static async Task RequireSwitchedOnAsync(OneFlushServer server)
