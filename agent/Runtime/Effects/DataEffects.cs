@@ -205,7 +205,7 @@ internal sealed class DataEffects(
             Note($"persisted settings are not read any more: {string.Join(", ", persisted)}. Remedy: give them under 'settings'");
         }
 
-        _ = await host.Flushes.RecoverAsync(setup.Options, host.AgentEnded);
+        await host.ReplayAsync(setup.Options, host.AgentEnded);
         var mysqld = await PrivateMysqld.StartAsync(setup.Options, host.AgentEnded);
         Outcome<Nothing> outcome;
         ExitReport exit;

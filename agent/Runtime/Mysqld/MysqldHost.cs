@@ -171,15 +171,21 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     {
         try
         {
-            if (await Flushes.RecoverAsync(wanted, cancellation) is { } count)
-            {
-                loop.PostOrWait(new AccountsNoted(new Reason("log-replayed", $"{count} transactions were replayed from the binary log")));
-            }
+            await ReplayAsync(wanted, cancellation);
         }
         catch (SupervisionException e) when (e.Error == SupervisionError.ReplayFailed)
         {
             loop.PostOrWait(new DefectFound(DataDefect.OfFile(null, e.Message)));
             throw;
+        }
+    }
+
+    /// <summary>Like <see cref="RecoverAsync"/>, but records no defect. It is for data that is not the node's yet.</summary>
+    public async Task ReplayAsync(MysqldOptions wanted, CancellationToken cancellation)
+    {
+        if (await Flushes.RecoverAsync(wanted, cancellation) is { } count)
+        {
+            loop.PostOrWait(new AccountsNoted(new Reason("log-replayed", $"{count} transactions were replayed from the binary log")));
         }
     }
 

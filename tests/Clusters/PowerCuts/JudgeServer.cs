@@ -94,7 +94,7 @@ internal sealed class JudgeServer : IAsyncDisposable
     }
 
     private static async Task<List<string>> PreparedAsync(DbConnection server) =>
-        [.. (await server.QueryAsync("XA RECOVER")).Select(row => WriterScript.Xid(row.Number("formatID")))];
+        [.. (await server.QueryAsync("XA RECOVER")).Select(row => WriterScript.Xid(row.Number("formatID"))).Order(StringComparer.Ordinal)];
 
     /// <summary>A writer's prepared transactions, schemas, tables, columns and rows.</summary>
     private static async Task<List<string>> ContentsAsync(DbConnection server, WriterScript script)

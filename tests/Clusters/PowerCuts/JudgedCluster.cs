@@ -122,6 +122,36 @@ internal sealed class JudgedCluster : IAsyncDisposable
         return recoveries;
     }
 
+    /// <summary>Prepares an XA transaction in a table of its own, which is compared with those of a writer.</summary>
+    public async Task LeavePreparedAsync()
+    {
+        var table = $"{_scripts.Single(script => script.UsesXa).Schemas[0]}.held";
+        var xid = WriterScript.Xid(1_000_000);
+        await using var leader = await Faults.ConnectAsync(Leader, Patience);
+        await _judge.RunOnBothAsync(leader, $"CREATE TABLE {table} (id INT PRIMARY KEY)");
+        await _judge.RunOnBothAsync(leader, $"XA START {xid}; INSERT {table} VALUES (1); XA END {xid}; XA PREPARE {xid}");
+    }
+
+    /// <summary>Ends the round on a copy of the cut leader, which must equal the judge. Then commits the prepared transactions.</summary>
+    public async Task JudgeCopyAsync(DbConnection copy)
+    {
+        foreach (var writer in _writers)
+        {
+            await writer.Ended;
+            await _judge.CompareAsync(writer, new Dictionary<int, DbConnection> { [Leader] = copy }, Leader);
+        }
+
+        _ = await _judge.CommitPreparedAsync(copy);
+    }
+
+    public async Task AssertEqualsJudgeAsync(DbConnection server)
+    {
+        foreach (var script in _scripts)
+        {
+            await _judge.AssertEqualAsync(script, server);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         _writers.ForEach(writer => writer.Stop());
