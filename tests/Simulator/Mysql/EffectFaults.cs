@@ -118,4 +118,19 @@ internal sealed record EffectFaults
 
     /// <summary>R24: the end of an XA transaction counts as done if its GTID is stored.</summary>
     public bool LeavesXaEndsUnfinished { get; init; }
+
+    /// <summary>R24: only the last binary log is replayed.</summary>
+    public bool ReplaysOnlyLastFile { get; init; }
+
+    /// <summary>R24: a lost XA PREPARE is not repeated.</summary>
+    public bool SkipsLostXaPrepares { get; init; }
+
+    /// <summary>R24: earlier logs are not searched for XA statements.</summary>
+    public bool IgnoresEarlierXa { get; init; }
+
+    /// <summary>R24: an XA transaction is ended again without its GTID.</summary>
+    public bool EndsXaWithoutGtid { get; init; }
+
+    /// <summary>R24: an overtaken XA end hides its lost XA PREPARE.</summary>
+    public bool SkipsPrepareOfOvertakenXa { get; init; }
 }

@@ -9,6 +9,9 @@ namespace MySqlHa.Tests.Simulator;
 internal sealed class SimEngine(World world, SimNode node)
 {
     private readonly List<(int Position, Parts Stored)> _redo = [];
+
+    // Where each new file begins, and how many transactions its head (Previous_gtids) names.
+    private readonly List<(int Start, int InHead)> _rotations = [];
     private int _synced;
     private int _committed;
 
@@ -24,6 +27,10 @@ internal sealed class SimEngine(World world, SimNode node)
 
     /// <summary>innodb_flush_log_at_trx_commit is 2.</summary>
     public bool SkipsSync { get; set; }
+
+    /// <summary>The files of the log, oldest first: the first position of each, and the GTIDs in its head.</summary>
+    public IEnumerable<(int Start, GtidSet Head)> Files =>
+        _rotations.Select(file => (file.Start, GtidsAt(Enumerable.Range(0, file.InHead)))).Prepend((0, GtidSet.Empty));
 
     public void Prepare(Transaction transaction)
     {
@@ -45,13 +52,44 @@ internal sealed class SimEngine(World world, SimNode node)
         SyncUnlessSkipped();
     }
 
-    /// <summary>Commits everything up to this transaction, in the order of the log.</summary>
+    /// <summary>
+    /// Commits everything up to this transaction as one group, in the order of the log. An XA PREPARE takes effect only at the end of its
+    /// group, but its GTID may be stored before.
+    /// </summary>
     public void Commit(Transaction transaction)
     {
         var last = Log.FindIndex(_committed, c => c.Number == transaction.Number && c.Source == transaction.Source);
-        while (_committed <= last)
+        var late = new List<LoggedCommit>();
+        for (; _committed <= last; _committed++)
         {
-            Apply(Log[_committed++]);
+            var commit = Log[_committed];
+            if (commit.Kind != CommitKind.XaPrepare)
+            {
+                Apply(commit);
+                continue;
+            }
+
+            late.Add(commit);
+            if (SkipsSync && world.Random.Next(2) == 0)
+            {
+                StoreGtid(commit);
+            }
+        }
+
+        late.ForEach(Apply);
+        SyncUnlessSkipped();
+    }
+
+    /// <summary>
+    /// Begins a new file, which is durable at once, and stores the GTIDs of its head like any other commit. The head lacks the
+    /// transactions that are still in progress; the caller waits for all but XA COMMIT and XA ROLLBACK.
+    /// </summary>
+    public void Rotate()
+    {
+        _rotations.Add((Log.Count, _committed));
+        foreach (var position in Enumerable.Range(0, _committed).Except(With(Parts.Gtid)).ToList())
+        {
+            StoreGtid(Log[position]);
         }
 
         SyncUnlessSkipped();
@@ -96,6 +134,7 @@ internal sealed class SimEngine(World world, SimNode node)
         _committed = Math.Min(_committed, kept);
         _synced = _redo.Take(_synced).Count(entry => entry.Position < kept);
         _ = _redo.RemoveAll(entry => entry.Position >= kept);
+        _ = _rotations.RemoveAll(file => file.Start > kept);
     }
 
     /// <summary>Rolls back the commits that are only prepared, and returns gtid_executed.</summary>
@@ -103,18 +142,15 @@ internal sealed class SimEngine(World world, SimNode node)
     {
         _ = _redo.RemoveAll(entry => entry.Stored == Parts.Prepare);
         Sync();
-        return With(Parts.Gtid).Aggregate(GtidSet.Empty, (set, at) => set.Union(GtidSet.Of(Log[at].Source, Log[at].Number)));
+        return GtidsAt(With(Parts.Gtid));
     }
 
-    /// <summary>XA COMMIT or XA ROLLBACK, if the transaction is still prepared.</summary>
-    public void Finish(string branch, CommitKind end)
-    {
-        var position = Log.FindIndex(c => c.Branch == branch && c.Kind == end);
-        if (!With(Parts.Effect).Contains(position))
-        {
-            _redo.Add((position, Parts.Effect));
-        }
-    }
+    /// <summary>For the last statement of an XA transaction, XA RECOVER shows this.</summary>
+    public bool HasEffect(LoggedCommit commit) => With(Parts.Effect).Contains((int)commit.Start);
+
+    public void StoreEffect(LoggedCommit commit) => _redo.Add(((int)commit.Start, Parts.Effect));
+
+    public void StoreGtid(LoggedCommit commit) => _redo.Add(((int)commit.Start, Parts.Gtid));
 
     /// <summary>A normal start first commits the prepared transactions of the log, without their GTIDs.</summary>
     public void CommitPrepared()
@@ -127,10 +163,10 @@ internal sealed class SimEngine(World world, SimNode node)
         Sync();
     }
 
-    /// <summary>A normal start then stores all GTIDs of the log, whatever InnoDB has, so each difference is final.</summary>
+    /// <summary>A normal start then stores the GTIDs of the last file and its head, so each difference is final.</summary>
     public void Open()
     {
-        if (Difference() is { } difference)
+        if ((WrongOrder() ?? MissingEffect() ?? MissingGtid()) is { } difference)
         {
             world.Checkers.Fail("RowsMatchLog", $"n{node.Number} has started, and {difference}");
         }
@@ -142,26 +178,62 @@ internal sealed class SimEngine(World world, SimNode node)
     {
         Log.Clear();
         _redo.Clear();
+        _rotations.Clear();
         (_synced, _committed, SkipsSync) = (0, 0, false);
     }
 
-    /// <summary>An unordered statement changes nothing in its place. After a later commit, DROP TABLE IF EXISTS would.</summary>
-    private string? Difference()
+    /// <summary>
+    /// An unordered statement changes nothing in its place. After a later commit, DROP TABLE IF EXISTS would. A prepared XA transaction
+    /// holds its locks, so its XA PREPARE only has to precede its own end, and the ends of different ones may change places.
+    /// </summary>
+    private string? WrongOrder()
     {
         var last = -1;
+        var lastExceptXaEnds = -1;
+        var lastOfBranch = new Dictionary<string, int>();
         foreach (var position in With(Parts.Effect))
         {
-            if (position <= last)
+            var commit = Log[position];
+            var isXaEnd = commit.Kind is CommitKind.XaCommit or CommitKind.XaRollback;
+            var previous = last;
+            if (commit.Branch is { } branch)
             {
-                return $"{NameOf(position)} was applied after {NameOf(last)}";
+                var own = lastOfBranch.GetValueOrDefault(branch, -1);
+                previous = isXaEnd ? Math.Max(own, lastExceptXaEnds) : own;
+                lastOfBranch[branch] = position;
             }
 
-            last = IsOrdered(position) ? position : last;
+            if (position <= previous)
+            {
+                return $"{NameOf(position)} was applied after {NameOf(previous)}";
+            }
+
+            if (IsOrdered(position))
+            {
+                last = Math.Max(last, position);
+                lastExceptXaEnds = isXaEnd ? lastExceptXaEnds : Math.Max(lastExceptXaEnds, position);
+            }
         }
 
+        return null;
+    }
+
+    private string? MissingEffect()
+    {
         var missing = Enumerable.Range(0, Log.Count).Where(IsOrdered).Except(With(Parts.Effect));
         return missing.Select(position => $"its engine lacks {NameOf(position)}").FirstOrDefault();
     }
+
+    /// <summary>Only InnoDB can supply the GTIDs that the last rotation has overtaken.</summary>
+    private string? MissingGtid()
+    {
+        var (start, inHead) = _rotations.LastOrDefault();
+        var missing = Enumerable.Range(inHead, start - inHead).Except(With(Parts.Gtid));
+        return missing.Select(position => $"its gtid_executed lacks {NameOf(position)}").FirstOrDefault();
+    }
+
+    private GtidSet GtidsAt(IEnumerable<int> positions) =>
+        positions.Aggregate(GtidSet.Empty, (set, at) => set.Union(GtidSet.Of(Log[at].Source, Log[at].Number)));
 
     private void SyncUnlessSkipped() => _synced = SkipsSync ? _synced : _redo.Count;
 

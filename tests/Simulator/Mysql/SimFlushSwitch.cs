@@ -83,19 +83,19 @@ internal sealed class SimFlushSwitch(World world, SimNode node)
         return true;
     }
 
-    private void Replay()
+    /// <summary>Replays the end of the log, without the final sync.</summary>
+    public void Replay()
     {
         var inEngine = Engine.StartWithoutLog();
-        var plan = ReplayPlan.For(Engine.Log, inEngine);
+        var first = Engine.Files.Last(file => Faults.ReplaysOnlyLastFile || inEngine.Contains(file.Head)).Start;
+        var plan = ReplayPlan.For(Engine.Log.Skip(first), inEngine);
         if (plan.Hole is { } hole)
         {
             world.Checkers.Fail("RowsMatchLog", $"n{node.Number} refuses the replay because of {hole.Source}:{hole.Number}");
         }
 
-        foreach (var (branch, end) in plan.Branches.Where(b => b.Value.Kind != CommitKind.XaPrepare && !Faults.LeavesXaEndsUnfinished))
-        {
-            Engine.Finish(branch, end.Kind);
-        }
+        var earlier = Engine.Log.Take(Faults.IgnoresEarlierXa ? 0 : first).Where(commit => commit.Branch is not null);
+        SettleBranches([.. plan.Branches.Values, .. earlier.Reverse()], inEngine);
 
         bool IsStored(LoggedCommit commit) => inEngine.Contains(commit.Source, commit.Number);
         IEnumerable<LoggedCommit> relayed = Faults switch
@@ -108,6 +108,37 @@ internal sealed class SimFlushSwitch(World world, SimNode node)
         applied.ForEach(Engine.Apply);
         world.Tally.Count("transactions replayed", applied.Count);
         world.Log(node, $"replays {applied.Count} transactions");
+    }
+
+    /// <summary>Ends that a rotation has overtaken come last, because InnoDB may have lost their XA PREPARE too.</summary>
+    private void SettleBranches(List<LoggedCommit> newestFirst, GtidSet inEngine)
+    {
+        var overtaken = newestFirst.FindAll(end => end.Kind != CommitKind.XaPrepare && !inEngine.Contains(end.Source, end.Number));
+        var searched = Faults.SkipsPrepareOfOvertakenXa ? newestFirst : newestFirst.Except(overtaken);
+        var last = searched.DistinctBy(statement => statement.Branch).Except(overtaken);
+        var lost = last.Where(statement => !Engine.HasEffect(statement)).ToList();
+        foreach (var end in lost.Where(statement => statement.Kind != CommitKind.XaPrepare && !Faults.LeavesXaEndsUnfinished))
+        {
+            Engine.StoreEffect(end);
+        }
+
+        foreach (var prepare in lost.Where(statement => statement.Kind == CommitKind.XaPrepare && !Faults.SkipsLostXaPrepares))
+        {
+            var hasGtid = inEngine.Contains(prepare.Source, prepare.Number);
+            world.Tally.Count(hasGtid ? "XA PREPAREs with a stored GTID repeated" : "XA PREPAREs without a stored GTID repeated");
+            Engine.StoreEffect(prepare);
+        }
+
+        foreach (var end in overtaken.Where(statement => !Engine.HasEffect(statement)))
+        {
+            world.Tally.Count("overtaken XA ends repeated");
+            if (!Faults.EndsXaWithoutGtid)
+            {
+                Engine.StoreGtid(end);
+            }
+
+            Engine.StoreEffect(end);
+        }
     }
 
     private bool LosesPower(RecoveryMoment moment)

@@ -30,6 +30,7 @@ internal sealed partial class SimMysqld
         if (_rotates && _waiting.Count == 0)
         {
             (_rotates, _fileEnds) = (false, Binlog.Count + FileLength);
+            Flushes?.Engine.Rotate();
             var writers = _writers.ToList();
             _writers.Clear();
             writers.ForEach(w => w.Write());
