@@ -161,7 +161,7 @@ public static class AgentRunner
             effects.Backups.RunAsync(ends.Token),
             effects.UpgradeChecks.RunAsync(ends.Token),
             RestoredConfiguration.RunAsync(options.MysqldDirectory, loop, logger, ends.Token),
-            effects.Verifier.RunAsync(ends.Token),
+            effects.Verifier.RunAsync(Watching.PauseAsync, ends.Token),
             RunHooksAsync(options, loop, logger, ends.Token));
         try
         {

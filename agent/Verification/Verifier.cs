@@ -41,7 +41,8 @@ public sealed class Verifier
     public bool IsRepairing => _link.IsRepairing;
 
     /// <summary>Runs until cancelled. All checks share one timer, because each wake-up costs an idle agent something.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
+    /// <param name="pause">Waits for about this time, or until cancelled.</param>
+    public async Task RunAsync(Func<TimeSpan, CancellationToken, Task> pause, CancellationToken cancellation)
     {
         var rows = new RowChecks(_node, _link, _ledger);
         (string Name, Func<CancellationToken, Task> Run)[] checks =
@@ -58,8 +59,7 @@ public sealed class Verifier
         _node.ReportChecks(_ledger.Record.Checks);
         while (!cancellation.IsCancellationRequested)
         {
-            await Task.Delay(Every, cancellation)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await pause(Every, cancellation);
             await ReadAlteredTablesAsync(cancellation);
             _ = await TryAsync(
                 "the checks' progress", () => Task.Run(_ledger.Save, CancellationToken.None));

@@ -130,6 +130,7 @@ internal sealed class ServerUpkeep(
     private async Task RepeatAsync(
         Func<TimeSpan> every, Func<Task<string>> work, Action<ILogger, string> log, CancellationToken cancellation)
     {
+        await Task.Yield();
         var logged = "";
         while (!cancellation.IsCancellationRequested)
         {
@@ -140,7 +141,7 @@ internal sealed class ServerUpkeep(
             }
 
             logged = problem;
-            await Task.Delay(every(), cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Watching.PauseAsync(every(), cancellation);
         }
     }
 
@@ -148,7 +149,7 @@ internal sealed class ServerUpkeep(
     {
         try
         {
-            return await Task.Run(work);
+            return await work();
         }
         catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException)
         {
