@@ -68,4 +68,37 @@ public sealed record ReplayPlan(
 
         return new ReplayPlan(sinceAnchor, branches, hole);
     }
+
+    /// <summary>
+    /// The XA statements to repeat before the replay, so that exactly those transactions are prepared that the log has so at the anchor.
+    /// InnoDB can have the GTID of a statement without its effect. A transaction that is prepared again held its locks until the anchor,
+    /// so no commit in between depends on its rows.
+    /// </summary>
+    /// <param name="earlier">The XA statements before this plan's logs, newest first.</param>
+    /// <param name="isPrepared">Whether InnoDB has a branch as prepared.</param>
+    public List<LoggedCommit> Unsettled(IEnumerable<LoggedCommit> earlier, Func<string, bool> isPrepared, GtidSet inEngine)
+    {
+        var ends = new List<LoggedCommit>();
+        var lost = new List<LoggedCommit>();
+        foreach (var branch in Branches.Values.Concat(earlier).GroupBy(statement => statement.Branch!, StringComparer.OrdinalIgnoreCase))
+        {
+            var last = branch.First();
+            var isEnded = last.Kind != CommitKind.XaPrepare;
+            var isOvertaken = isEnded && !Branches.ContainsKey(branch.Key) && !inEngine.Contains(last.Source, last.Number);
+            switch (isPrepared(branch.Key))
+            {
+                case true when isEnded:
+                    ends.Add(last);
+                    break;
+                case false when !isEnded:
+                    lost.Add(last);
+                    break;
+                case false when isOvertaken && branch.ElementAtOrDefault(1) is { Kind: CommitKind.XaPrepare } prepare:
+                    lost.InsertRange(0, [prepare, last]);
+                    break;
+            }
+        }
+
+        return [.. ends, .. lost];
+    }
 }

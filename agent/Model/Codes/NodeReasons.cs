@@ -84,7 +84,7 @@ internal static class NodeReasons
             "Nothing, if the machine lost its power or the agent was killed"),
         new(["adopt-note"], "Something in the data that is taken over will not work as before",
             "The message names it, and the remedy"),
-        new(["adopt-refused"], "The data cannot be taken over. It is unchanged",
+        new(["adopt-refused"], "The data cannot be taken over. Nothing of it is lost",
             "The message has every reason"),
         new(["data-differs"], "More than one of the first nodes has data",
             "Empty `data/mysql` of all but one"),

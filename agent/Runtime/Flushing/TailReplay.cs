@@ -59,7 +59,7 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
         logs[^1].CutTornEnd();
         await RemoveChannelAsync(server);
         _ = (await ForeignKeys.LoadAsync(access, cancellation)).OrThrow();
-        await SettleBranchesAsync(server, plan.Branches.Values.Concat(logs[0].EarlierXaStatements()), inEngine);
+        await SettleBranchesAsync(server, plan, logs[0], inEngine);
         var schemas = (await server.SchemasAsync(cancellation)).OrThrow();
         _ = SchemaFolders.RemoveUnowned(options.DataDirectory, schemas, options.Settings.Values);
         foreach (var ofOneLog in plan.Replayed.GroupBy(commit => commit.File))
@@ -78,17 +78,14 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
         ReplayInput.RemoveRelayLogs(options.DataDirectory);
     }
 
-    /// <summary>
-    /// Makes exactly those XA transactions prepared that the log has so at the anchor. Their GTIDs do not tell: InnoDB can have one without
-    /// its effect. A transaction that is prepared again held its locks until the anchor, so no commit in between depends on its rows.
-    /// </summary>
-    private async Task SettleBranchesAsync(ReplayServer server, IEnumerable<LoggedCommit> newestFirst, GtidSet inEngine)
+    private async Task SettleBranchesAsync(ReplayServer server, ReplayPlan plan, ReplayLog oldest, GtidSet inEngine)
     {
+        IEnumerable<string> Again(LoggedCommit logged) =>
+            logged.Kind == CommitKind.XaPrepare ? ReplayInput.PrepareAgain(logged) : [EndAgain(logged, inEngine)];
+
         var prepared = (await server.PreparedAsync(cancellation)).OrThrow().ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var last = newestFirst.DistinctBy(statement => statement.Branch).ToList();
-        var unfinished = last.Where(end => end.Kind != CommitKind.XaPrepare && prepared.Contains(end.Branch!));
-        var lost = last.Where(prepare => prepare.Kind == CommitKind.XaPrepare && !prepared.Contains(prepare.Branch!));
-        foreach (var statement in unfinished.Select(end => EndAgain(end, inEngine)).Concat(lost.SelectMany(ReplayInput.PrepareAgain)))
+        var unsettled = plan.Unsettled(oldest.EarlierXaStatements(), prepared.Contains, inEngine);
+        foreach (var statement in unsettled.SelectMany(Again))
         {
             var outcome = await server.DoAsync(statement, cancellation);
             if (outcome is Outcome<Nothing>.Failed failed)

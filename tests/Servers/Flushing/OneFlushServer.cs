@@ -115,6 +115,14 @@ internal sealed class OneFlushServer : IAsyncDisposable
         await CopyAsync();
     }
 
+    /// <summary>The same, and InnoDB keeps the GTID of the one waiting statement without its effect.</summary>
+    public async Task SyncOnlyTheWaitingGtidAsync()
+    {
+        var owned = (await ReadAsync("@@global.gtid_owned")).Split(':', '#');
+        _ = await RunAsync("SET sql_log_bin = 0", $"INSERT INTO mysql.gtid_executed VALUES ('{owned[0]}', {owned[1]}, {owned[1]}, '')");
+        await SyncForTheLastTimeAsync();
+    }
+
     /// <summary>InnoDB will lose all that it has not written yet, even in the middle of a commit.</summary>
     public async Task CopyAsync(Action? whileStopped = null)
     {

@@ -114,18 +114,50 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         await server.Node.LeadAsync(acknowledgements: 1);
         var prepare = server.RunAsync(Prepare("late", $"UPDATE shop.t SET id = 2; {Insert(3)}"));
         _ = await server.Node.UntilAsync("a commit waits", status => status.SemiSync.WaitSessions == 1, seconds: 30);
-        await server.SyncForTheLastTimeAsync();
+        await server.SyncOnlyTheWaitingGtidAsync();
         await server.Node.AgentDoesAsync("SET GLOBAL rpl_semi_sync_source_enabled = OFF");
         _ = await prepare;
         _ = await server.RunAsync("FLUSH BINARY LOGS", isCommitted ? "XA COMMIT 'late'" : "DO 1");
         var expected = await server.DescribeAsync();
         await server.LosePowerAsync();
 
-        Assert.NotNull(await server.RecoverAndStartAsync());
+        Assert.Equal(isCommitted ? 1 : 0, await server.RecoverAndStartAsync());
         Assert.Equal(expected, await server.DescribeAsync());
         await server.Node.LeadAsync(acknowledgements: 0);
         _ = await server.RunAsync(isCommitted ? "DO 1" : "XA COMMIT 'late'");
         Assert.Equal("2,3", await server.ReadAsync(Ids));
+    }
+
+    /// <summary>The head of the last log has the XA PREPARE, but not the end. Whatever InnoDB has of them, the row exists once.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task An_overtaken_XA_COMMIT_is_applied_once(bool losesPrepare)
+    {
+        await using var server = await OneFlushServer.StartAsync(template);
+        await WhileWaitingAsync(Prepare("late", Insert(1)), losesPrepare ? server.SyncOnlyTheWaitingGtidAsync : () => Task.CompletedTask);
+        await WhileWaitingAsync("XA COMMIT 'late'", () => server.Node.AgentDoesAsync(Rotation));
+        if (!losesPrepare)
+        {
+            await server.SyncForTheLastTimeAsync();
+        }
+
+        var expected = await server.DescribeAsync();
+        await server.LosePowerAsync();
+
+        Assert.Equal(0, await server.RecoverAndStartAsync());
+        Assert.Equal(expected, await server.DescribeAsync());
+
+        async Task WhileWaitingAsync(string statement, Func<Task> meanwhile)
+        {
+            await server.Node.AgentDoesAsync("SET GLOBAL rpl_semi_sync_source_enabled = ON");
+            var waits = server.RunAsync(statement);
+            _ = await server.Node.UntilAsync("a commit waits", status => status.SemiSync.WaitSessions == 1, seconds: 30);
+            await meanwhile().WaitAsync(TestNode.Within(60));
+            await server.Node.AgentDoesAsync("SET GLOBAL rpl_semi_sync_source_enabled = OFF");
+            _ = await waits;
+        }
     }
 
     /// <summary>If a rotation overtakes a commit, InnoDB can lack a transaction that is not in the last log.</summary>

@@ -95,7 +95,7 @@ internal sealed class SimFlushSwitch(World world, SimNode node)
         }
 
         var earlier = Engine.Log.Take(Faults.IgnoresEarlierXa ? 0 : first).Where(commit => commit.Branch is not null);
-        SettleBranches([.. plan.Branches.Values, .. earlier.Reverse()], inEngine);
+        SettleBranches(plan.Unsettled(earlier.Reverse(), IsPrepared, inEngine), inEngine);
 
         bool IsStored(LoggedCommit commit) => inEngine.Contains(commit.Source, commit.Number);
         IEnumerable<LoggedCommit> relayed = Faults switch
@@ -110,34 +110,35 @@ internal sealed class SimFlushSwitch(World world, SimNode node)
         world.Log(node, $"replays {applied.Count} transactions");
     }
 
-    /// <summary>Ends that a rotation has overtaken come last, because InnoDB may have lost their XA PREPARE too.</summary>
-    private void SettleBranches(List<LoggedCommit> newestFirst, GtidSet inEngine)
+    private bool IsPrepared(string branch) =>
+        Engine.Log.FindLast(statement => statement.Branch == branch && Engine.HasEffect(statement)) is { Kind: CommitKind.XaPrepare };
+
+    private void SettleBranches(List<LoggedCommit> unsettled, GtidSet inEngine)
     {
-        var overtaken = newestFirst.FindAll(end => end.Kind != CommitKind.XaPrepare && !inEngine.Contains(end.Source, end.Number));
-        var searched = Faults.SkipsPrepareOfOvertakenXa ? newestFirst : newestFirst.Except(overtaken);
-        var last = searched.DistinctBy(statement => statement.Branch).Except(overtaken);
-        var lost = last.Where(statement => !Engine.HasEffect(statement)).ToList();
-        foreach (var end in lost.Where(statement => statement.Kind != CommitKind.XaPrepare && !Faults.LeavesXaEndsUnfinished))
+        foreach (var statement in unsettled)
         {
-            Engine.StoreEffect(end);
-        }
-
-        foreach (var prepare in lost.Where(statement => statement.Kind == CommitKind.XaPrepare && !Faults.SkipsLostXaPrepares))
-        {
-            var hasGtid = inEngine.Contains(prepare.Source, prepare.Number);
-            world.Tally.Count(hasGtid ? "XA PREPAREs with a stored GTID repeated" : "XA PREPAREs without a stored GTID repeated");
-            Engine.StoreEffect(prepare);
-        }
-
-        foreach (var end in overtaken.Where(statement => !Engine.HasEffect(statement)))
-        {
-            world.Tally.Count("overtaken XA ends repeated");
-            if (!Faults.EndsXaWithoutGtid)
+            var isPrepare = statement.Kind == CommitKind.XaPrepare;
+            var hasGtid = inEngine.Contains(statement.Source, statement.Number);
+            var isWhollyLost = unsettled.Count(other => other.Branch == statement.Branch) > 1;
+            var isSkipped = isPrepare
+                ? Faults.SkipsLostXaPrepares || (isWhollyLost && Faults.SkipsPrepareOfOvertakenXa)
+                : hasGtid && Faults.LeavesXaEndsUnfinished;
+            if (isSkipped)
             {
-                Engine.StoreGtid(end);
+                continue;
             }
 
-            Engine.StoreEffect(end);
+            if (isPrepare)
+            {
+                world.Tally.Count(hasGtid ? "XA PREPAREs with a stored GTID repeated" : "XA PREPAREs without a stored GTID repeated");
+            }
+            else if (!hasGtid && !Faults.EndsXaWithoutGtid)
+            {
+                world.Tally.Count("overtaken XA ends repeated");
+                Engine.StoreGtid(statement);
+            }
+
+            Engine.StoreEffect(statement);
         }
     }
 

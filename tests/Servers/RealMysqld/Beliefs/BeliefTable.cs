@@ -104,7 +104,7 @@ internal static class BeliefTable
             "SimConnections.Keep", [],
             [nameof(CommitEvidenceTests) + "."
                 + nameof(CommitEvidenceTests.Only_the_origin_and_its_direct_followers_know_the_connection_of_a_commit)]),
-        new("engine keeps a prefix", "With one flush, a power loss sets InnoDB back to a prefix of the binary log",
+        new("engine keeps a prefix", "With one flush, a power loss sets InnoDB back to a prefix of the binary log, except for XA",
             "SimEngine.LosePower", [], [nameof(TailReplayTests)]),
         new("engine names commits", "Without the binary log, `gtid_executed` is exact for rows and atomic DDL",
             "SimEngine.StartWithoutLog", [], [nameof(TailReplayTests)]),
