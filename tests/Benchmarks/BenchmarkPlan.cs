@@ -12,6 +12,9 @@ internal static class BenchmarkPlan
     /// <summary>The number of runs. With 0, only the report is generated.</summary>
     public static int Runs { get; } = Number("RUNS", 1);
 
+    /// <summary>A whole benchmark repeats the commits, because the systems differ little there.</summary>
+    public static int CommitRuns => Words.Count == 0 ? Math.Max(Runs, 5) : Runs;
+
     /// <summary>A measurement runs only if its name contains all of these words.</summary>
     public static IReadOnlyList<string> Words { get; } = (Text("WORDS") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
 

@@ -53,8 +53,15 @@ public sealed class SideBySideBenchmark
                     if (BenchmarkPlan.Measures(CommitLoads.Part) || BenchmarkPlan.Measures(WarmLeader.Part))
                     {
                         await using var emulated = network is SshHosts ? null : await EmulatedHosts.StartAsync(home.FullName);
-                        await RunAwsAsync(run, raw, emulated ?? network, home.FullName);
+                        await RunCommitsAsync(run, raw, emulated ?? network, home.FullName);
+                        await RunWarmAsync(run, raw, emulated ?? network, home.FullName);
                     }
+                }
+
+                for (var run = BenchmarkPlan.Runs + 1; run <= BenchmarkPlan.CommitRuns; run++)
+                {
+                    await using var emulated = await EmulatedHosts.StartAsync(home.FullName);
+                    await RunCommitsAsync(run, raw, emulated, home.FullName);
                 }
             }
             finally
@@ -80,7 +87,7 @@ public sealed class SideBySideBenchmark
         }
     }
 
-    private static async Task RunAwsAsync(int run, RawNumbers raw, BenchmarkNetwork hosts, string home)
+    private static async Task RunCommitsAsync(int run, RawNumbers raw, BenchmarkNetwork hosts, string home)
     {
         if (BenchmarkPlan.Measures(CommitLoads.Part))
         {
@@ -95,7 +102,10 @@ public sealed class SideBySideBenchmark
                     load => (CommitLoads.Rate, load.Name, (Measurement)(() => loads.MeasureAsync(load.Name, load.Writers, load.Pace)))));
             }
         }
+    }
 
+    private static async Task RunWarmAsync(int run, RawNumbers raw, BenchmarkNetwork hosts, string home)
+    {
         if (BenchmarkPlan.Measures(WarmLeader.Part))
         {
             var cluster = WarmLeader.Cluster(hosts, home);
