@@ -70,7 +70,13 @@ public static partial class ForeignData
     internal static string? WrongVersion(string directory, Version server)
     {
         var file = Path.Combine(directory, "mysql_upgrade_history");
-        if (!File.Exists(file) || VersionPattern().Matches(File.ReadAllText(file)).LastOrDefault() is not { } match)
+        var history = File.Exists(file) ? File.ReadAllText(file) : null;
+        if (history?.Trim('\0') is "")
+        {
+            return null; // mysqld does not sync the file, so a power loss can empty it; mysqld itself refuses newer data
+        }
+
+        if (history is null || VersionPattern().Matches(history).LastOrDefault() is not { } match)
         {
             return "it was last served by a MySQL older than 8.4 (it has no mysql_upgrade_history); upgrade it to 8.4 first";
         }

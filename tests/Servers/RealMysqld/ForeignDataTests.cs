@@ -84,6 +84,8 @@ public sealed class ForeignDataTests : IAsyncLifetime
         File.Delete(Path.Combine(Data, "binlog.index"));
         ForeignData.RequireFit(Data, _server);
 
+        File.WriteAllText(Path.Combine(Data, "mysql_upgrade_history"), ""); // as after a power loss
+        Assert.Null(ForeignData.WrongVersion(Data, MysqldBinary.Oldest));
         File.Delete(Path.Combine(Data, "mysql_upgrade_history"));
         Assert.Contains("older than 8.4", Refused(_server), StringComparison.Ordinal);
     }
