@@ -59,6 +59,9 @@ public sealed record MysqldRules
     /// <summary>R12: a marker is committed while clients wait for an acknowledgement that may be lost.</summary>
     public bool MarkForWaiters { get; init; } = true;
 
+    /// <summary>R12: only if no commit completes. Under load some commit always waits, and a marker would delay the next one.</summary>
+    public bool MarkOnlyAtStandstill { get; init; } = true;
+
     /// <summary>R7: a marker is committed for a follower that may have lost something that it acknowledged.</summary>
     public bool MarkForDoubt { get; init; } = true;
 

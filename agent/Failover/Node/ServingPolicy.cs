@@ -120,8 +120,8 @@ internal static class ServingPolicy
                     + " a new commit settles this"));
         }
 
-        // Under load some commit always waits, and a marker would only delay the next one.
-        var mayLackAck = input.Mysqld.CommitsStandStill && status is { WaitingSessions: > 0, AttachedAckers: > 0 };
+        var standsStill = input.Mysqld.CommitsStandStill || !input.Rules.MarkOnlyAtStandstill;
+        var mayLackAck = standsStill && status is { WaitingSessions: > 0, AttachedAckers: > 0 };
         if (mayLackAck && input.Rules.MarkForWaiters)
         {
             // R12: MySQL never repeats an acknowledgement that was lost with its connection, but a later one completes the earlier commits

@@ -1,3 +1,4 @@
+using MySqlHa.Failover;
 using MySqlHa.Tests.Simulator;
 using Xunit;
 
@@ -7,9 +8,15 @@ namespace MySqlHa.Tests.Simulation.Scenarios;
 public sealed class MarkerTests
 {
     [Fact]
-    public void A_leader_writes_no_marker_while_commits_wait_and_complete()
+    public void A_leader_writes_no_marker_while_commits_wait_and_complete() => Assert.Equal(0, MarkersUnderLoad(Mutation.None));
+
+    [Fact]
+    public void Without_the_rule_a_leader_writes_markers_under_load() =>
+        Assert.True(MarkersUnderLoad(new Mutation { Mysqld = new MysqldRules { MarkOnlyAtStandstill = false } }) > 0);
+
+    private static long MarkersUnderLoad(Mutation mutation)
     {
-        var script = new Script(nodes: 3, seed: 1, mutation: null, verbose: false);
+        var script = new Script(nodes: 3, seed: 1, mutation, verbose: false);
         script.Found();
         script.For(3);
         var leader = script[0];
@@ -23,6 +30,6 @@ public sealed class MarkerTests
             script.Until("the commit is acknowledged", () => commit.Ok == true);
         }
 
-        Assert.Equal(commits, leader.Mysqld.Executed.Count - before);
+        return leader.Mysqld.Executed.Count - before - commits;
     }
 }

@@ -370,6 +370,7 @@ internal static partial class RuleTable
     /// <summary>Switches that no run of the simulation sets, and the test that does.</summary>
     public static readonly IReadOnlyDictionary<string, string> ShownByUnitTests = new Dictionary<string, string>
     {
+        ["MysqldRules.MarkOnlyAtStandstill"] = "Simulation/Scenarios/MarkerTests",
         ["EffectFaults.ClonesBesideWaiting"] = "RealMysqld/Beliefs/CourseTests",
         ["ControllerRules.CoverAdoptedData"] = "Failover/AdoptionTests",
         ["MysqldRules.KeepDataWhilePaused"] = "Failover/OperatorPreferencesTests",

@@ -110,8 +110,12 @@ internal sealed class SimFlushSwitch(World world, SimNode node)
         world.Log(node, $"replays {applied.Count} transactions");
     }
 
-    private bool IsPrepared(string branch) =>
-        Engine.Log.FindLast(statement => statement.Branch == branch && Engine.HasEffect(statement)) is { Kind: CommitKind.XaPrepare };
+    private bool IsPrepared(string branch)
+    {
+        var statements = Engine.Log.FindAll(statement => statement.Branch == branch);
+        var wasPreparedAtStart = statements[0].Kind != CommitKind.XaPrepare;
+        return statements.FindLast(Engine.HasEffect) is { } last ? last.Kind == CommitKind.XaPrepare : wasPreparedAtStart;
+    }
 
     private void SettleBranches(List<LoggedCommit> unsettled, GtidSet inEngine)
     {
