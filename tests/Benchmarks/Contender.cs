@@ -59,10 +59,11 @@ internal sealed record Contender(string Id, string Name, string Colour)
     public static IReadOnlyList<Contender> TlsRoutes { get; } = [Sessions, Router];
 
     /// <summary>The systems whose commits are measured.</summary>
-    public static IReadOnlyList<Contender> Writing { get; } = [Lan, OneFlush, Bare, GroupDefault, GroupTuned, GroupLazy, Single];
+    public static IReadOnlyList<Contender> Writing { get; } = [Lan, OneFlush, Bare, GroupTuned, GroupLazy, Single];
 
     /// <summary>In the order of the report's rows.</summary>
-    public static IReadOnlyList<Contender> Named { get; } = [Sessions, Fast, .. Writing, LanPlain, BackedUp, Small, Sized, .. Routes];
+    public static IReadOnlyList<Contender> Named { get; } =
+        [Sessions, Fast, Lan, OneFlush, Bare, GroupDefault, GroupTuned, GroupLazy, Single, LanPlain, BackedUp, Small, Sized, .. Routes];
 
     /// <summary>
     /// Settings known to shorten Group Replication's failover (no delay between suspicion and expulsion) and to make commits cheaper with

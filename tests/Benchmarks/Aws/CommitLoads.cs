@@ -13,19 +13,36 @@ internal sealed class CommitLoads(BenchmarkNetwork hosts, BenchmarkedCluster clu
     public const string Median = "median";
     public const string Tail = "tail";
     public const string Idle = "idle";
+    public const string Stolen = "stolen";
     public const string Behind = "behind";
     public const string One = "1 writer";
     public const string Eight = "8 writers";
     public const string Paced = "8 writers, 150 a second";
 
     private const int WarmUp = 2;
+    private const int Attempts = 3;
+    private const double MaxStolenPercent = 3;
     private static readonly int Seconds = BenchmarkPlan.LoadSeconds;
 
     /// <summary>The number of writers, and their commits per second together; 0: as fast as possible.</summary>
     public static IReadOnlyList<(string Name, int Writers, int Pace)> All { get; } =
         [(One, 1, 0), (Paced, 8, 150), (Eight, 8, 0), ("32 writers", 32, 0)];
 
+    /// <summary>Repeats a load during which the hypervisor took the cores away. The last attempt counts.</summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync(string name, int writers, int pace)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var numbers = await AttemptAsync(name, writers, pace);
+            var isDisturbed = numbers.Single(number => number.Kind == Stolen).Value > MaxStolenPercent;
+            if (!isDisturbed || attempt == Attempts)
+            {
+                return numbers.Select(number => (system, number.Kind, name, number.Value));
+            }
+        }
+    }
+
+    private async Task<(string Kind, double Value)[]> AttemptAsync(string name, int writers, int pace)
     {
         var leader = await cluster.ReadyAsync(within: 60);
         var connections = await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => Task.Run(() => cluster.ConnectBlocking(leader))));
@@ -39,16 +56,17 @@ internal sealed class CommitLoads(BenchmarkNetwork hosts, BenchmarkedCluster clu
             var writing = Task.WhenAll(connections.Select((connection, seed) => Task.Factory.StartNew(
                 () => Write(connection, new Random(seed), (double)pace / writers, clock), TaskCreationOptions.LongRunning)));
             await Task.Delay(TimeSpan.FromSeconds(WarmUp));
-            var (idle, trip) = (Delivered.IdleAsync(hosts, leader, Seconds - 1), name == Eight ? Delivered.RoundTripAsync(hosts) : null);
+            var cores = Delivered.CoresAsync(hosts, leader, Seconds - 1);
+            var trip = name == Eight ? Delivered.RoundTripAsync(hosts) : null;
             var commits = (await writing).SelectMany(own => own).ToList();
             var behind = await UntilAllHaveAsync(commits.Count);
             var times = new Sample(commits.Where(commit => commit.At >= WarmUp).Select(commit => commit.Took * 1000));
-            (string Kind, double Value)[] numbers =
+            var (idle, stolen) = await cores;
+            return
             [
                 (Rate, (double)times.Sorted.Count / Seconds), (Median, times.Median), (Tail, times.Sorted[times.Sorted.Count * 99 / 100]),
-                (Idle, await idle), (Behind, behind), .. trip is null ? [] : new[] { ("trip", await trip) },
+                (Idle, idle), (Stolen, stolen), (Behind, behind), .. trip is null ? [] : new[] { ("trip", await trip) },
             ];
-            return numbers.Select(number => (system, number.Kind, name, number.Value));
         }
         finally
         {

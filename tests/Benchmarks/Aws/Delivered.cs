@@ -35,19 +35,19 @@ internal static partial class Delivered
         Time().Matches(await hosts.RunAsync(1, "ping", "-c", "100", "-i", "0.02", BenchmarkNetwork.Address(2)))
             .Select(match => double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))).Median;
 
-    /// <summary>The percentage of some seconds in which a host's cores are idle or wait for a disk.</summary>
-    public static async Task<double> IdleAsync(BenchmarkNetwork hosts, int node, int seconds)
+    /// <summary>The percentages of some seconds in which a host's cores are idle or wait for a disk, and serve other guests.</summary>
+    public static async Task<(double Idle, double Stolen)> CoresAsync(BenchmarkNetwork hosts, int node, int seconds)
     {
         var lines = (await hosts.RunAsync(node, "sh", "-c", $"head -n 1 /proc/stat; sleep {seconds}; head -n 1 /proc/stat")).Split('\n');
         static IEnumerable<long> Ticks(string line) =>
             line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..9].Select(n => long.Parse(n, CultureInfo.InvariantCulture));
         var spent = Ticks(lines[1]).Zip(Ticks(lines[0]), (after, before) => after - before).ToList();
-        return 100.0 * (spent[3] + spent[4]) / spent.Sum();
+        return (100.0 * (spent[3] + spent[4]) / spent.Sum(), 100.0 * spent[7] / spent.Sum());
     }
 
     /// <summary>Starts of servers and earlier loads leave work behind. This waits for its end, for half a minute at most.</summary>
     public static async Task UntilQuietAsync(BenchmarkNetwork hosts, int node) =>
-        _ = await Shell.UntilAsync(async () => await IdleAsync(hosts, node, seconds: 1) >= 80, TimeSpan.FromSeconds(30));
+        _ = await Shell.UntilAsync(async () => (await CoresAsync(hosts, node, seconds: 1)).Idle >= 80, TimeSpan.FromSeconds(30));
 
     [GeneratedRegex(@"time=([\d.]+) ms")]
     private static partial Regex Time();

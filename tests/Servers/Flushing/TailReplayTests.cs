@@ -349,7 +349,7 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         await RequireFlushesAsync(server, isOne: false);
 
         _ = await Assert.ThrowsAsync<IOException>(
-            () => server.Flushes.WithTwoFlushesAsync(() => Task.FromException<string>(new IOException("the work failed")), Task.FromResult));
+            () => server.Flushes.WithTwoFlushesAsync(() => Task.FromException<string>(new IOException("it failed")), Task.FromResult));
         await RequireSwitchedOnAsync(server);
 
         await server.Node.KillAsync();
