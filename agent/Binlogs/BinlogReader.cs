@@ -13,6 +13,7 @@ public enum BinlogEvent : byte
     Xid = 16,
     TableMap = 19,
     Incident = 26,
+    Heartbeat = 27,
     WriteRows = 30,
     UpdateRows = 31,
     DeleteRows = 32,

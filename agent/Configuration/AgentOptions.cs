@@ -114,6 +114,9 @@ public sealed record AgentOptions
     /// <summary>Null: the cluster is not backed up.</summary>
     public BackupSettings? Backup { get; init; }
 
+    /// <summary>A new cluster is a standby of this one: <c>auto</c>, or the beginning of its id. Null: it is none.</summary>
+    public string? StandbyOf { get; init; }
+
     /// <summary>The agent talks to servers outside of its ring, or has a certificate whose chain the system may complete.</summary>
     public bool NeedsSystemCertificates =>
         Backup is { To.IsBucket: true } || !Webhooks.IsEmpty || Telemetry is not null || Api.Certificate is not null;

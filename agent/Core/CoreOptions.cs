@@ -49,6 +49,9 @@ public sealed record CoreOptions
     /// <summary>This node brings existing data, and the cluster is founded with it (<c>--adopt</c>).</summary>
     public bool Adopts { get; init; }
 
+    /// <summary>See <see cref="Pledge.StandbyOf"/>.</summary>
+    public string? StandbyOf { get; init; }
+
     /// <summary>With <c>durability: power</c>, relay logs are synced before a transaction is acknowledged.</summary>
     public bool RelayLogSurvivesPowerLoss { get; init; }
 
@@ -74,6 +77,7 @@ public sealed record CoreOptions
     public int SnapshotEvery { get; init; } = 256;
     public MysqldRules MysqldRules { get; init; } = MysqldRules.All;
     public ControllerRules ControllerRules { get; init; } = ControllerRules.All;
+    public StandbyRules StandbyRules { get; init; } = StandbyRules.All;
     public NodeRules Rules { get; init; } = NodeRules.All;
 }
 

@@ -181,6 +181,20 @@ public sealed record EnableEvents(long Id) : Effect(Id);
 /// <param name="Request">The request whose first step it is.</param>
 public sealed record RunLinkStep(long Id, long Epoch, LinkStep Step, LinkRecord? Link, LinkRequest? Request) : Effect(Id);
 
+/// <summary>R25: read the newest turn from the backups of the cluster <paramref name="Root"/>. It needs no mysqld.</summary>
+/// <param name="Known">The result if no later one exists; null: search all turns.</param>
+public sealed record ReadTurn(long Id, string Root, Turn? Known) : Effect(Id)
+{
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
+}
+
+/// <summary>R25. A <see cref="DemoteServer"/> cancels the step and removes the channel, as for a link.</summary>
+/// <param name="Turn">The turn to append; for other steps the newest one.</param>
+public sealed record RunStandbyStep(long Id, long Epoch, StandbyStep Step, StandbyRecord Record, Turn Turn) : Effect(Id);
+
+/// <summary>R26: archive <paramref name="Lost"/>, and exchange the data of the stopped mysqld for the copy with this mark.</summary>
+public sealed record InstallCopy(long Id, GtidSet Mark, GtidSet Lost) : Effect(Id);
+
 /// <summary>Read in this server's binary log what these errant transactions did.</summary>
 public sealed record ReadErrants(long Id, GtidSet Errant) : Effect(Id);
 
@@ -270,6 +284,9 @@ public sealed record EffectResult
     /// <summary><see cref="RunLinkStep"/>: the record to log; null: the step is repeated later.</summary>
     public LinkRecord? Link { get; init; }
     public LinkProgress? LinkProgress { get; init; }
+
+    /// <summary><see cref="ReadTurn"/>, <see cref="RunStandbyStep"/>.</summary>
+    public StandbyResult? Standby { get; init; }
 
     public bool Ok => Failure is null;
 }

@@ -56,6 +56,8 @@ internal sealed class NodeContext
         Clients = new LeaderClients(this);
         Drain = new ProxyDrain(this);
         Link = new LinkDriver(this);
+        Turns = new TurnWatch(this);
+        Standby = new StandbyDriver(this);
         Busy = new BusyClients(this);
         Settings = new SettingsReconciler(this);
         Binlogs = new BinlogPurger(this);
@@ -136,6 +138,10 @@ internal sealed class NodeContext
     public ProxyDrain Drain { get; }
 
     public LinkDriver Link { get; }
+
+    public TurnWatch Turns { get; }
+
+    public StandbyDriver Standby { get; }
     public BusyClients Busy { get; }
     public SettingsReconciler Settings { get; }
     public BinlogPurger Binlogs { get; }

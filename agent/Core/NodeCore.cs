@@ -39,8 +39,8 @@ public sealed class NodeCore
     /// <summary>Empty until the cluster is founded. The cluster's secret is in <see cref="Local"/>.</summary>
     public string ClusterId => _node.Local.ClusterId;
 
-    /// <summary>The cluster began with the existing data of a node, whose accounts and settings belong to its owner.</summary>
-    public bool BeganWithData => _node.State.Adopter is not null;
+    /// <summary>The cluster began with the data of a node or of a primary, whose accounts and settings belong to its owner.</summary>
+    public bool BeganWithData => _node.State.Adopter is not null || (_node.State.Standby is { } standby && standby.Root != ClusterId);
 
     public bool IsController => _node.IsController;
 
@@ -89,6 +89,8 @@ public sealed class NodeCore
             next = Instant.Earlier(next, _node.Switchover.NextDeadline);
             next = Instant.Earlier(next, _node.Drain.NextDeadline);
             next = Instant.Earlier(next, _node.Link.NextDeadline);
+            next = Instant.Earlier(next, _node.Turns.NextDeadline);
+            next = Instant.Earlier(next, _node.Standby.NextDeadline);
             return Instant.Earlier(next, _node.Operators.NextDeadline);
         }
     }
@@ -301,6 +303,9 @@ public sealed class NodeCore
             case AuditFrame audit:
                 _ = _node.Audit.Propose(audit.Entry);
                 break;
+            case StandbyProposal standby:
+                _node.Standby.Proposed(from, standby.Next);
+                break;
             case LinkProposal link:
                 _node.Link.Proposed(from, link.Next);
                 break;
@@ -374,8 +379,10 @@ public sealed class NodeCore
         _node.Receiver.Watch();
         _node.Clones.WatchAckers();
         _node.Clones.WatchDonor();
+        _node.Turns.Advance();
         var changed = _node.Mysql.Advance();
         _node.AccountHold.Advance();
+        changed |= _node.Standby.Advance();
         return _node.Link.Advance() || changed;
     }
 }

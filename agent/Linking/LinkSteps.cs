@@ -64,7 +64,7 @@ internal sealed class LinkSteps(
         switch (step)
         {
             case LinkStep.Close:
-                await Writers.CloseClusterAsync(both);
+                await Writers.CloseClusterAsync(both.Cluster);
                 var content = await SourceCheck.ContentAsync(both.Cluster);
                 Require(content.Count == 0, SourceCheck.NotEmpty(content));
                 return link;
@@ -124,7 +124,7 @@ internal sealed class LinkSteps(
 
     private async Task<LinkRecord> DrainClusterAsync(LinkSessions both, LinkRecord link)
     {
-        await Writers.CloseClusterAsync(both);
+        await Writers.CloseClusterAsync(both.Cluster);
 
         // read_only would not prevent XA COMMIT.
         Require(await Writers.LongWorkAsync(both.Cluster, both.Cluster));

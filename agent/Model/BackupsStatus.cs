@@ -51,6 +51,10 @@ public sealed record ProofStatus(DateTimeOffset Begun, long Seconds, bool Holds,
     /// <summary>The share of the data that was compared; null: an older agent reports.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Percent { get; init; }
+
+    /// <summary>On a standby: the id of the primary, whose backups were restored; null: they were the cluster's own.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Primary { get; init; }
 }
 
 /// <param name="Epoch">The epoch whose leader needs the transactions.</param>

@@ -180,6 +180,9 @@ public sealed record ClusterView
     /// <summary>The link to a server outside of the cluster; null: there is none.</summary>
     public LinkView? Link { get; init; }
 
+    /// <summary>Null: the cluster neither is a standby nor has one.</summary>
+    public StandbyView? Standby { get; init; }
+
     /// <summary>The upgrade of MySQL that is under way, or the last one; null: there never was one.</summary>
     public UpgradeView? Upgrade { get; init; }
 

@@ -9,6 +9,7 @@ namespace MySqlHa.Model;
 [JsonDerivedType(typeof(SwitchoverRequest), "switchover")]
 [JsonDerivedType(typeof(SwitchoverCheckRequest), "switchover-check")]
 [JsonDerivedType(typeof(LinkRequest), "link")]
+[JsonDerivedType(typeof(StandbyRequest), "standby")]
 [JsonDerivedType(typeof(UpgradeRequest), "upgrade")]
 [JsonDerivedType(typeof(FailoverRequest), "failover")]
 [JsonDerivedType(typeof(StepDownRequest), "step-down")]
@@ -241,6 +242,10 @@ public sealed record OperatorAnswer(OperatorOutcome Outcome, Reason Reason)
     /// <summary>What was found on the source of a link.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LinkFindings? Findings { get; init; }
+
+    /// <summary>The data of a standby that was to be promoted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PromotionView? Promotion { get; init; }
 
     /// <summary>The account that was created or changed; null: the request was about none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

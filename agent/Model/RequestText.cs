@@ -14,6 +14,7 @@ public static class RequestText
         PlanSwitchoverRequest plan => $"switchover{To(plan.To, name)} {When(plan)}{(plan.DryRun ? ", dry run" : "")}",
         CancelSwitchoverRequest => "switchover, cancel",
         LinkRequest link => link.ToString(),
+        StandbyRequest standby => standby.ToString(),
         UpgradeRequest upgrade => upgrade.ToString(),
         FailoverRequest failover => $"failover{To(failover.To, name)}{(failover.AcceptDataLoss ? ", data loss accepted" : "")}",
         StepDownRequest wish => "step-down" + Clients(wish),

@@ -16,6 +16,7 @@ namespace MySqlHa.Model;
         typeof(CamelCaseEnum<MemberLiveness>), typeof(CamelCaseEnum<MysqldState>), typeof(CamelCaseEnum<OperatorOutcome>),
         typeof(CamelCaseEnum<MemberStanding>), typeof(CamelCaseEnum<PhaseZero>), typeof(CamelCaseEnum<EventScope>),
         typeof(CamelCaseEnum<LinkPhase>),
+        typeof(CamelCaseEnum<StandbyPhase>),
     ])]
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(UpgradeView))]

@@ -8,6 +8,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Api;
+using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Configuration;
 using MySqlHa.Consensus;
@@ -66,7 +67,7 @@ public static class AgentRunner
             return 0;
         }
         catch (Exception e) when (e is StorageException or SupervisionException or RingKeyException or RingBindException
-            or ApiListenException or ProxyListenException
+            or ApiListenException or ProxyListenException or RestoreRefusedException
             or IOException or UnauthorizedAccessException or FormatException)
         {
             NodeLog.CannotStart(logger, e.Message);
@@ -127,9 +128,12 @@ public static class AgentRunner
             effects.RequireFit(binary!.Version);
         }
 
+        var standbyOf = options is { StandbyOf: { } primary, Backup: { } backup } && local.ClusterId.Length == 0
+            ? await PrimarySearch.RootAsync(backup, primary, binary!.Version.ToString(), stopping)
+            : options.StandbyOf;
         var server = binary?.VersionText ?? $"pid {pid}, taken over";
         var restored = new CoreRestored(log.Kept, local, state, lease.Read(BootClock.Now + options.Timing.Rest), pid, announced.Index);
-        var coreOptions = CoreOptionsOf(options, self) with { Adopts = effects.Adopts };
+        var coreOptions = CoreOptionsOf(options, self) with { Adopts = effects.Adopts, StandbyOf = standbyOf };
         var core = new NodeCore(coreOptions, restored, new Random(BitConverter.ToInt32(RandomNumberGenerator.GetBytes(4))), BootClock.Now);
         var loop = new NodeLoop(core, log, localFile, lease, guard, announced, logger) { Effects = effects };
         late.Attach(loop, core);
@@ -159,6 +163,7 @@ public static class AgentRunner
             guard.WatchAsync(loop, ends.Token),
             effects.Upkeep.RunAsync(ends.Token),
             effects.Backups.RunAsync(ends.Token),
+            effects.Standby.TidyAsync(why => NodeLog.CheckFailed(logger, "the files of an earlier copy", why), ends.Token),
             effects.UpgradeChecks.RunAsync(ends.Token),
             RestoredConfiguration.RunAsync(options.MysqldDirectory, loop, logger, ends.Token),
             effects.Verifier.RunAsync(Watching.PauseAsync, ends.Token),

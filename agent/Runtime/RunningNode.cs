@@ -5,14 +5,15 @@ using MySqlHa.Core;
 using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Standby;
 using MySqlHa.Supervision;
 using MySqlHa.Verification;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>Connects the loops of backups, checks and the link to this node's server and core.</summary>
+/// <summary>Connects the loops of backups, checks, the link and standbys to this node's server and core.</summary>
 internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, MysqldHost host, DeferredLoop loop, ILogger logger)
-    : IBackupNode, IVerifiedNode, ILinkNode
+    : IStandbyNode, IVerifiedNode, ILinkNode
 {
     public string Name => options.Name;
 
@@ -49,6 +50,16 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
     public CancellationToken Life => host.DataLife;
 
     public CancellationToken AgentEnded => host.AgentEnded;
+
+    public StandbyRecord? Standby => loop.Standby;
+
+    public TimeSpan ReaderPatience => options.ReaderPatience;
+
+    public IReadOnlyList<string> OwnAccounts => BootstrapSql.Statements(setup.Accounts.All(loop.View!.Self) with { Application = null });
+
+    public MysqlAccount ApplicationWith(ApplicationPassword password) => password.AccountOf(setup.WantedAccounts(loop));
+
+    public InheritedLogin Seal(string salt, string password) => setup.Accounts.Seal(salt, password);
 
     public bool LeaseRuns() => loop.LeaseRuns();
 

@@ -15,9 +15,6 @@ namespace MySqlHa.Backups;
 /// <param name="clock">The wall clock.</param>
 internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch, string server, TimeProvider clock)
 {
-    /// <summary>If nothing is committed for this time, an empty object records that.</summary>
-    private static readonly TimeSpan Idle = TimeSpan.FromSeconds(30);
-
     private const int Attempts = 3;
 
     private ArchiveEnd? _end;
@@ -33,6 +30,18 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
     /// the order of the log has to be kept. Each object that a member supplies extends this time.
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>A standby tells by empty objects that its primary is idle, and not lost.</summary>
+    public bool HasStandby { get; set; }
+
+    /// <summary>See <see cref="StandbyRecord.Mark"/>. No member can supply what came with that copy.</summary>
+    public GtidSet? CopyMark { get; init; }
+
+    /// <summary>The end of the archive; null: not known yet.</summary>
+    public ArchivePosition? End => _end is { } end ? new ArchivePosition(epoch, end.Number, end.Transactions, end.Until) : null;
+
+    /// <summary>If nothing is committed for this time, an empty object records that.</summary>
+    private TimeSpan Idle => TimeSpan.FromSeconds(HasStandby ? 4 : 30);
 
     /// <summary>The transactions that other members are asked for now; see <see cref="LogFill"/>.</summary>
     public GtidSet Wanted { get; private set; } = GtidSet.Empty;
@@ -150,7 +159,8 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
         }
 
         Wanted = gone;
-        if (!holds.Contains(gone) && clock.GetUtcNow() - _asked < Timeout)
+        var cameWithCopy = CopyMark is { } mark && gone.Contains(mark);
+        if (!cameWithCopy && !holds.Contains(gone) && clock.GetUtcNow() - _asked < Timeout)
         {
             return null;
         }

@@ -8,6 +8,7 @@ namespace MySqlHa.Backups;
 /// <summary>This node's part of the cluster's backups, and the answers to operators' requests about them.</summary>
 public sealed class BackupKeeper : IAsyncDisposable
 {
+    private const string NoBackups = "the configuration of this node names no backups; add 'backup:' to agent.yaml on every node";
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private readonly OpenBackups? _backups;
@@ -21,9 +22,11 @@ public sealed class BackupKeeper : IAsyncDisposable
     private readonly BackupLoop _loop;
     private readonly SemaphoreSlim _copyDue = new(0);
     private readonly SemaphoreSlim _surveyDue = new(0);
+    private readonly SemaphoreSlim _proofDue = new(0);
     private readonly SemaphoreSlim _stopDue = new(0);
     private readonly ConcurrentQueue<GtidSet> _stops = [];
     private GtidSet? _lastStop;
+    private (bool Copies, string Gap) _asStandby = (false, "");
     private Task _cleared = Task.CompletedTask;
 
     public BackupKeeper(IBackupNode node, Func<Task> compareWithLeader, ILogger logger)
@@ -35,7 +38,7 @@ public sealed class BackupKeeper : IAsyncDisposable
             _backups = new OpenBackups(settings, node);
             _log = new LogArchiving(_backups, node.MysqldDirectory, node, conditions, logger);
             _filling = new LogFilling(_backups, node.MysqldDirectory, node, logger);
-            _copies = new BaseCopying(settings, _backups, _turn, node, conditions, () => Wake(_copyDue, _surveyDue), logger);
+            _copies = new BaseCopying(settings, _backups, _turn, node, conditions, Copied, logger);
             _proofs = new BackupProving(_backups, _turn, node, conditions, RequestCopy, compareWithLeader, logger);
             _surveys = new BackupSurveying(settings, _backups, node, conditions, found =>
             {
@@ -49,17 +52,28 @@ public sealed class BackupKeeper : IAsyncDisposable
     /// <summary>A base copy, a proof or a rehearsal is running.</summary>
     public bool IsBusy => _turn.Doing is not null;
 
+    /// <summary>On the leader: the end of the cluster's archived log; null: not known.</summary>
+    public ArchivePosition? Archived => _log?.End;
+
+    /// <summary>The backups of this cluster, or of another one in the same place. Throws <see cref="BackupKeyException"/>.</summary>
+    public BackupVault VaultOf(string cluster) => _backups?.Vault?.Of(cluster) ?? throw new BackupKeyException(NoBackups);
+
+    /// <summary>On the leader: returns as soon as these transactions are archived.</summary>
+    public Task ArchiveNowAsync(GtidSet transactions, CancellationToken cancellation) =>
+        _log?.ArchiveNowAsync(transactions, cancellation) ?? throw new BackupKeyException(NoBackups);
+
     /// <summary>Runs until cancelled, or until it has cleaned up if the configuration names no backups.</summary>
     public Task RunAsync(CancellationToken cancellation) => _log is null ? ClearRehearsalAsync() : Task.WhenAll(
         ClearRehearsalAsync(),
         _log.RunAsync(cancellation),
         _loop.RunAsync(
             "supply transactions that the leader has to archive", TimeSpan.FromSeconds(1), _filling!.SupplyAsync, null, cancellation),
+        _loop.RunAsync("watch its role as a standby", TimeSpan.FromSeconds(2), WatchStandbyAsync, null, cancellation),
         _loop.RunAsync("check whether a base copy is due", Minute, _copies!.CheckAsync, _copyDue, cancellation),
         _loop.RunAsync("survey and retire the backups", Minute, _surveys!.CheckAsync, _surveyDue, cancellation),
         _loop.RunAsync("record where its applier failed", Minute, RecordStopsAsync, _stopDue, cancellation),
         Task.Run(_proofs!.RemoveLeftovers, CancellationToken.None),
-        _loop.RunAsync("check whether the backups were compared", Minute, _proofs.CheckAsync, null, cancellation));
+        _loop.RunAsync("check whether the backups were compared", Minute, _proofs.CheckAsync, _proofDue, cancellation));
 
     /// <summary>
     /// A replay of the archived log may go wrong as this node's applier did, so a new base copy is due if it is this node's job.
@@ -101,7 +115,12 @@ public sealed class BackupKeeper : IAsyncDisposable
     {
         if (_backups is null)
         {
-            return Refused("no-backups", "the configuration of this node names no backups; add 'backup:' to agent.yaml on every node");
+            return Refused("no-backups", NoBackups);
+        }
+
+        if (request is BackupRequest or VerifyBackupsRequest && _node.View?.Standby?.AwaitsData() == true)
+        {
+            return Refused("standby", "this standby is getting its data; wait until it follows its primary");
         }
 
         try
@@ -141,6 +160,7 @@ public sealed class BackupKeeper : IAsyncDisposable
     {
         _copyDue.Dispose();
         _surveyDue.Dispose();
+        _proofDue.Dispose();
         _stopDue.Dispose();
         if (_log is not null)
         {
@@ -159,6 +179,29 @@ public sealed class BackupKeeper : IAsyncDisposable
 
     /// <summary>If that fails, the next rehearsal tries again and reports why.</summary>
     private Task ClearRehearsalAsync() => _cleared = Task.Run(() => Rehearsal.Clear(_node)).ContinueWith(_ => { }, TaskScheduler.Default);
+
+    private void Copied()
+    {
+        Wake(_copyDue, _surveyDue);
+        if (_asStandby.Copies)
+        {
+            Wake(_proofDue);
+        }
+    }
+
+    /// <summary>A standby may be promoted at any moment, so its new data is backed up at once.</summary>
+    private Task WatchStandbyAsync(CancellationToken cancellation)
+    {
+        var copies = _node.View is { Standby.Phase: StandbyPhase.Following } view && BaseCopying.Copier(view) == view.Self;
+        var now = (copies, copies ? BaseCopying.GapOf(_node.View) : "");
+        if (copies && now != _asStandby)
+        {
+            Wake(_copyDue);
+        }
+
+        _asStandby = now;
+        return Task.CompletedTask;
+    }
 
     private async Task RecordStopsAsync(CancellationToken cancellation)
     {

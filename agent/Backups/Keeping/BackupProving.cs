@@ -20,6 +20,8 @@ internal sealed class BackupProving(
     /// <summary>The last proof lacked disk space or memory. This is reported at once, because an operator has to fix it.</summary>
     private bool _lacksRoom;
 
+    private StandbyRecord? Following => node.Standby is { Phase: StandbyPhase.Following } record ? record : null;
+
     private string Scratch => ScratchIn(node.Backup?.Scratch ?? node.Data);
 
     public static ProofView View(ProofRecord proof) => new(
@@ -86,8 +88,15 @@ internal sealed class BackupProving(
         }
 
         var (now, newest) = (DateTimeOffset.UtcNow, await ProofRecords.NewestAsync(vault, cancellation));
+        if (newest is not null && !IsOfPresentData(newest))
+        {
+            UpdateStatus(null);
+            Report("");
+            return now >= _notBefore;
+        }
+
         var isOutdated = BaseCopies.NewestOf(copies, now) > newest?.Begun;
-        if (newest is not null && IsDisproved(newest) && !isOutdated && now - _copyAsked > Every / 4)
+        if (newest is { Primary: null } && IsDisproved(newest) && !isOutdated && now - _copyAsked > Every / 4)
         {
             _copyAsked = now; // a fault that every copy has must not cause one after another
             needsCopy();
@@ -106,6 +115,10 @@ internal sealed class BackupProving(
                 || (newest is { Holds: false } or { Compared: 0 } && (isOutdated || now - newest.Ended > AfterFailure)));
     }
 
+    /// <summary>False: the cluster has another primary or a new copy since.</summary>
+    private bool IsOfPresentData(ProofRecord proof) =>
+        proof.Primary == Following?.Turn.Primary && proof.Transactions.Contains(node.Standby?.Mark ?? GtidSet.Empty);
+
     private bool Take() => turn.Take($"comparing the backups with {node.Name}");
 
     /// <summary>Runs after <see cref="Take"/>, and undoes it at the end.</summary>
@@ -120,7 +133,8 @@ internal sealed class BackupProving(
             }
 
             _ = node.View is { Standalone: true } ? Task.CompletedTask : turn.EndWhenLeadingAsync(ends);
-            var proof = await BackupProof.RunAsync(Order(), vault, new Progress<ProofProgress>(p => turn.Report(Describe(p))), ends.Token);
+            var proof = await BackupProof.RunAsync(
+                Order(Following), vault, new Progress<ProofProgress>(p => turn.Report(Describe(p))), ends.Token);
             _notMade = "";
             ReportShortage("");
             Report(proof);
@@ -139,6 +153,7 @@ internal sealed class BackupProving(
         catch (OperationCanceledException)
         {
             RecordFailure("this node leads now or needs a repair, or its server or agent ended; another node runs the comparison");
+            _notBefore = node.Standby is null ? _notBefore : default; // a new role or copy needs its proof at once
         }
         finally
         {
@@ -162,6 +177,7 @@ internal sealed class BackupProving(
             : new ProofStatus(proof.Begun, (long)(proof.Ended - proof.Begun).TotalSeconds, proof.Holds, proof.Compared)
             {
                 Percent = proof.Percent,
+                Primary = proof.Primary,
             },
     });
 
@@ -192,8 +208,9 @@ internal sealed class BackupProving(
 
     private static bool IsDisproved(ProofRecord proof) => proof.Problem.Length > 0 || !proof.Differences.IsEmpty;
 
-    private static string Failure(ProofRecord proof) =>
-        $"the backups {(IsDisproved(proof) ? "do not restore what the cluster held" : "are not proved")}: {Why(proof)}";
+    private static string Failure(ProofRecord proof) => proof is { Primary: not null, Differences.IsEmpty: false }
+        ? $"the standby differs from the primary's backups: {Why(proof)}; run 'mysqlha standby recopy'"
+        : $"the backups {(IsDisproved(proof) ? "do not restore what the cluster held" : "are not proved")}: {Why(proof)}";
 
     private static string Compared(ProofRecord proof) => proof.Compared == 0 ? "it has no tables yet" : string.Create(
         CultureInfo.InvariantCulture,
@@ -219,8 +236,10 @@ internal sealed class BackupProving(
         }
     }
 
-    private ProofOrder Order() => new()
+    private ProofOrder Order(StandbyRecord? following) => new()
     {
+        Following = following,
+        IsStillValid = () => following is null || following.Turn.Generation == Following?.Turn.Generation,
         Node = node.Name,
         Mysqld = node.Mysqld.Command,
         Agent = node.Agent,

@@ -189,7 +189,8 @@ internal sealed class BaseCopying(
     /// The healthy follower with the highest number, because those with low numbers are more likely to lead next; one with the leader's
     /// series of MySQL if there is one. A single node copies itself.
     /// </summary>
-    public static NodeId? Copier(ClusterView view) => view.Standalone ? view.Self
+    public static NodeId? Copier(ClusterView view) => view.Standby?.AwaitsData() == true ? null
+        : view.Standalone ? view.Self
         : view.Members.Where(m => m is { Role: MemberRole.Follower, Health: MemberHealth.Ok })
             .MaxBy(m => (HasLeadersSeries(view, m.Id), m.Number))?.Id;
 

@@ -22,6 +22,9 @@ public interface IBackupNode
     /// <summary>Null: the node's loop has not started yet.</summary>
     ClusterView? View { get; }
 
+    /// <summary>Null: the cluster never was a standby, and never had one.</summary>
+    StandbyRecord? Standby { get; }
+
     /// <summary>The server's options, with the cluster's settings.</summary>
     MysqldOptions Mysqld { get; }
 

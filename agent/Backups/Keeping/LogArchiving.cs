@@ -26,6 +26,7 @@ internal sealed class LogArchiving(
     /// <summary>How often to check whether another cluster archives to the same place.</summary>
     private static readonly TimeSpan OthersInterval = TimeSpan.FromSeconds(20);
 
+    private readonly SemaphoreSlim _due = new(0);
     private ExecutedTransactions? _executed;
     private LogArchiver? _archiver;
     private BackupVault? _vault;
@@ -36,6 +37,19 @@ internal sealed class LogArchiving(
     private DateTimeOffset _gapCheckedAt;
     private DateTimeOffset _othersCheckedAt;
     private DateTimeOffset _seen;
+
+    /// <summary>Null: this node does not archive, or has not found the end yet.</summary>
+    public ArchivePosition? End => _archiver?.End;
+
+    /// <summary>Begins the next round at once, and returns when these transactions are archived.</summary>
+    public async Task ArchiveNowAsync(GtidSet transactions, CancellationToken cancellation)
+    {
+        _ = _due.Release();
+        while (End?.Transactions.Contains(transactions) != true)
+        {
+            await Task.Delay(10, cancellation);
+        }
+    }
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
@@ -52,11 +66,17 @@ internal sealed class LogArchiving(
             var why = await round;
             Report(why);
             pause = why.Length == 0 ? Every : pause * 2 < LongestPause ? pause * 2 : LongestPause;
-            await Task.Delay(pause, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)_due.WaitAsync(pause, cancellation)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    public ValueTask DisposeAsync() => _executed?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        _due.Dispose();
+        return DisconnectAsync();
+    }
+
+    private ValueTask DisconnectAsync() => _executed?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private async Task<string> TryArchiveAsync(CancellationToken cancellation)
     {
@@ -94,10 +114,13 @@ internal sealed class LogArchiving(
         if (_archiver is null || _epoch != epoch || _vault != vault)
         {
             // The connection of an earlier epoch may be to a server that has ended.
-            await DisposeAsync();
+            await DisconnectAsync();
             _executed = null;
             var version = node.View!.Member(node.View.Self)?.MysqlVersion ?? "";
-            _archiver = new LogArchiver(vault, new LogCutter(dataDirectory), epoch, version, TimeProvider.System);
+            _archiver = new LogArchiver(vault, new LogCutter(dataDirectory), epoch, version, TimeProvider.System)
+            {
+                CopyMark = node.Standby?.Mark,
+            };
             (_vault, _epoch, _since) = (vault, epoch, DateTimeOffset.UtcNow);
             BackupLog.Archiving(logger, vault.Place, backups.Key);
         }
@@ -115,6 +138,7 @@ internal sealed class LogArchiving(
             return ServerCalls.Sentence(executed);
         }
 
+        _archiver.HasStandby = node.View?.Standby is { ReadOnly: false };
         await _archiver.ArchiveAsync(transactions, read, cancellation);
         ReportWanted(epoch, _archiver.Wanted);
         if (!_archiver.Wanted.IsEmpty)
@@ -190,7 +214,7 @@ internal sealed class LogArchiving(
     }
 
     /// <summary>The epoch that this node archives; 0: none.</summary>
-    private long EpochNow() => node.View is { } view
+    private long EpochNow() => node.View is { } view && view.Standby?.AwaitsData() != true
         ? ArchiveGate.EpochOf(view.Self, view.EpochOpen ? view.Leader : null, view.Epoch, view.Established, node.LeaseRuns())
         : 0;
 

@@ -4,8 +4,10 @@ namespace MySqlHa.Backups;
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+    RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(LogHead))]
 [JsonSerializable(typeof(BaseCopy))]
 [JsonSerializable(typeof(ProofRecord))]
+[JsonSerializable(typeof(Model.Turn))]
+[JsonSerializable(typeof(ClusterNote))]
 internal sealed partial class BackupJson : JsonSerializerContext;

@@ -18,6 +18,16 @@ internal static class ObjectNames
     /// <summary>See <see cref="ApplierStop"/>.</summary>
     public const string Stops = "stop/";
 
+    /// <summary>See <see cref="TurnLog"/>.</summary>
+    public const string Turns = "turn/";
+
+    /// <summary>See <see cref="NoteBoard"/>.</summary>
+    public const string Notes = "note/";
+
+    public static string Turn(long number) => string.Create(CultureInfo.InvariantCulture, $"{Turns}{number:D10}");
+
+    public static string Note(long number) => string.Create(CultureInfo.InvariantCulture, $"{Notes}{number:D10}");
+
     public static string Log(long epoch, long number) => string.Create(CultureInfo.InvariantCulture, $"{Logs}{epoch:D10}/{number:D10}");
 
     /// <summary>Returns null if this is not the name of a log object.</summary>

@@ -33,11 +33,16 @@ internal sealed class BackupProof
         ProofOrder order, BackupVault vault, IProgress<ProofProgress> progress, CancellationToken cancellation)
     {
         Clear(order.Scratch);
-        var proof = new BackupProof(order, vault, progress);
+        var proof = new BackupProof(order, vault.Of(order.Following?.Turn.Primary ?? vault.Cluster), progress);
         proof._scratch.Begin();
         try
         {
-            var record = await proof.RunAsync(cancellation);
+            var record = await proof.RunAsync(await ProofRecords.NewestAsync(vault, cancellation), cancellation);
+            if (!order.IsStillValid())
+            {
+                throw new OperationCanceledException();
+            }
+
             await ProofRecords.WriteAsync(vault, record, cancellation);
             return record;
         }
@@ -50,11 +55,10 @@ internal sealed class BackupProof
     /// <summary>Removes the remains of a proof whose agent was killed.</summary>
     public static void Clear(string scratch) => new ProofScratch(scratch).Clear();
 
-    private async Task<ProofRecord> RunAsync(CancellationToken cancellation)
+    private async Task<ProofRecord> RunAsync(ProofRecord? before, CancellationToken cancellation)
     {
         var begun = DateTimeOffset.UtcNow;
         await RequireSpaceAsync(cancellation);
-        var before = await ProofRecords.NewestAsync(_vault, cancellation);
         await using var follower = new TableReader(_order.Agent, cancellation);
         var taking = _order.Pausing is { } account
             ? CommitPause.TakeAsync(_order.Agent, account, () => follower.BeginSnapshotAsync(), CatalogAsync, cancellation)
@@ -74,11 +78,11 @@ internal sealed class BackupProof
         var record = new ProofRecord
         {
             Node = _order.Node, Begun = begun, Ended = begun, Moment = at, Transactions = transactions,
-            Bytes = tables.Sum(t => t.Bytes),
+            Bytes = tables.Sum(t => t.Bytes), Primary = _order.Following?.Turn.Primary,
         };
         try
         {
-            var (archive, plan) = await PlanAsync(transactions, cancellation);
+            var (archive, plan) = await PlanAsync(await InBackupsAsync(transactions, cancellation), cancellation);
             record = record with { Copy = plan.Copy.Id };
             record = await Space.WithinAsync(
                 ending => RestoreAsync(archive, plan, record, definitions, tables, ending), null,
@@ -130,6 +134,18 @@ internal sealed class BackupProof
         {
             throw new ProofException(lack) { LacksSpace = true };
         }
+    }
+
+    /// <summary>A standby has markers that its primary lacks, and may lack some from before it began to follow.</summary>
+    private async Task<GtidSet> InBackupsAsync(GtidSet executed, CancellationToken cancellation)
+    {
+        if (_order.Following?.Origin is not { } origin)
+        {
+            return executed;
+        }
+
+        var end = await ArchiveEnd.FindAsync(_vault, long.MaxValue, cancellation);
+        return origin.Union(executed.Common(end?.Transactions ?? GtidSet.Empty));
     }
 
     /// <summary>Plans the restore, and retries for a while, because the follower's newest transactions may not be archived yet.</summary>

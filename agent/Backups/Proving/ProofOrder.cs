@@ -18,6 +18,12 @@ internal sealed record ProofOrder
     /// <summary>The cluster's account for cloning, if the server is the only one and takes writes; null: it is a follower.</summary>
     public MysqlAccount? Pausing { get; init; }
 
+    /// <summary>Of a standby that follows: its tables are compared with the primary's backups. Null: with the cluster's own.</summary>
+    public Model.StandbyRecord? Following { get; init; }
+
+    /// <summary>False: the standby has stopped following meanwhile, so its tables may have other commits than the primary's.</summary>
+    public Func<bool> IsStillValid { get; init; } = () => true;
+
     /// <summary>A folder that nothing else uses, on a disk with room for all of the data. It exists only while a proof runs.</summary>
     public required string Scratch { get; init; }
 

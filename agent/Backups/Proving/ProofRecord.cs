@@ -24,6 +24,9 @@ internal sealed record ProofRecord
     /// <summary>All transactions of the follower at that moment.</summary>
     public required GtidSet Transactions { get; init; }
 
+    /// <summary>See <see cref="ProofStatus.Primary"/>.</summary>
+    public string? Primary { get; init; }
+
     /// <summary>The id of the base copy that was restored; null: none could be restored.</summary>
     public string? Copy { get; init; }
 

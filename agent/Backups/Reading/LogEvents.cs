@@ -92,7 +92,7 @@ internal static class LogEvents
         }
     }
 
-    private static DateTimeOffset? TimeOf(BinlogTransaction one) =>
+    public static DateTimeOffset? TimeOf(BinlogTransaction one) =>
         one.Committed is { } microseconds && microseconds <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() * 1000
             ? DateTimeOffset.UnixEpoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond)
             : null;

@@ -33,6 +33,12 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <summary>True: the restore uses little memory and has a low priority, because production runs on this machine.</summary>
     public bool InBackground { get; init; }
 
+    /// <summary>
+    /// The data will apply the rest of the log as a standby, so only the former cluster's own accounts change, by these statements. Null:
+    /// it is for a new cluster.
+    /// </summary>
+    public IReadOnlyList<string>? ForStandby { get; init; }
+
     /// <summary>The rate limit in MiB per second for writing the base copy; 0: no limit.</summary>
     public int Rate { get; init; }
 
@@ -105,7 +111,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         if (visit is null)
         {
             DataDirectory.ForgetServerUuid(folder.Data);
-            notes = notes.AddRange(RestoredSettings.Write(folder.Data, plan));
+            notes = ForStandby is null ? notes.AddRange(RestoredSettings.Write(folder.Data, plan)) : notes;
             folder.Finish();
         }
 
@@ -156,7 +162,8 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             }
 
             progress.Report(new RestoreProgress(RestoreStep.Finish, 0, 0));
-            var notes = RestoreFailedException.Of(await server.SettleAsync(cancellation));
+            var settling = ForStandby is { } own ? server.SettleForStandbyAsync(own, cancellation) : server.SettleAsync(cancellation);
+            var notes = RestoreFailedException.Of(await settling);
             await host.ShutDownAsync(cancellation);
             return notes;
         }

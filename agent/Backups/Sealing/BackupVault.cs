@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
 namespace MySqlHa.Backups;
 
 /// <summary>
@@ -10,6 +13,12 @@ public sealed class BackupVault(IBackupStorage storage, BackupKeys keys, string 
     public string Place => $"{storage.Place.TrimEnd('/')}/{cluster}";
 
     public string Cluster => cluster;
+
+    /// <summary>The id of the key that seals new objects.</summary>
+    public string Key => keys.First.Id;
+
+    /// <summary>The backups of another cluster, in the same storage and with the same keys.</summary>
+    public BackupVault Of(string other) => new(storage, keys, other);
 
     /// <summary>
     /// Writes an object. If it exists with the same content, there is nothing to do. If it exists with other content, two clusters write to
@@ -44,6 +53,19 @@ public sealed class BackupVault(IBackupStorage storage, BackupKeys keys, string 
         return await storage.GetAsync(full, cancellation) is { } all
             ? all.AsMemory(0, SealedObject.OpenInPlace(keys, full, all))
             : default(ReadOnlyMemory<byte>?);
+    }
+
+    /// <summary>Null: there is no such object. Throws <see cref="BackupDamagedException"/>.</summary>
+    internal async Task<T?> ReadJsonAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancellation) where T : class
+    {
+        try
+        {
+            return await ReadAsync(name, cancellation) is { } content ? JsonSerializer.Deserialize(content, type) : null;
+        }
+        catch (Exception e) when (e is JsonException or FormatException)
+        {
+            throw new BackupDamagedException(name, "has a format that this program does not read: use the version that wrote it");
+        }
     }
 
     /// <summary>Returns the encrypted object, and the full name with which it was encrypted; null: there is no such object.</summary>

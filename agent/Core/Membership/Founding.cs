@@ -17,6 +17,7 @@ internal sealed class Founding(CoreOptions options)
     private ImmutableSortedSet<NodeId> _pledged = [];
     private Instant _nextTry = Instant.Zero;
     private Instant _began = Instant.Never;
+    private bool _disagrees;
 
     /// <summary>What the node waits for.</summary>
     public Reason Waiting { get; private set; } = new("waiting-for-quorum", "this node is looking for the other members");
@@ -72,7 +73,7 @@ internal sealed class Founding(CoreOptions options)
             Waiting = new Reason(
                 "waiting-for-founder",
                 $"{unfounded.Count} of {options.Voters}: waiting for {chosen[0].Facts.Name} ({chosen[0].Address.Host})"
-                + " to found the cluster");
+                + " to found the cluster" + (_disagrees ? "; give both nodes the same 'standby-of'" : ""));
             return (local, [], null);
         }
 
@@ -81,6 +82,7 @@ internal sealed class Founding(CoreOptions options)
         {
             Adopter = adopters.Count == 1 ? adopters[0].Id : null,
             Group = options.Group.Group,
+            StandbyOf = options.StandbyOf,
         };
         _began = now;
         _pledged = [options.Self];
@@ -90,11 +92,14 @@ internal sealed class Founding(CoreOptions options)
     /// <summary>Answers a founder. The pledge, in the returned record, has to be durable before the answer is sent.</summary>
     public (LocalRecord Local, PeerMessage? Answer) Asked(NodeId from, LocalRecord local, Pledge pledge)
     {
+        _disagrees = pledge.StandbyOf != options.StandbyOf;
+
         // The founder may have old information about this node, from before a restart. It must neither ignore existing data of this node
         // nor wait for data that is gone, and the service group may have changed.
         var fits = (pledge.Group.Length == 0 || IsOurs(pledge.Group)) && pledge.Members.Any(m => m.Id == options.Self)
             && Founder(pledge) == from && pledge.Members.Length == options.Voters
-            && (pledge.Adopter == options.Self) == options.Adopts;
+            && (pledge.Adopter == options.Self) == options.Adopts
+            && !_disagrees;
         if (!fits || (local.Pledge is { } mine && mine.ClusterId != pledge.ClusterId && Founder(mine) != from))
         {
             return (local, null);

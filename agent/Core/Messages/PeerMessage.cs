@@ -28,6 +28,7 @@ namespace MySqlHa.Core;
 [JsonDerivedType(typeof(ForwardedResponse), "operator-answered")]
 [JsonDerivedType(typeof(AuditFrame), "audit")]
 [JsonDerivedType(typeof(LinkProposal), "link")]
+[JsonDerivedType(typeof(StandbyProposal), "standby")]
 [JsonDerivedType(typeof(DrillOrder), "drill")]
 [JsonDerivedType(typeof(SettingsTrial), "settings-ask")]
 [JsonDerivedType(typeof(SettingsTrialResult), "settings-tried")]
@@ -112,6 +113,9 @@ public sealed record AuditFrame(AuditEntry Entry) : PeerMessage;
 
 /// <summary>From the leader to the controller, until it is in the log: the next revision of the link.</summary>
 public sealed record LinkProposal(LinkRecord Next) : PeerMessage;
+
+/// <summary>R25: the leader asks the controller to log this record.</summary>
+public sealed record StandbyProposal(StandbyRecord Next) : PeerMessage;
 
 public sealed record ForwardedResponse(long CallId, OperatorAnswer Answer) : PeerMessage;
 

@@ -28,6 +28,7 @@ internal static class EffectNames
         DemoteServer => "becoming read-only",
         ReseedServer => "cloning this node",
         RepairTables => "repairing tables",
+        InstallCopy => "taking the new copy",
         DiscardData => "giving up the data directory",
         _ => "an operation on mysqld",
     };

@@ -12,6 +12,7 @@ internal sealed class LinkDriver(NodeContext node)
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestQueueing = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(5);
+    private readonly LeaderReadiness _leader = new(node);
     private RunLinkStep? _step;
     private LinkRecord? _proposed;
     private Call? _call;
@@ -24,7 +25,7 @@ internal sealed class LinkDriver(NodeContext node)
     {
         get
         {
-            if (_progress is not { } last || !Leads)
+            if (_progress is not { } last || !_leader.Leads)
             {
                 return null;
             }
@@ -47,25 +48,9 @@ internal sealed class LinkDriver(NodeContext node)
 
     private long Revision => Link?.Revision ?? 0;
 
-    private bool Leads =>
-        node.Mysqld.Role == MysqldRole.Leading
-        && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch);
-
-    private bool IsReady =>
-        Leads
-        && node.Leases.IsHeld
-        && node.State.Current!.Established
-        && node.Mysqld is { UnderWay: null, Status.Writable: true };
-
-    /// <summary>Without acknowledgements a commit of the channel would wait, and the channel could not be stopped.</summary>
-    private bool CanCommit => node.Mysqld.Status is { SourceHost: "" } status
-        && (status.AttachedAckers >= node.State.Current!.AcksNeeded || !node.Options.Rules.LinkNeedsAckers);
-
     public void Requested(NodeId from, ForwardedRequest ask, LinkRequest request)
     {
-        var older = node.State.Members.Keys
-            .Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Links })
-            .ToList();
+        var older = _leader.MembersWithout(MemberReport.Links);
         if (request.Action == LinkAction.Start && older.Count > 0)
         {
             node.Server.Answer(
@@ -73,7 +58,7 @@ internal sealed class LinkDriver(NodeContext node)
                 ask,
                 OperatorRequestHandler.Refused(
                     "older-agent", "a link has to wait for members that are not"
-                        + $" heard or have an older agent: {string.Join(", ", older.Select(node.NameOf))}; start or upgrade them"));
+                        + $" heard or have an older agent: {string.Join(", ", older)}; start or upgrade them"));
         }
         else if (_call is not null || node.State.Switchover is not null)
         {
@@ -110,7 +95,7 @@ internal sealed class LinkDriver(NodeContext node)
             _next = Instant.Zero;
         }
 
-        if (Leads && Revision > node.Local.LinkRevision)
+        if (_leader.Leads && Revision > node.Local.LinkRevision)
         {
             node.KeepLocal(node.Local with { LinkRevision = Revision });
         }
@@ -119,7 +104,7 @@ internal sealed class LinkDriver(NodeContext node)
         Settle();
         var isIdle = _proposed is null && _step is null && _prepared is null;
         var hasWork = _call is not null || LinkPolicy.Next(Link) is not null;
-        if (isIdle && hasWork && IsReady && !LinkPolicy.IsBehind(node.State, node.Local))
+        if (isIdle && hasWork && _leader.IsReady && !LinkPolicy.IsBehind(node.State, node.Local))
         {
             Proceed();
         }
@@ -229,7 +214,7 @@ internal sealed class LinkDriver(NodeContext node)
             var checksLoss = node.Options.Rules.CopyAgainAfterLoss;
             Propose(checksLoss ? LinkPolicy.AfterLoss(node.State, undone) : undone);
         }
-        else if (_call is { Begun: false, Request: var request } && CanCommit)
+        else if (_call is { Begun: false, Request: var request } && _leader.CanCommit)
         {
             _call = _call with { Begun = true };
             BeginRequest(request);
@@ -249,7 +234,7 @@ internal sealed class LinkDriver(NodeContext node)
     private bool MayRun(LinkStep step)
     {
         var isNotOpenYet = step == LinkStep.Lead && node.Mysqld.Status!.ReadOnlyToClients;
-        return (CanCommit || LinkPolicy.IsChanging(Link)) && !isNotOpenYet;
+        return (_leader.CanCommit || LinkPolicy.IsChanging(Link)) && !isNotOpenYet;
     }
 
     private void BeginRequest(LinkRequest request)
@@ -288,7 +273,7 @@ internal sealed class LinkDriver(NodeContext node)
 
     private void AwaitDrain()
     {
-        if (_prepared is not null && (!Leads || _prepared.Epoch != node.CurrentEpoch))
+        if (_prepared is not null && (!_leader.Leads || _prepared.Epoch != node.CurrentEpoch))
         {
             _prepared = null;
             Answer(Refused("the leader is changing; try again"));
@@ -330,7 +315,7 @@ internal sealed class LinkDriver(NodeContext node)
             return;
         }
 
-        if (!Leads || node.Now - call.Since > LongestQueueing)
+        if (!_leader.Leads || node.Now - call.Since > LongestQueueing)
         {
             Answer(
                 call.Begun

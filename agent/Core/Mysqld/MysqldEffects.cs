@@ -71,7 +71,7 @@ internal sealed class MysqldEffects(NodeContext node)
 
         if (node.Reach.Ended(done) || node.Settings.Ended(done) || node.Binlogs.Ended(done) || node.Throttle.Ended(done)
             || node.Errants.Ended(done) || node.Server.Ended(done) || node.Applier.Ended(done) || node.Clients.Ended(done)
-            || node.AccountHold.Ended(done) || node.Link.Ended(done))
+            || node.AccountHold.Ended(done) || node.Link.Ended(done) || node.Turns.Ended(done) || node.Standby.Ended(done))
         {
             return;
         }
@@ -159,6 +159,14 @@ internal sealed class MysqldEffects(NodeContext node)
                 break;
             case DiscardData or DropRelayLog when result is { Ok: true, Archived: { } archived }:
                 node.KeepLocal(node.Local with { Archived = archived });
+                break;
+            case InstallCopy install:
+                if (result.Ok)
+                {
+                    node.Repairs.Replaced();
+                }
+
+                node.KeepLocal(node.Local with { InstalledCopy = install.Mark, Archived = result.Archived ?? node.Local.Archived });
                 break;
             case ReseedServer:
                 if (result.Ok)

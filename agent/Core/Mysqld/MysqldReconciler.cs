@@ -89,6 +89,9 @@ internal sealed class MysqldReconciler(NodeContext node)
         MarkedAfter = node.Effects.MarkedAfter,
         AttachedAt = node.Effects.AttachedAt,
         RelayLogSurvivesPowerLoss = node.Options.RelayLogSurvivesPowerLoss,
+        Turn = node.Turns.Seen,
+        TurnIsChecked = node.Turns.IsChecked,
+        StandbyRules = node.Options.StandbyRules,
         Rules = node.Options.MysqldRules,
     };
 
@@ -192,6 +195,9 @@ internal sealed class MysqldReconciler(NodeContext node)
                 ForgoRewind();
                 DiscardAckHistory(node.CurrentEpoch);
                 return Begin(new DiscardData(mysqld.NextId(), discard.Keep));
+            case MysqldAction.InstallCopy install:
+                ForgoRewind();
+                return Begin(new InstallCopy(mysqld.NextId(), install.CopyMark, install.Lost));
             case MysqldAction.StartApplier:
                 return Begin(new StartApplier(mysqld.NextId()));
             case MysqldAction.NoteChecked:

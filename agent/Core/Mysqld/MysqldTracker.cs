@@ -241,7 +241,7 @@ internal sealed class MysqldTracker(Timing timing)
         Found = false;
         StoppedAt = now;
         _killSent = false;
-        if (UnderWay is not (ReseedServer or InitialiseData or DiscardData or RewindBinlog or ReadOwnLog))
+        if (UnderWay is not (ReseedServer or InitialiseData or DiscardData or RewindBinlog or ReadOwnLog or InstallCopy))
         {
             UnderWay = null;
         }
@@ -320,7 +320,7 @@ internal sealed class MysqldTracker(Timing timing)
                 Exited(now);
                 Starts.CannotStart = true;
                 break;
-            case CloseData:
+            case CloseData or InstallCopy:
                 Starts.Reset();
                 break;
             case DiscardData:

@@ -26,6 +26,7 @@ internal sealed class ServerRequests(NodeContext node)
             CompareRequest compare => (compare.Node, MemberReport.Repairs),
             _ => (node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?),
                 request is LinkRequest ? MemberReport.Links
+                : request is StandbyRequest ? MemberReport.Standbys
                 : request is RotatePasswordRequest or FinishRotationRequest ? MemberReport.Rotations : MemberReport.Users),
         };
         if (Obstacle(destination, needed) is { } against)
@@ -49,6 +50,12 @@ internal sealed class ServerRequests(NodeContext node)
         if (request is LinkRequest { Action: not LinkAction.Check } link)
         {
             node.Link.Requested(from, ask, link);
+            return;
+        }
+
+        if (request is StandbyRequest standby)
+        {
+            node.Standby.Requested(from, ask, standby);
             return;
         }
 
@@ -91,6 +98,12 @@ internal sealed class ServerRequests(NodeContext node)
         if (request is BackupRequest or VerifyBackupsRequest && node.Local.Defect is { } defect && defect.SpoilsTables())
         {
             return OperatorRequestHandler.Refused(defect.ToReason().Code, $"this node needs a repair ({defect.What}); choose another one");
+        }
+
+        var writes = request is (UserRequest and not ListUsersRequest) or LinkRequest { Action: not LinkAction.End };
+        if (writes && node.State.Standby is { } role && role.KeepsReadOnly())
+        {
+            return OperatorRequestHandler.Refused("standby", $"{StandbyView.SummaryOf(role)}; run the command on the primary");
         }
 
         if (request is not UserRequest)

@@ -45,6 +45,11 @@ internal sealed class ClientRouting(NodeContext node)
         _membersChanged = false;
         node.Switchover.ChooseSuccessor(reports);
         var routes = IsLinked ? RoutesOf(node.State.Link!) : RoutesBy(reports);
+        if (node.State.Standby?.HasData(node.State.ClusterId) == false)
+        {
+            routes = ClientRoutes.None;
+        }
+
         if (!routes.Equals(Routes))
         {
             Routes = routes;
@@ -101,7 +106,11 @@ internal sealed class ClientRouting(NodeContext node)
     {
         var isClosedByLink = node.State.Link is not null
             && leader is { Status.ReadOnlyToClients: true };
-        return HandOverPolicy.Leads(leader, open) && Serves(leader) && !isClosedByLink;
+
+        // A standby's leader answers reads, and refuses writes with an error. Clients wait only for a leader that is about to open.
+        var opensSoon = node.State.Standby?.Phase is StandbyPhase.Primary or StandbyPhase.Promoting
+            && leader is { Status.ReadOnlyToClients: true };
+        return HandOverPolicy.Leads(leader, open) && Serves(leader) && !isClosedByLink && !opensSoon;
     }
 
     private ImmutableArray<RouteTarget> Readers(

@@ -44,8 +44,10 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             Established = current?.Established ?? false,
             Leader = open ? current!.Leader : null,
             LeaderWritable = open && members.Any(m => m.Id == current!.Leader && m is { Writable: true, Role: MemberRole.Leader }),
-            LeaderServes = open && members.Any(m => m.Id == current!.Leader && _members.LeadsForLink(m)),
+            LeaderServes = open && members.Any(m => m.Id == current!.Leader && _members.ServesReadOnly(m)),
             Link = LinkView.Of(state.Link, open ? node.Reports.Fresh.GetValueOrDefault(current!.Leader)?.Link : null),
+            Standby = StandbyView.Of(
+                state.Standby, state.ClusterId, open ? node.Reports.Fresh.GetValueOrDefault(current!.Leader)?.Standby : null),
             Ackers = current is null ? [] : [.. current.Ackers],
             AcksNeeded = current?.AcksNeeded ?? 0,
             AckersVersion = current?.Number ?? 0,

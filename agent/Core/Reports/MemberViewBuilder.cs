@@ -144,7 +144,8 @@ internal sealed class MemberViewBuilder(NodeContext node)
             : new Reason("stranger", "is in the ring, but not a member yet");
     }
 
-    public bool LeadsForLink(MemberView member) => node.State.Link?.KeepsClusterReadOnly() == true && member.Role == MemberRole.Leader
+    public bool ServesReadOnly(MemberView member) => member.Role == MemberRole.Leader
+        && (node.State.Link?.KeepsClusterReadOnly() == true || node.State.Standby?.KeepsReadOnly() == true)
         && node.Reports.Fresh.GetValueOrDefault(member.Id)?.Status is { Writable: true, OfflineMode: false };
 
     private MemberHealth HealthOf(MemberView member) => member switch
@@ -154,7 +155,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
         { Defect: not null, Role: not MemberRole.Leader } => MemberHealth.Critical,
         { Mysqld: MysqldState.Running } when member.Problems.Any(p => p.Code is "configuration-refused" or "damaged" or "slow-disk") =>
             MemberHealth.Warning,
-        { Role: MemberRole.Leader } when member.Writable || LeadsForLink(member) => MemberHealth.Ok,
+        { Role: MemberRole.Leader } when member.Writable || ServesReadOnly(member) => MemberHealth.Ok,
         { Role: MemberRole.Follower, ApplierRunning: true, LagSeconds: null or <= 10 } => MemberHealth.Ok,
         { Role: MemberRole.Follower } => MemberHealth.Warning,
         { Mysqld: MysqldState.Running or MysqldState.Starting or MysqldState.Cloning or MysqldState.Initialising } => MemberHealth.Warning,

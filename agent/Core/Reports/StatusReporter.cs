@@ -93,7 +93,8 @@ internal sealed class StatusReporter(NodeContext node)
             Status = mysqld.Status,
             Promise = local.Promise,
             Link = node.Link.Progress,
-            WaitingCommits = node.State.Link is null ? null : mysqld.Status?.UnderWay,
+            Standby = node.Standby.Progress,
+            WaitingCommits = node.State is { Link: null, Standby: null } ? null : mysqld.Status?.UnderWay,
             Led = local.Led,
             Released = local.Released,
             RoleEpoch = mysqld.Role is MysqldRole.Following or MysqldRole.Leading ? mysqld.RoleEpoch : 0,
@@ -180,6 +181,11 @@ internal sealed class StatusReporter(NodeContext node)
         if (node.Link.Progress?.Problem is { } link)
         {
             yield return new Reason("link", link);
+        }
+
+        if (node.Standby.Unrecorded is { } standby)
+        {
+            yield return new Reason("standby", standby);
         }
 
         if (node.Receiver.Error is { } error)

@@ -46,7 +46,8 @@ public static class ControllerPolicy
         {
             null => FirstEpoch(input),
             { Closed: true } closed =>
-                WayOut.Advise(input, closed, LeaderSelection.Decide(input, closed)),
+                CopyPolicy.ChooseHolder(input, closed)
+                ?? WayOut.Advise(input, closed, LeaderSelection.Decide(input, closed)),
             { } open => WayOut.Advise(input, open, MonitorEpoch(input, open)),
         };
     }

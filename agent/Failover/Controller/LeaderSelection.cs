@@ -375,7 +375,7 @@ internal static class LeaderSelection
     }
 
     /// <summary>The operator gives up only what the node lacks or cannot apply. It still has to leave the old epoch.</summary>
-    private static bool CanLeadWithLoss(MemberReport report, EpochRecord closed)
+    internal static bool CanLeadWithLoss(MemberReport report, EpochRecord closed)
     {
         if (report is not { Mysqld: MysqldState.Running, Status: { } status })
         {

@@ -18,8 +18,9 @@ public static class DataCheck
             return null;
         }
 
-        // Transactions of the leader's own server, and those of a link, may arrive here before the report that names them.
-        var surplus = input.State.Link?.Phase == LinkPhase.Following
+        // Transactions of the leader's own server, and those that it applies, may arrive here before the report that names them.
+        var leaderFollows = input.State is { Link.Phase: LinkPhase.Following } or { Standby.Phase: StandbyPhase.Following };
+        var surplus = leaderFollows
             ? GtidSet.Empty
             : status.Executed.Minus(theirs.Executed).WithoutServer(open.ServerUuid);
         var sameTransactions = surplus.IsEmpty && status.Executed.Contains(theirs.Executed);

@@ -55,7 +55,8 @@ internal static class FollowerPolicy
         // this leader has committed since. (Its server_uuid is never used for other transactions, because a node that lost transactions
         // gets a new one.)
         var first = open.FirstSetUnknown ? leader!.Status!.Executed : open.FirstSet;
-        return RemoveSurplus(input, open, first)
+        return CopyPolicy.CloneOldData(input, open, first)
+            ?? RemoveSurplus(input, open, first)
             ?? CloneBeforeFollowing(input, open, status, leader)
             ?? ApplierPolicy.RepairFirst(input, open)
             ?? Attach(input, open, leader, first);

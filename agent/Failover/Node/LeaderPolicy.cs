@@ -56,7 +56,7 @@ internal static class LeaderPolicy
 
     /// <summary>
     /// Makes a leader writable again that a person or a tool made read-only. Its agent still leads and keeps its lease, so no other node
-    /// could take writes. While the cluster is paused, the server is left as it is. A link changes read_only the same way.
+    /// could take writes. While the cluster is paused, the server is left as it is. Links and standbys change read_only the same way.
     /// </summary>
     internal static MysqldAction.Promote? OpenAgain(MysqldInput input)
     {
@@ -70,9 +70,15 @@ internal static class LeaderPolicy
             return null;
         }
 
-        if (status.Writable && !LinkPolicy.NeedsOtherMode(input, status))
+        if (status.Writable && !NeedsOtherMode(input, status))
         {
             return null;
+        }
+
+        if (status.Writable && (input.State.Standby is not null || StandbyGate.MustClose(input)))
+        {
+            var role = KeepsReadOnly(input) ? "another cluster takes the writes" : "this cluster takes the writes";
+            return Promote(input, open, new Reason("promote", role));
         }
 
         if (status.Writable && input.State.Link is { } link)
@@ -85,6 +91,13 @@ internal static class LeaderPolicy
         return input.State.Paused ? null : Promote(input, open, why);
     }
 
+    /// <summary>Whether a leader has to keep read_only on.</summary>
+    internal static bool KeepsReadOnly(MysqldInput input) => LinkPolicy.KeepsReadOnly(input) || StandbyGate.KeepsReadOnly(input);
+
+    private static bool NeedsOtherMode(MysqldInput input, MysqldStatus status) => status.ReadOnlyToClients
+        ? !KeepsReadOnly(input)
+        : LinkPolicy.MustClose(input) || StandbyGate.MustClose(input);
+
     private static bool StaysLeader(MysqldInput input, EpochRecord epoch)
     {
         var leads = !epoch.Closed && epoch.Leader == input.Self && input.Mysqld.Leads(epoch);
@@ -96,7 +109,7 @@ internal static class LeaderPolicy
     private static MysqldAction.Promote Promote(MysqldInput input, EpochRecord open, Reason why) =>
         new(open.Number, open.AcksNeeded, ReplicationAccess.Of(input, open), why)
         {
-            ReadOnly = LinkPolicy.KeepsReadOnly(input),
+            ReadOnly = KeepsReadOnly(input),
         };
 
     internal static MysqldAction Lead(MysqldInput input, EpochRecord open)

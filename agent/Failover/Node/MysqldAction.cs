@@ -134,4 +134,7 @@ public abstract record MysqldAction(Reason Why)
 
     /// <summary>While mysqld is down: archive the transactions beyond <paramref name="Keep"/>, and give the data directory up.</summary>
     public sealed record Discard(GtidSet Keep, Reason Why) : MysqldAction(Why);
+
+    /// <summary>R26, while mysqld is down: archive <paramref name="Lost"/>, and make the copy with this mark the node's data.</summary>
+    public sealed record InstallCopy(GtidSet CopyMark, GtidSet Lost, Reason Why) : MysqldAction(Why);
 }

@@ -39,6 +39,14 @@ public sealed record MysqldInput
     /// <summary>For a long time the receiver has failed at each start, and has received nothing.</summary>
     public bool CannotReceiveForLong { get; init; }
 
+    /// <summary>R25: the newest turn that this node has read; null: none.</summary>
+    public Turn? Turn { get; init; }
+
+    /// <summary>It has just been read, or the node is cut off from the backups.</summary>
+    public bool TurnIsChecked { get; init; }
+
+    public StandbyRules StandbyRules { get; init; } = StandbyRules.All;
+
     /// <summary>The node's disk is full: its mysqld can write nothing more.</summary>
     public bool DiskFull { get; init; }
 

@@ -36,7 +36,7 @@ public static class MysqldPolicy
                 ProgramPolicy.BeforeInitialising(input) ?? Initialise(input),
             { State: MysqldState.Stopped } => StartIfAllowed(input),
             { State: MysqldState.Running, Status: not null } =>
-                LeaderPolicy.AheadOfLog(input) ?? ProgramPolicy.End(input) ?? Serve(input),
+                LeaderPolicy.AheadOfLog(input) ?? CopyPolicy.Stop(input) ?? ProgramPolicy.End(input) ?? Serve(input),
             _ => Hold(
                 "mysqld-not-running",
                 $"mysqld is {input.Mysqld.State.ToString().ToLowerInvariant()}"),
@@ -82,7 +82,8 @@ public static class MysqldPolicy
                 "mysqld stays down until a majority of the voters has confirmed the current epoch");
         }
 
-        return RepairPolicy.Discard(input)
+        return CopyPolicy.Install(input)
+            ?? RepairPolicy.Discard(input)
             ?? StayDown(input)
             ?? LogRewinding.Decide(input)
             ?? ProgramPolicy.BeforeStart(input)

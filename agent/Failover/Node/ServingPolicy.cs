@@ -90,8 +90,8 @@ internal static class ServingPolicy
             return null;
         }
 
-        var eventsWaitForLink = LinkPolicy.KeepsReadOnly(input) && input.Rules.EventsAfterSwitch;
-        if (!input.Mysqld.EventsHandled && !eventsWaitForLink && input.Rules.EnableEventsAlways)
+        var eventsWait = LeaderPolicy.KeepsReadOnly(input) && input.Rules.EventsAfterSwitch;
+        if (!input.Mysqld.EventsHandled && !eventsWait && input.Rules.EnableEventsAlways)
         {
             return new MysqldAction.EnableEvents(new Reason(
                 "events", "the scheduled events of the previous leader run here from now on"));

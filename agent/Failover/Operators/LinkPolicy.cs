@@ -73,7 +73,7 @@ public static class LinkPolicy
     /// </summary>
     internal static GtidSet WaitingCommits(MysqldInput input, EpochRecord open)
     {
-        if (input.State.Link is null || !input.Rules.SpareWaitingLinkCommits)
+        if (input.State is { Link: null, Standby: null } || !input.Rules.SpareWaitingLinkCommits)
         {
             return GtidSet.Empty;
         }
@@ -135,15 +135,10 @@ public static class LinkPolicy
         return (sourceTakesWrites || phaseIsUnknown) && input.Rules.ReadOnlyForLink;
     }
 
-    /// <summary>Whether the leader's read_only has the wrong value. In the other phases, a step of the link switches it on.</summary>
-    internal static bool NeedsOtherMode(MysqldInput input, MysqldStatus status)
+    /// <summary>Whether an open leader has to close. In the other phases, a step of the link does that.</summary>
+    internal static bool MustClose(MysqldInput input)
     {
-        if (!KeepsReadOnly(input))
-        {
-            return status.ReadOnlyToClients;
-        }
-
         var followsSource = input.State.Link?.Phase is LinkPhase.Copying or LinkPhase.Following;
-        return followsSource && !status.ReadOnlyToClients && !IsBehind(input.State, input.Local);
+        return followsSource && KeepsReadOnly(input) && !IsBehind(input.State, input.Local);
     }
 }

@@ -107,6 +107,8 @@ public static class RebootConditions
         return report switch
         {
             _ when linkWorks => "a step of the link",
+            _ when input.State.Standby?.Phase is StandbyPhase.Copying or StandbyPhase.Replacing => "the copy of the primary's data",
+            _ when input.State.Standby?.Phase is StandbyPhase.Closing or StandbyPhase.Promoting => "a promotion",
             { Machine.BacksUp: true } => $"a backup, proof or rehearsal on {name}",
             { Mysqld: MysqldState.Cloning } => $"the clone of {name}",
             { Repairing: true } => $"the repair of {name}",

@@ -11,6 +11,7 @@ namespace MySqlHa.Failover;
 [JsonDerivedType(typeof(EstablishEpoch), "establish")]
 [JsonDerivedType(typeof(SetPaused), "pause")]
 [JsonDerivedType(typeof(SetLink), "link")]
+[JsonDerivedType(typeof(SetStandby), "standby")]
 [JsonDerivedType(typeof(StartSwitchover), "switchover")]
 [JsonDerivedType(typeof(DropSwitchover), "drop-switchover")]
 [JsonDerivedType(typeof(RecordArchive), "archive")]
@@ -49,6 +50,9 @@ public sealed record SetPaused(bool Paused) : ClusterCommand;
 
 /// <summary>R21: the next revision of the link. It is ignored unless the epoch in which it was proposed is still open.</summary>
 public sealed record SetLink(LinkRecord Next) : ClusterCommand;
+
+/// <summary>R25: the next revision of the cluster's role. It is ignored unless the epoch in which it was proposed is still open.</summary>
+public sealed record SetStandby(StandbyRecord Next) : ClusterCommand;
 
 public sealed record StartSwitchover(long Epoch, NodeId? Target, string Reason) : ClusterCommand
 {

@@ -32,6 +32,7 @@ public sealed record ClusterState
         ClusterId = pledge.ClusterId,
         Members = pledge.Members.ToImmutableSortedDictionary(m => m.Id, m => m),
         Adopter = pledge.Adopter,
+        Standby = pledge.StandbyOf is { } root ? StandbyRecord.OfNewStandby(root) : null,
         VotersTarget = pledge.Members.Length,
     };
 
@@ -58,6 +59,9 @@ public sealed record ClusterState
 
     /// <summary>The last link to a server outside of the cluster; null: there never was one.</summary>
     public LinkRecord? Link { get; init; }
+
+    /// <summary>Null: the cluster never was a standby, and never had one.</summary>
+    public StandbyRecord? Standby { get; init; }
 
     /// <summary>The planned switchover; there is at most one.</summary>
     public PlannedSwitchover? Plan { get; init; }
@@ -142,6 +146,7 @@ public sealed record ClusterState
             : this,
         SetPaused pause => this with { Paused = pause.Paused },
         SetLink set => WithLink(set.Next),
+        SetStandby set => WithStandby(set.Next),
         StartSwitchover start => WithSwitchover(start),
         DropSwitchover drop => Switchover?.Epoch == drop.Epoch ? WithoutSwitchover(drop) : this,
         PlanSwitchover plan => WithPlan(plan.Plan),
@@ -199,6 +204,12 @@ public sealed record ClusterState
     {
         var isNextRevision = link.Revision == (Link?.Revision ?? 0) + 1;
         return isNextRevision && IfOpen(link.Epoch) is not null ? this with { Link = link } : this;
+    }
+
+    private ClusterState WithStandby(StandbyRecord next)
+    {
+        var isNextRevision = next.Revision == (Standby?.Revision ?? 0) + 1;
+        return isNextRevision && IfOpen(next.Epoch) is not null ? this with { Standby = next } : this;
     }
 
     private ClusterState WithSwitchover(StartSwitchover start)

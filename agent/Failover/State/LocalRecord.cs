@@ -51,6 +51,9 @@ public sealed record Pledge(string ClusterId, string Secret, ImmutableArray<Memb
     /// <summary>The member whose existing data the cluster begins with. Null: all members begin empty.</summary>
     public NodeId? Adopter { get; init; }
 
+    /// <summary>The cluster begins as a standby with this <see cref="StandbyRecord.Root"/>; null: it does not.</summary>
+    public string? StandbyOf { get; init; }
+
     /// <summary>The service group of all members; empty: an older agent's pledge.</summary>
     public string Group { get => field ?? ""; init; }
 }
@@ -132,6 +135,16 @@ public sealed record LocalRecord
     /// <summary>R21: the newest revision of the link that this node has seen as the leader.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long LinkRevision { get; init; }
+
+    /// <summary>R25: the newest revision of the <see cref="StandbyRecord"/> on which this node has acted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long StandbyRevision { get; init; }
+
+    /// <summary>That of the <see cref="StandbyRecord"/>, which is needed before the Raft log is applied.</summary>
+    public InheritedLogin? Login { get; init; }
+
+    /// <summary>R26: the mark of the last copy that this node has made its data, or has tried to.</summary>
+    public GtidSet? InstalledCopy { get; init; }
 
     /// <summary>What is wrong with this node's data, until it is repaired; null: nothing is known.</summary>
     public DataDefect? Defect { get; init; }

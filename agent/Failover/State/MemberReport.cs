@@ -46,7 +46,10 @@ public sealed record MemberReport
     public Promise? Promise { get; init; }
     public LinkProgress? Link { get; init; }
 
-    /// <summary>R21: while there is a link, the commits that wait for acknowledgements on this server.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StandbyProgress? Standby { get; init; }
+
+    /// <summary>R21: with a link or a standby, the commits that wait for acknowledgements on this server.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GtidSet? WaitingCommits { get; init; }
     public long Led { get; init; }
@@ -200,7 +203,10 @@ public sealed record MemberReport
     /// <summary>Knows rolling reboots.</summary>
     public const int Reboots = 16;
 
-    public const int Present = Reboots;
+    /// <summary>Knows standbys.</summary>
+    public const int Standbys = 17;
+
+    public const int Present = Standbys;
 
     /// <summary>
     /// How long a GTID set may be, in characters, so that it fits into every message between agents: 4 Mi, which is more than 150,000 gaps.

@@ -7,8 +7,8 @@ using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
-/// <summary>A replication channel of the link, on either side.</summary>
-internal sealed partial class ChannelState(Row channel, Row? error)
+/// <summary>A replication channel of the link, on either side, or of a standby.</summary>
+public sealed partial class ChannelState(Row channel, Row? error)
 {
     /// <summary>A channel that has stopped is created again after this time.</summary>
     public static readonly TimeSpan Retry = TimeSpan.FromSeconds(20);
@@ -18,6 +18,16 @@ internal sealed partial class ChannelState(Row channel, Row? error)
     public string Host => channel.Text("host");
 
     public bool Receives => channel["receiver"] == "ON";
+
+    public bool Applies => channel["applier"] == "ON";
+
+    /// <summary>Null: the applier has not failed.</summary>
+    public (int Number, string Cause)? ApplierError => error?.Number("number") is { } number
+        ? ((int)number, MysqlWords.OfApplier((int)number, error.Text("said")))
+        : null;
+
+    /// <summary>Null: the receiver has not failed.</summary>
+    public string? ReceiverError => !Receives && channel.Number("number") != 0 ? Quoted.Of(channel.Text("said")) : null;
 
     public bool HasStopped => channel["receiver"] == "OFF" || channel["applier"] == "OFF";
 
@@ -114,20 +124,15 @@ internal sealed partial class ChannelState(Row channel, Row? error)
 
     private string? ProblemOf(string who)
     {
-        if (error is not null)
+        if (ApplierError is var (_, cause))
         {
-            var cause = MysqlWords.OfApplier((int)error.Number("number"), error.Text("said"));
             var orSkip = StoppedAt is { } at ? $", or run 'mysqlha link skip {at}'" : "";
             return $"{who} cannot apply a transaction ({cause}); remove the cause{orSkip}";
         }
 
-        if (!Receives && channel.Number("number") != 0)
-        {
-            var cause = Quoted.Of(channel.Text("said"));
-            return $"{who} cannot receive from {Host} ({cause}); check the network and the binary logs";
-        }
-
-        return null;
+        return ReceiverError is { } said
+            ? $"{who} cannot receive from {Host} ({said}); check the network and the binary logs"
+            : null;
     }
 
     private bool IsAssigned(string gtid) =>

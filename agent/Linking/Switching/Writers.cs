@@ -5,7 +5,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Linking;
 
 /// <summary>Stops clients' writes on one side. RDS lets nobody set read_only by a statement, so the source's accounts are locked.</summary>
-internal static class Writers
+public static class Writers
 {
     /// <summary>This includes logins under way, which may have passed the check of the lock, and events that are running.</summary>
     private const string Sessions = "SELECT ID AS id, USER AS user FROM information_schema.PROCESSLIST"
@@ -36,7 +36,7 @@ internal static class Writers
     }
 
     /// <summary>When it returns, no client of the source can commit any more.</summary>
-    public static async Task LockSourceAsync(
+    internal static async Task LockSourceAsync(
         LinkSessions both, LinkRecord link, ServerProfile source)
     {
         await both.FenceAsync();
@@ -81,14 +81,14 @@ internal static class Writers
     }
 
     /// <summary>When it returns, no client of the cluster can commit any more.</summary>
-    public static async Task CloseClusterAsync(LinkSessions both)
+    public static async Task CloseClusterAsync(TableReader cluster)
     {
-        _ = await both.Cluster.RunAsync(
+        _ = await cluster.RunAsync(
             $"SET SESSION lock_wait_timeout = 1; SET GLOBAL read_only = ON; {Statements.EventScheduler(on: false)}");
-        var xa = await both.Cluster.RowAsync(Statements.SeesXa);
+        var xa = await cluster.RowAsync(Statements.SeesXa);
         var suspects = xa.Flag("sees") ? Statements.WithinXa : Statements.Clients;
-        var found = await both.Cluster.RunAsync(suspects);
-        _ = await both.Cluster.UseAsync(
+        var found = await cluster.RunAsync(suspects);
+        _ = await cluster.UseAsync(
             c => Leading.KillAllAsync(c, suspects, [.. found.Select(r => r.Number("id"))]));
     }
 

@@ -72,6 +72,10 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
     public Task<Outcome<ImmutableArray<string>>> SettleAsync(CancellationToken cancellation) =>
         LocalServer.RunAsync(_session, connection => RestoredData.SettleAsync(connection), cancellation);
 
+    /// <summary>The same for a standby, whose own accounts these statements create.</summary>
+    public Task<Outcome<ImmutableArray<string>>> SettleForStandbyAsync(IReadOnlyList<string> own, CancellationToken cancellation) =>
+        LocalServer.RunAsync(_session, connection => RestoredData.SettleForStandbyAsync(connection, own), cancellation);
+
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 
     public Task<Outcome<Nothing>> DoAsync(

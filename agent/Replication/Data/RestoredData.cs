@@ -8,7 +8,7 @@ namespace MySqlHa.Replication;
 /// Prepares restored data of a cluster for the next one. Users' data and accounts stay as they were. What only the former cluster could use
 /// is removed: its own accounts, whose passwords nobody knows, and its schema.
 /// </summary>
-internal static class RestoredData
+public static class RestoredData
 {
     /// <summary>An attribute of the former cluster's application account, which the next cluster may take over under this name.</summary>
     public const string Mark = "mysqlha_restored";
@@ -59,11 +59,7 @@ internal static class RestoredData
             notes.Add(e.Message);
         }
 
-        if ((await connection.RowAsync(HasTerms)).Number("n") > 0)
-        {
-            await connection.ExecuteAsync(RaiseTerms);
-        }
-
+        _ = await RaiseTermsAsync(connection);
         await connection.ExecuteAsync("DROP SCHEMA IF EXISTS mysqlha");
         foreach (var row in await connection.QueryAsync(ApplicationAccounts))
         {
@@ -78,6 +74,34 @@ internal static class RestoredData
         }
 
         return notes.ToImmutable();
+    }
+
+    /// <summary>
+    /// The primary's log goes on to change its schema, its events, prepared transactions and the agent's account, so they stay. Only the
+    /// accounts of its nodes and of this session are dropped.
+    /// </summary>
+    internal static async Task<ImmutableArray<string>> SettleForStandbyAsync(DbConnection connection, IReadOnlyList<string> own)
+    {
+        var former = (await connection.QueryAsync(OwnAccounts))
+            .Where(row => row.Text("user").Split('_') is [_, "r" or "restore", _])
+            .Select(row => AccountStatements.Drop(AccountStatements.Account(row.Text("user"), row.Text("host"))))
+            .ToList();
+        foreach (var statement in former.SkipLast(1).Concat(own).Append(former[^1]))
+        {
+            await connection.ExecuteAsync(statement);
+        }
+
+        return [];
+    }
+
+    public static async Task<Nothing> RaiseTermsAsync(DbConnection connection)
+    {
+        if ((await connection.RowAsync(HasTerms)).Number("n") > 0)
+        {
+            await connection.ExecuteAsync(RaiseTerms);
+        }
+
+        return default;
     }
 
     /// <summary>As XA ROLLBACK expects it: both parts in hex, and the format number.</summary>

@@ -2,7 +2,7 @@ using System.Data.Common;
 
 namespace MySqlHa.Replication;
 
-/// <summary>R21: the channel by which a leader follows a server outside of the cluster. No other server may run it.</summary>
+/// <summary>R21: the channel by which a leader follows an outside server or its primary. No other server may run it.</summary>
 public static class LinkChannel
 {
     public const string Name = "link", For = $"FOR CHANNEL '{Name}'";

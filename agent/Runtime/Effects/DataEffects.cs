@@ -19,6 +19,8 @@ internal sealed class DataEffects(
     private bool _droppedData;
     private volatile RunningMysqld? _recipient;
 
+    public StagedData Staged { get; } = new(options.MysqldDirectory);
+
     private string Directory => options.MysqldDirectory;
 
     /// <summary>Throws <see cref="SupervisionException"/> with every reason why the data cannot be adopted. Changes nothing.</summary>
@@ -170,8 +172,7 @@ internal sealed class DataEffects(
             case DataDirectoryState.ForeignData:
                 return EffectResults.Failed("foreign-data", $"'{Directory}' lacks the agent's mark, and is left alone; move it away");
             case DataDirectoryState.OurData:
-                var last = BinlogArchive.LogFiles(Directory, "binlog").TakeLast(1).Select(BinlogFile.Read).FirstOrDefault();
-                var archived = await ArchiveAsync((last?.Before ?? GtidSet.Empty).Union(last?.Inside ?? GtidSet.Empty).Minus(discard.Keep));
+                var archived = await ArchiveAsync(Logged().Minus(discard.Keep));
                 DataDirectory.MarkIncomplete(Directory);
                 return new EffectResult { Archived = archived };
             default:
@@ -179,8 +180,24 @@ internal sealed class DataEffects(
         }
     }
 
+    /// <summary>R26. The lost writes are archived only from data that has them.</summary>
+    public async Task<EffectResult> InstallAsync(InstallCopy install)
+    {
+        await KillStartingAsync();
+        var archived = Staged.Has(install.Mark) ? await ArchiveAsync(install.Lost.Common(Logged())) : null;
+        Staged.Install(install.Mark);
+        return new EffectResult { Archived = archived };
+    }
+
     /// <summary>Kills the mysqld that receives a clone, if there is one. The clone then fails as after a crash of that process.</summary>
     public void AbandonClone() => _recipient?.Kill();
+
+    /// <summary>The transactions that the last binary log names, as far as it is readable.</summary>
+    private GtidSet Logged()
+    {
+        var last = BinlogArchive.LogFiles(Directory, "binlog").TakeLast(1).Select(BinlogFile.Read).FirstOrDefault();
+        return (last?.Before ?? GtidSet.Empty).Union(last?.Inside ?? GtidSet.Empty);
+    }
 
     private async Task KillStartingAsync()
     {

@@ -6,6 +6,7 @@ using MySqlHa.Failover;
 using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Standby;
 using MySqlHa.Supervision;
 using MySqlHa.Verification;
 
@@ -42,6 +43,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         Verifier = new Verifier(node);
         Backups = new BackupKeeper(node, () => Verifier.Requested.CompareAllAsync(self, node.Life), logger);
         _link = new LinkRunner(node);
+        Standby = new StandbyRunner(node, Backups, _data.Staged);
         _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
         ProxyAnswers = new ProxyAnswers(options, self, _setup, _host, Upkeep.Notes);
@@ -56,6 +58,8 @@ internal sealed class EffectRunner : IAsyncDisposable
     public UpgradeChecks UpgradeChecks { get; }
 
     public BackupKeeper Backups { get; }
+
+    public StandbyRunner Standby { get; }
 
     public Verifier Verifier { get; }
 
@@ -180,6 +184,7 @@ internal sealed class EffectRunner : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _link.Dispose();
+        await Standby.DisposeAsync();
         await Backups.DisposeAsync();
         await _host.DisposeAsync();
         await ProxyAnswers.DisposeAsync();
@@ -188,7 +193,7 @@ internal sealed class EffectRunner : IAsyncDisposable
     private async Task<EffectResult> DoAsync(Effect effect, Task kept, CancellationToken leads, CancellationToken life)
     {
         if (effect is InitialiseData or DiscardData or CloseData or ReadOwnLog or RewindBinlog or PurgeLogs { Stopped: true }
-            or StartMysqld)
+            or StartMysqld or InstallCopy)
         {
             await _host.Gone.WaitAsync(_host.AgentEnded);
         }
@@ -202,6 +207,11 @@ internal sealed class EffectRunner : IAsyncDisposable
                 return await _data.DiscardAsync(discard);
             case RunRequest { Request: CompareRequest compare }:
                 return new EffectResult { Answer = await Verifier.Requested.AnswerAsync(compare, _host.AgentEnded) };
+            case ReadTurn turn:
+                return new EffectResult { Standby = await Standby.ReadTurnAsync(turn.Root, turn.Known, ReadTurn.Timeout) };
+            case InstallCopy install:
+                Verifier.DataReplaced(byClone: false);
+                return await _data.InstallAsync(install);
             case CloseData:
                 return await _data.CloseAsync();
             case ReadOwnLog read:
@@ -228,7 +238,8 @@ internal sealed class EffectRunner : IAsyncDisposable
             return EffectResults.Failed("mysqld-down", "mysqld does not run");
         }
 
-        var needsTwoFlushes = effect is RepairTables or ReseedServer or RunLinkStep or ApplySettings or CheckSettings;
+        var needsTwoFlushes = effect is RepairTables or ReseedServer or RunLinkStep or ApplySettings or CheckSettings
+            or RunStandbyStep { Record.Phase: not (StandbyPhase.Primary or StandbyPhase.Closing) };
         return await (needsTwoFlushes ? _host.Flushes.WithTwoFlushesAsync(RunAsync, RefuseAsync) : RunAsync());
 
         Task<EffectResult> RunAsync() => DoOnServerAsync(server, effect, kept, leads, life);
@@ -253,6 +264,11 @@ internal sealed class EffectRunner : IAsyncDisposable
             var done = await _link.RunAsync(server, step.Step, step.Link, step.Request, leads, life);
             var failure = done.Answer is { Outcome: not OperatorOutcome.Done } refused ? refused.Reason : null;
             return new EffectResult { Link = done.Link, LinkProgress = done.Progress, Answer = done.Answer, Failure = failure };
+        }
+
+        if (effect is RunStandbyStep standby)
+        {
+            return new EffectResult { Standby = await Standby.RunAsync(server, standby.Step, standby.Record, standby.Turn, leads) };
         }
 
         if (effect is PromoteServer)

@@ -44,6 +44,7 @@ internal sealed class FlushUpkeep(AgentOptions options, MysqldHost host, Deferre
         _ when view.Members.Count(member => member.IsMember()) < 2 => "a single node has no donor if a replay fails",
         _ when beganWithData => "the cluster began with existing data, whose accounts may write outside of the binary log",
         { Link: not null } => "the cluster has a link",
+        { Standby.ReadOnly: true } => "the cluster is a standby",
         { Upgrade.Phase: UpgradePhase.Rolling or UpgradePhase.Finishing or UpgradePhase.Returning } => "MySQL is being upgraded",
         _ when view.Member(view.Self)?.Defect is not null => "the node has a defect",
         _ => null,

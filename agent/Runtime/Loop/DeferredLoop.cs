@@ -43,6 +43,9 @@ internal sealed class DeferredLoop
     /// <summary>The latest view; null: there is none yet.</summary>
     public ClusterView? View => _loop?.View;
 
+    /// <summary>Null: the cluster never was a standby, and never had one.</summary>
+    public StandbyRecord? Standby => _core?.State.Standby;
+
     public TimeSpan LeaseLeft() => _loop?.LeaseLeft ?? TimeSpan.Zero;
 
     /// <summary>This node may be writable now.</summary>

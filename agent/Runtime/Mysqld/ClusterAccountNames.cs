@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Transport;
@@ -8,14 +10,15 @@ namespace MySqlHa.Runtime;
 /// The MySQL accounts of a cluster, the same on all nodes. Names are fixed, and passwords are derived from the cluster's secret, so only
 /// the application's password is ever sent or stored.
 /// </summary>
-internal sealed class ClusterAccountNames(byte[] secret, string clientUser)
+/// <param name="inherited">The application's password as another cluster has set it, whose standby this one is or was.</param>
+internal sealed class ClusterAccountNames(byte[] secret, string clientUser, InheritedLogin? inherited = null)
 {
     public MysqlAccount Agent => Account("mysqlha_agent", "agent");
 
     public MysqlAccount Cloning => Account("mysqlha_clone", "clone");
 
     /// <summary>With its first password, which a rotation replaces by <see cref="SaltedPassword"/>.</summary>
-    public MysqlAccount Application => Account(clientUser, "application");
+    public MysqlAccount Application => new(clientUser, Inherited("") ?? Passwords.Derive(secret, "application"));
 
     public MysqlAccount Election => Account("mysqlha_election", "election");
 
@@ -25,7 +28,14 @@ internal sealed class ClusterAccountNames(byte[] secret, string clientUser)
     /// <summary>The cluster's account on the source of a link.</summary>
     public MysqlAccount OnSource(string clusterId) => Account($"mysqlha_link_{clusterId[..8]}", "link");
 
-    public string SaltedPassword(string salt) => Passwords.Derive(secret, $"application {salt}");
+    public string SaltedPassword(string salt) => Inherited(salt) ?? Passwords.Derive(secret, $"application {salt}");
+
+    /// <summary>The same password gives the same result, so that it is logged once.</summary>
+    public InheritedLogin Seal(string salt, string password)
+    {
+        using var cipher = CipherFor(salt);
+        return new InheritedLogin(salt, Convert.ToBase64String(cipher.EncryptCbc(Encoding.UTF8.GetBytes(password), cipher.IV)));
+    }
 
     /// <summary>R5: each node has a replication account of its own, so the leader can lock out a single node.</summary>
     public MysqlAccount Replication(NodeId node) => Account($"mysqlha_r_{node.Hex[..16]}", $"replication {node.Hex}");
@@ -47,6 +57,27 @@ internal sealed class ClusterAccountNames(byte[] secret, string clientUser)
     ];
 
     public ClusterAccounts All(NodeId member) => new(Agent, Replication(member), Cloning, Application, Election);
+
+    private string? Inherited(string salt)
+    {
+        if (inherited?.Salt != salt)
+        {
+            return null;
+        }
+
+        using var cipher = CipherFor(salt);
+        return Encoding.UTF8.GetString(cipher.DecryptCbc(Convert.FromBase64String(inherited.Sealed), cipher.IV));
+    }
+
+    /// <summary>Each rotation has a key of its own, which encrypts one password.</summary>
+    private Aes CipherFor(string salt)
+    {
+        var material = HKDF.Expand(HashAlgorithmName.SHA256, secret, 48, Encoding.UTF8.GetBytes($"inherited login {salt}"));
+        var cipher = Aes.Create();
+        cipher.Key = material[..32];
+        cipher.IV = material[32..];
+        return cipher;
+    }
 
     private MysqlAccount Account(string user, string purpose) => new(user, Passwords.Derive(secret, purpose));
 }

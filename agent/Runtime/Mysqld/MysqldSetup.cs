@@ -45,7 +45,7 @@ internal sealed class MysqldSetup(
     /// </summary>
     public SettingsTaken? Taken { get; set; }
 
-    public ClusterAccountNames Accounts => new(Convert.FromBase64String(local().ClusterSecret), options.ClientUser);
+    public ClusterAccountNames Accounts => new(Convert.FromBase64String(local().ClusterSecret), options.ClientUser, local().Login);
 
     public ServerAccess Agent =>
         new(Options.Socket, Accounts.Agent.User, Accounts.Agent.Password) { AdminPort = () => AdminPort.Of(Options) };

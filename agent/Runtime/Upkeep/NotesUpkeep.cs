@@ -12,7 +12,7 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
     private ServerNotes _notes = new(ServerNotes.Pending);
     private ServerNotes? _posted;
     private (LocalServer? Server, long Count) _refused;
-    private (LocalServer Server, ApplicationPassword Password)? _written;
+    private (LocalServer Server, ApplicationPassword Password, MysqlAccount Account)? _written;
 
     /// <summary>Commands may be waiting for the next check.</summary>
     public bool IsAwaited => loop.View is { Established: true } view && view.Member(view.Self) is { Readable: true } self
@@ -46,9 +46,13 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
 
         var zones = facts.HasTimeZones ? ServerNotes.Loaded : zonesFailed ? ServerNotes.Unavailable : ServerNotes.Pending;
         Change(notes => notes with { TimeZones = zones });
-        if (_written != (server!, facts.Password))
+
+        // A standby gets a rotation and its password separately. Until it has both, the old password is the one that works.
+        var awaitsPassword = loop.Standby is { Phase: StandbyPhase.Following } standby && standby.Login?.Salt != facts.Password.Salt;
+        var account = facts.Password.AccountOf(setup.WantedAccounts(loop));
+        if (_written != (server!, facts.Password, account) && !awaitsPassword)
         {
-            await WriteClientFileAsync(server!, facts.Password, life);
+            await WriteClientFileAsync(server!, facts.Password, account, life);
         }
 
         Post();
@@ -91,7 +95,7 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
         }
     }
 
-    private async Task WriteClientFileAsync(LocalServer server, ApplicationPassword password, CancellationToken life)
+    private async Task WriteClientFileAsync(LocalServer server, ApplicationPassword password, MysqlAccount account, CancellationToken life)
     {
         // The file is used with other nodes too, so it keeps the old password until they accept the new one.
         if (password.Rotation is { Finished: false } && _written?.Server == server
@@ -100,8 +104,8 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
             await UntilAllAsync(loop, m => m.Executed.Contains(executed), FollowersTimeout, life);
         }
 
-        ClientFile.Write(clientFile, password.AccountOf(setup.WantedAccounts(loop)), password.Rotation?.Number);
-        _written = (server, password);
+        ClientFile.Write(clientFile, account, password.Rotation?.Number);
+        _written = (server, password, account);
         Change(notes => notes with { Password = password.Rotation });
     }
 

@@ -35,10 +35,10 @@ internal sealed class ServerUpkeep(
         return Task.WhenAll(
             RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
-            RepeatAsync(Every, WhileLeading(WhenEstablished(SettleEventsAsync)), EffectLog.EventsNotKept, cancellation),
+            RepeatAsync(Every, WhileLeading(WhenWritable(SettleEventsAsync)), EffectLog.EventsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(engines.CheckAsync), EffectLog.EnginesNotKnown, cancellation),
             RepeatAsync(Every, ClientsAsync, Failed("the client sessions"), cancellation),
-            RepeatAsync(NotesEvery, WhileLeading(WhenEstablished(zones.CheckAsync)), Failed("the time zones"), cancellation),
+            RepeatAsync(NotesEvery, WhileLeading(WhenWritable(zones.CheckAsync)), Failed("the time zones"), cancellation),
             RepeatAsync(LoadEvery, () => Notes.CheckZoneChangeAsync(host.Server, host.Life), Failed("the time zones"), cancellation),
             RepeatAsync(
                 NotesEvery, () => Notes.CheckAsync(host.Server, zones.LoadedNothing, host.Life), Failed("client.cnf"), cancellation),
@@ -119,9 +119,12 @@ internal sealed class ServerUpkeep(
         };
     }
 
-    /// <summary>For work that commits. Until then followers may have to be cloned, and their clones would wait for that commit.</summary>
-    private Func<LocalServer, CancellationToken, Task<string>> WhenEstablished(Func<LocalServer, CancellationToken, Task<string>> work) =>
-        (server, life) => loop.View is { Established: true } ? work(server, life) : Task.FromResult("");
+    /// <summary>
+    /// For work that commits. Until the epoch is established, clones of followers would wait for that commit. A standby gets the result
+    /// from its primary.
+    /// </summary>
+    private Func<LocalServer, CancellationToken, Task<string>> WhenWritable(Func<LocalServer, CancellationToken, Task<string>> work) =>
+        (server, life) => loop.View is { Established: true, Standby: not { ReadOnly: true } } ? work(server, life) : Task.FromResult("");
 
     private Task RepeatAsync(TimeSpan every, Func<Task<string>> work, Action<ILogger, string> log, CancellationToken cancellation) =>
         RepeatAsync(() => every, work, log, cancellation);

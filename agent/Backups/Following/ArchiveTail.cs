@@ -1,0 +1,128 @@
+using MySqlHa.Model;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Backups;
+
+/// <summary>The whole transactions of one log object that a standby lacks.</summary>
+/// <param name="Files">Relay logs with them. They exist until the next batch is requested.</param>
+/// <param name="After">The standby's position when they are applied.</param>
+public sealed record ArchiveBatch(LogHead Head, GtidSet Transactions, IReadOnlyList<string> Files, long Bytes, ArchivePosition After);
+
+/// <summary>The archived log does not continue a standby's data, so only a new copy helps.</summary>
+public sealed class ArchiveBrokenException(string why) : Exception(why);
+
+/// <summary>
+/// R26: reads another cluster's log as it is archived. A large transaction is collected on the disk, because its end may never come.
+/// </summary>
+/// <param name="folder">A folder that nothing else uses.</param>
+public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition position, string folder) : IDisposable
+{
+    private LogCursor? _cursor;
+    private RelayLogWriter? _writer;
+    private bool _isSecondTry;
+
+    /// <summary>Why the newest object is unusable; null: it is not. Only a later one shows whether it had transactions.</summary>
+    public string? Damage { get; private set; }
+
+    /// <summary>Null: there is nothing new. Throws <see cref="ArchiveBrokenException"/> and <see cref="BackupStorageException"/>.</summary>
+    /// <param name="thorough">Null is returned only if the archive had nothing more when the call began.</param>
+    public async Task<ArchiveBatch?> NextAsync(bool thorough, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                _cursor ??= new LogCursor(vault, position.Epoch, position.Number);
+                if (await _cursor.NextAsync(thorough, cancellation) is not { } log)
+                {
+                    return null;
+                }
+
+                if (await FitsAsync(log.Head, cancellation) && Add(log) is { } batch)
+                {
+                    return batch;
+                }
+            }
+            catch (BackupDamagedException e)
+            {
+                var isFirst = Damage is null;
+                Damage ??= e.Message;
+                await (isFirst ? ArchiveSurvey.SuspectAsync(vault(), e.Name, cancellation) : Task.CompletedTask);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _writer?.Dispose();
+        _writer = null;
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    /// <summary>The position after an object whose transactions, and all earlier ones, a standby has.</summary>
+    internal static ArchivePosition PositionAfter(LogHead head, GtidSet transactions)
+    {
+        var isMidTransaction = head is { Part: not null, Holds.IsEmpty: true };
+        var parts = isMidTransaction ? (head.PartAt / LogObjectFormat.MaxBytes) + 1 : 0;
+        return new ArchivePosition(head.Epoch, head.Number - parts, transactions, head.Last > head.Until ? head.Last.Value : head.Until);
+    }
+
+    /// <summary>A gap is looked at twice: a list may have missed a new object, or a missing key may have been added since.</summary>
+    private async Task<bool> FitsAsync(LogHead head, CancellationToken cancellation)
+    {
+        var name = ObjectNames.Log(head.Epoch, head.Number);
+        switch (position.FitOf(head.Before, head.Holds, head.Undone))
+        {
+            case ArchiveFit.Continues:
+                return true;
+            case ArchiveFit.Undone:
+                throw new ArchiveBrokenException("the primary has given up transactions that this standby has applied");
+            case ArchiveFit.Gap when !_isSecondTry:
+                _isSecondTry = true;
+                _cursor = null;
+                return false;
+            default:
+                // The primary then surveys its backups, and makes a base copy if none covers the gap.
+                await ArchiveSurvey.SuspectAsync(vault(), name, cancellation);
+                var missing = head.Before.Minus(position.Transactions);
+                throw new ArchiveBrokenException(Damage ?? $"the primary's archived log lacks {missing.Count} transactions before '{name}'");
+        }
+    }
+
+    /// <summary>Null: the object has only a part of a transaction.</summary>
+    private ArchiveBatch? Add(LogObject log)
+    {
+        var head = log.Head;
+        var wanted = head.Holds.Union(GtidSet.Parse(head.Part ?? "")).Minus(position.Transactions);
+        if (_writer is null || head.PartAt == 0)
+        {
+            Dispose();
+            SecretFile.CreateDirectory(folder);
+            _writer = new RelayLogWriter(folder, wanted);
+        }
+
+        var name = ObjectNames.Log(head.Epoch, head.Number);
+        _ = LogEvents.TransactionsOf(name, log);
+        _writer.Add(name, log);
+        if (head is { Part: not null, Holds.IsEmpty: true })
+        {
+            return null;
+        }
+
+        using var writer = _writer;
+        _writer = null;
+        if (!writer.Left.IsEmpty)
+        {
+            throw new BackupDamagedException(name, "ends a transaction whose beginning is missing");
+        }
+
+        var after = PositionAfter(head, position.Transactions.Union(wanted));
+        position = after.Until > position.Until ? after : after with { Until = position.Until };
+        _isSecondTry = false;
+        Damage = null;
+        return new ArchiveBatch(head, wanted, writer.Files, writer.Length, position);
+    }
+}

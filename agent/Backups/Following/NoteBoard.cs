@@ -1,0 +1,52 @@
+using System.Globalization;
+using System.Text.Json;
+using MySqlHa.Model;
+
+namespace MySqlHa.Backups;
+
+/// <summary>What a cluster tells its primary or its standbys. No decision about writes depends on it.</summary>
+/// <param name="Root">See <see cref="StandbyRecord.Root"/>.</param>
+/// <param name="Status">Of a standby.</param>
+/// <param name="Login">Of a primary.</param>
+public sealed record ClusterNote(string Root, DateTimeOffset At, StandbyStatus? Status = null, SharedLogin? Login = null);
+
+/// <summary>The application's account, for the client.cnf of standbys.</summary>
+public sealed record SharedLogin(string User, string Salt, string Password)
+{
+    public override string ToString() => User;
+}
+
+/// <summary>The newest note of one cluster, 'note/NUMBER' in its backups. Objects cannot change, so each note replaces the last.</summary>
+public sealed class NoteBoard
+{
+    /// <summary>A versioned bucket lists slowly across deleted objects, so a list begins after this name.</summary>
+    private string _after = "";
+    private ClusterNote? _newest;
+
+    /// <summary>Null: there is none.</summary>
+    public async Task<ClusterNote?> ReadAsync(BackupVault vault, CancellationToken cancellation)
+    {
+        var last = await vault.ListAsync(ObjectNames.Notes, _after, cancellation).LastOrDefaultAsync(cancellation);
+        if (last is not null && await vault.ReadJsonAsync(last.Name, BackupJson.Default.ClusterNote, cancellation) is { } note)
+        {
+            _after = last.Name;
+            _newest = note;
+        }
+
+        return _newest;
+    }
+
+    /// <summary>The previous note stays for a reader that has just listed it.</summary>
+    public async Task PostAsync(BackupVault vault, ClusterNote note, CancellationToken cancellation)
+    {
+        var earlier = await vault.ListAsync(ObjectNames.Notes, _after, cancellation).ToListAsync(cancellation);
+        var number = earlier is [.., var last] ? long.Parse(last.Name[ObjectNames.Notes.Length..], CultureInfo.InvariantCulture) : 0;
+        var content = JsonSerializer.SerializeToUtf8Bytes(note, BackupJson.Default.ClusterNote);
+        await vault.WriteAsync(ObjectNames.Note(number + 1), content, cancellation);
+        foreach (var old in earlier.SkipLast(1))
+        {
+            await vault.DeleteAsync(old.Name, cancellation);
+            _after = old.Name;
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using MySqlHa.Model;
+
+namespace MySqlHa.Backups;
+
+/// <summary>Finds the cluster that a new standby follows, before the standby is created.</summary>
+public static class PrimarySearch
+{
+    /// <summary>The value of <c>standby-of</c> for a place that has the backups of only one primary.</summary>
+    public const string Auto = "auto";
+
+    /// <summary>
+    /// Returns the <see cref="StandbyRecord.Root"/>. Throws <see cref="RestoreRefusedException"/> with what is wrong and what to do.
+    /// </summary>
+    /// <param name="wanted"><see cref="Auto"/>, or the beginning of a cluster's id.</param>
+    /// <param name="server">The version of the standby's MySQL.</param>
+    public static async Task<string> RootAsync(BackupSettings settings, string wanted, string server, CancellationToken cancellation)
+    {
+        try
+        {
+            await using var storage = settings.Open();
+            var root = await ChooseAsync(storage, BackupKeyFile.Read(settings.Key), wanted, cancellation);
+            var turn = await TurnLog.NewestAsync(root, null, cancellation);
+            var archive = await new ArchiveReader(root.Of(turn.Primary), retries: false).KnownAsync(cancellation);
+            if (archive is { Log: [], Unusable: [var unusable, ..] })
+            {
+                throw WrongKey(unusable.Why);
+            }
+
+            return AgainstServer(archive.Log.LastOrDefault()?.Head.Server, server) is { } why
+                ? throw new RestoreRefusedException(why)
+                : root.Cluster;
+        }
+        catch (BackupDamagedException e)
+        {
+            throw WrongKey(e.Message);
+        }
+        catch (Exception e) when (e is BackupStorageException or BackupKeyException)
+        {
+            throw new RestoreRefusedException($"the primary's backups cannot be read: {e.Message}");
+        }
+    }
+
+    /// <summary>The id of the cluster that takes the writes of this one's data now. That may be this one.</summary>
+    public static async Task<string> PrimaryOfAsync(BackupVault cluster, CancellationToken cancellation)
+    {
+        var root = cluster.Of(await RootOfAsync(cluster, cancellation));
+        return (await TurnLog.NewestAsync(root, null, cancellation)).Primary;
+    }
+
+    /// <summary>Null: a server of the standby's version can apply what the primary's has written.</summary>
+    public static string? AgainstServer(string? primary, string standby) => MysqlVersions.CompareSeries(primary, standby) > 0
+        ? $"the primary has MySQL {primary}, and this standby the older {standby}; give the standby MySQL {MysqlVersions.Series(primary)}"
+        : null;
+
+    private static async Task<string> RootOfAsync(BackupVault cluster, CancellationToken cancellation) =>
+        (await new NoteBoard().ReadAsync(cluster, cancellation))?.Root ?? cluster.Cluster;
+
+    private static async Task<BackupVault> ChooseAsync(
+        IBackupStorage storage, BackupKeys keys, string wanted, CancellationToken cancellation)
+    {
+        var all = await BackedUpClusters.ListAsync(storage, cancellation);
+        var here = all.Where(place => place.Length > 0 && !place.Contains('/', StringComparison.Ordinal));
+        var roots = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var cluster in here.Where(id => wanted == Auto || id.StartsWith(wanted, StringComparison.OrdinalIgnoreCase)))
+        {
+            _ = roots.Add(await RootOfAsync(new BackupVault(storage, keys, cluster), cancellation));
+        }
+
+        var which = wanted == Auto ? "a cluster" : $"the cluster {Quoted.Of(wanted)}";
+        return roots.Count switch
+        {
+            1 => new BackupVault(storage, keys, roots.Min!),
+            0 => throw new RestoreRefusedException(
+                $"{storage.Place} has no backups of {which}; name the place that the primary has as its 'backup.to'"),
+            _ => throw new RestoreRefusedException(
+                $"{storage.Place} has the backups of several clusters; name one of them: {string.Join(", ", roots)}"),
+        };
+    }
+
+    private static RestoreRefusedException WrongKey(string why) =>
+        new($"the primary's backups cannot be opened: {why}; give the standby the primary's backup key");
+}

@@ -1,0 +1,41 @@
+using System.Text.Json;
+using MySqlHa.Model;
+
+namespace MySqlHa.Backups;
+
+/// <summary>R25: the turns, 'turn/NUMBER' in the backups of the first primary. They are never deleted.</summary>
+public static class TurnLog
+{
+    /// <param name="known">The result if no later one exists; null: all turns are listed.</param>
+    public static async Task<Turn> NewestAsync(BackupVault root, Turn? known, CancellationToken cancellation)
+    {
+        if (known is not null && await root.ReadSealedAsync(ObjectNames.Turn(known.Number + 1), cancellation) is null)
+        {
+            return known;
+        }
+
+        var later = root.ListAsync(ObjectNames.Turns, ObjectNames.Turn(known?.Number ?? 0), cancellation);
+        return await later.LastOrDefaultAsync(cancellation) is { } last
+            ? await ReadAsync(root, last.Name, cancellation)
+            : known ?? Turn.First(root.Cluster);
+    }
+
+    /// <summary>Returns the turn that has this one's number afterwards. Another cluster may have been faster.</summary>
+    public static async Task<Turn> AppendAsync(BackupVault root, Turn turn, CancellationToken cancellation)
+    {
+        var name = ObjectNames.Turn(turn.Number);
+        turn = turn with { Key = root.Key };
+        try
+        {
+            await root.WriteAsync(name, JsonSerializer.SerializeToUtf8Bytes(turn, BackupJson.Default.Turn), cancellation);
+            return turn;
+        }
+        catch (BackupConflictException)
+        {
+            return await ReadAsync(root, name, cancellation);
+        }
+    }
+
+    private static async Task<Turn> ReadAsync(BackupVault root, string name, CancellationToken cancellation) =>
+        await root.ReadJsonAsync(name, BackupJson.Default.Turn, cancellation) ?? throw new BackupDamagedException(name, "is missing");
+}

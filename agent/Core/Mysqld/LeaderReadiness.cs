@@ -1,0 +1,25 @@
+using MySqlHa.Failover;
+
+namespace MySqlHa.Core;
+
+/// <summary>When a leader may run the steps of a link or of a standby.</summary>
+internal sealed class LeaderReadiness(NodeContext node)
+{
+    public bool Leads =>
+        node.Mysqld.Role == MysqldRole.Leading
+        && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch);
+
+    public bool IsReady =>
+        Leads
+        && node.Leases.IsHeld
+        && node.State.Current!.Established
+        && node.Mysqld is { UnderWay: null, Status.Writable: true };
+
+    /// <summary>Without acknowledgements a commit of the channel would wait, and the channel could not be stopped.</summary>
+    public bool CanCommit => node.Mysqld.Status is { SourceHost: "" } status
+        && (status.AttachedAckers >= node.State.Current!.AcksNeeded || !node.Options.Rules.LinkNeedsAckers);
+
+    /// <summary>The names of the members that are not heard, or whose agents lack this feature.</summary>
+    public List<string> MembersWithout(int feature) =>
+        [.. node.State.Members.Keys.Where(m => !(node.Reports.Of(m)?.Understands >= feature)).Select(node.NameOf)];
+}

@@ -1,0 +1,214 @@
+using MySqlHa.Model;
+using static MySqlHa.Failover.StandbyMove;
+
+namespace MySqlHa.Failover;
+
+/// <summary>
+/// R25: how a standby becomes the primary. It catches up and asks for the turn. When the primary has released it or stays silent, the
+/// standby applies the rest, logs its claim, and writes the next turn.
+/// </summary>
+internal static class PromotionPolicy
+{
+    private const string OrForce = "or run 'mysqlha promote --force', which loses all later commits";
+
+    /// <summary>A primary that has neither answered nor archived for this time is taken for lost.</summary>
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(6);
+
+    /// <summary>An object that was on its way when the primary was lost may move the archive's end by this much.</summary>
+    private static readonly TimeSpan LastObject = TimeSpan.FromSeconds(2);
+
+    /// <summary>After this time, the request of another standby no longer blocks this one.</summary>
+    private static readonly TimeSpan Abandoned = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time for a primary that was not asked to read the new turn and to close.</summary>
+    private static readonly TimeSpan Notice = TimeSpan.FromSeconds(2);
+
+    /// <summary>Null: the request waits for the phase's own steps.</summary>
+    public static StandbyMove? Request(StandbyInput input, StandbyCall call)
+    {
+        var record = input.Record;
+        return record.Phase switch
+        {
+            StandbyPhase.Promoting => null,
+            StandbyPhase.Primary when record.Turn.Generation > call.Generation => Report(input),
+            StandbyPhase.Primary => Refuse("this cluster is the primary already; run the command on its standby"),
+            StandbyPhase.Replacing => StandbyPolicy.NotNow(record),
+            StandbyPhase.Closing when !call.Request.Force => StandbyPolicy.NotNow(record),
+            _ => Obstacle(input, call) ?? (call.Request.Force ? Run(StandbyStep.Drain) : Ask(input, call)),
+        };
+    }
+
+    public static StandbyMove CaughtUp(StandbyInput input, StandbyResult result)
+    {
+        if (NotAtEnd(result) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (!input.HasBaseCopy && !input.Call!.Request.AcceptDataLoss)
+        {
+            return Refuse(new Reason("standby-behind", "this cluster has no base copy of its own yet; wait for it, or add --yes"));
+        }
+
+        var asked = input.Newest.Successor() with { Stage = TurnStage.Asked, Next = input.Self };
+        return Append(asked) with { Call = input.Call! with { CaughtUp = result.Applied, Asked = asked.Number } };
+    }
+
+    public static StandbyMove Drained(StandbyInput input, StandbyResult result)
+    {
+        var turn = input.Newest;
+        var isReleased = turn.Stage == TurnStage.Released && turn.Next == input.Self;
+        var isExact = input.Record.Phase == StandbyPhase.Following && NotAtEnd(result) is null;
+        var hasFinal = isReleased && isExact && result.Applied!.Transactions.Contains(turn.Final!);
+        var isPlanned = hasFinal || (isReleased && !input.Rules.ApplyFinalSet);
+        var isForced = input.Call is { Request.Force: true };
+        if (isReleased && !isPlanned && !isForced)
+        {
+            var refusal = NotAtEnd(result) ?? Refuse("the backups lack the primary's last commits; see 'mysqlha backup list' there");
+            return Append(turn.Successor()) with { Answer = refusal.Answer };
+        }
+
+        if (result.Own is not { } own)
+        {
+            return NotAtEnd(result)!;
+        }
+
+        if (!isPlanned && !isForced && AgainstLoss(input.Call!, result) is { } against)
+        {
+            return against;
+        }
+
+        var applied = result.Applied ?? input.Record.Position;
+        var next = turn.Successor() with
+        {
+            Primary = input.Self,
+            Generation = turn.Generation + 1,
+            Standbys = turn.Standbys.Add(turn.Primary).RemoveAll(id => id == input.Self),
+            Promotion = new Promotion(turn.Primary, isPlanned, own) { Applied = applied, IsExact = isExact },
+        };
+        var claim = new Claim(next, input.Record.Phase, isForced);
+        return Log(input.Record with { Phase = StandbyPhase.Promoting, Position = applied, Claim = claim });
+    }
+
+    public static StandbyMove TakeTurn(StandbyInput input)
+    {
+        var claim = input.Record.Claim!;
+        if (input.Seen.Number < claim.Turn.Number)
+        {
+            return Append(claim.Turn);
+        }
+
+        var hasWon = input.Seen.Primary == input.Self && input.Seen.Generation == claim.Turn.Generation;
+        if (!hasWon && input.Rules.WinTurn)
+        {
+            var resumed = input.Record with { Phase = claim.Resumes, Claim = null };
+            return Log(FollowingPolicy.TakenOver(input with { Record = resumed }));
+        }
+
+        return claim.Forced && input.SeenFor < Notice ? None : Run(StandbyStep.Finish);
+    }
+
+    public static StandbyRecord Promoted(StandbyRecord record) =>
+        new(record.Root, StandbyPhase.Primary, record.Claim!.Turn) { Mark = record.Mark, Login = record.Login };
+
+    private static StandbyMove? Obstacle(StandbyInput input, StandbyCall call)
+    {
+        var record = input.Record;
+        var turn = input.Newest;
+        if (turn.Generation > call.Generation && record.Phase != StandbyPhase.Fenced)
+        {
+            return Refuse($"{StandbyView.NameOf(turn.Primary)} has just been promoted; see 'mysqlha standby status'");
+        }
+
+        if (turn.Next is { } other && other != input.Self && input.SeenFor < Abandoned)
+        {
+            return Refuse($"the promotion of {StandbyView.NameOf(other)} is under way; wait for its end");
+        }
+
+        if (!record.HasData(input.Self))
+        {
+            return Refuse("this standby has no data yet; wait until its first copy is complete");
+        }
+
+        var hasOldData = record.Phase != StandbyPhase.Following && !call.Request.Force;
+        return hasOldData ? Incomplete(StandbyView.SummaryOf(record), record.Position) : null;
+    }
+
+    private static StandbyMove? Ask(StandbyInput input, StandbyCall call)
+    {
+        var turn = input.Newest;
+        if (turn.Next == input.Self && turn.Stage == TurnStage.Released)
+        {
+            return Run(StandbyStep.Drain);
+        }
+
+        if (call.CaughtUp is null)
+        {
+            return Run(StandbyStep.CatchUp);
+        }
+
+        if (turn.Next == input.Self)
+        {
+            return input.SeenFor >= Silence ? Run(StandbyStep.Drain) : null;
+        }
+
+        return turn is { Refusal: { } why } && turn.Number > call.Asked
+            ? Refuse($"the primary keeps the writes: {why}")
+            : Refuse(new Reason("standby-behind", "another cluster has changed the turn meanwhile; try again"));
+    }
+
+    /// <summary>Null: the primary is lost, and the operator accepts that.</summary>
+    private static StandbyMove? AgainstLoss(StandbyCall call, StandbyResult result)
+    {
+        if (NotAtEnd(result) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (result.Applied!.Until - call.CaughtUp!.Until > LastObject)
+        {
+            return Refuse($"the primary still archives, but does not answer; check its status and its agents' version, {OrForce}");
+        }
+
+        var why = new Reason(
+            "primary-silent", $"the primary does not answer. {Holdings(result.Applied)}; to give up later ones, add --yes");
+        return call.Request.AcceptDataLoss ? null : Refuse(why, ViewOf(result.Applied, planned: false));
+    }
+
+    /// <summary>Null: the step has applied the primary's whole archive.</summary>
+    private static StandbyMove? NotAtEnd(StandbyResult result)
+    {
+        if (result.IsBehind)
+        {
+            return Refuse(new Reason("standby-behind", "this standby still applies the primary's archived log; try again"));
+        }
+
+        return (result.Break ?? result.Problem) is { } why ? Incomplete(why, result.Applied) : null;
+    }
+
+    private static StandbyMove Incomplete(string why, ArchivePosition? applied) => Refuse(
+        new Reason("standby-incomplete", $"{why.TrimEnd('.')}. {Holdings(applied)}; wait until it follows again, {OrForce}"),
+        ViewOf(applied, planned: false));
+
+    private static StandbyMove Report(StandbyInput input)
+    {
+        var promotion = input.Record.Turn.Promotion!;
+        if (promotion.From == input.Self)
+        {
+            return Done("this cluster is the primary again", new PromotionView(Planned: false));
+        }
+
+        var former = StandbyView.NameOf(promotion.From);
+        var text = promotion.Planned
+            ? $"this cluster is the primary now, and {former} becomes its standby; nothing is lost"
+            : $"this cluster has replaced {former} as the primary. {Holdings(promotion.Applied)}";
+        var unprotected = input.HasBaseCopy ? "" : ". Its commits can be restored only from its first base copy on";
+        return Done(text + unprotected, ViewOf(promotion.Applied, promotion.Planned));
+    }
+
+    private static string Holdings(ArchivePosition? applied) => applied is null
+        ? "It is not known which of the primary's commits this cluster has"
+        : $"This cluster has the commits up to {StandbyView.TextOf(applied.Until)}";
+
+    private static PromotionView ViewOf(ArchivePosition? applied, bool planned) => new(planned, applied?.Until, applied?.Transactions);
+}

@@ -1,0 +1,22 @@
+using MySqlHa.Backups;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Standby;
+
+/// <summary>What the steps for standbys need from the agent.</summary>
+public interface IStandbyNode : IBackupNode
+{
+    /// <summary>How long a client's session may keep the primary's transactions from being applied.</summary>
+    TimeSpan ReaderPatience { get; }
+
+    string ClientUser { get; }
+
+    /// <summary>Statements that give data this cluster's own accounts, and leave the application's as it is.</summary>
+    IReadOnlyList<string> OwnAccounts { get; }
+
+    /// <summary>The application's account with the password of this rotation.</summary>
+    MysqlAccount ApplicationWith(ApplicationPassword password);
+
+    InheritedLogin Seal(string salt, string password);
+}

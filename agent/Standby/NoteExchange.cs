@@ -1,0 +1,120 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using MySqlHa.Backups;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Tables;
+
+namespace MySqlHa.Standby;
+
+/// <summary>
+/// Sends a standby's status to its primary, and the application's password the other way. It runs beside the steps, so that a slow bucket
+/// delays none of them.
+/// </summary>
+internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, CancellationToken leads)
+{
+    private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<string, NoteBoard> _boards = [];
+    private readonly ConcurrentDictionary<string, ClusterNote?> _notes = [];
+    private readonly Dictionary<string, DateTimeOffset> _expectedSince = [];
+    private Task _running = Task.CompletedTask;
+    private long _begun;
+    private (SharedLogin Login, string Key)? _posted;
+    private string? _failure;
+    private int _failures;
+
+    /// <summary>Null: at most the last exchange has failed.</summary>
+    public string? Problem => _failures > 1 ? $"the cluster cannot exchange its status through the backups: {_failure}" : null;
+
+    private string Self => node.View!.ClusterId;
+
+    /// <summary>On a standby. Returns the primary's login; null: it has sent none yet.</summary>
+    public SharedLogin? Report(StandbyRecord record, StandbyStatus status)
+    {
+        var primary = record.Turn.Primary;
+        BeginIfDue(cancellation => Task.WhenAll(
+            PostAsync(new ClusterNote(record.Root, DateTimeOffset.UtcNow, status), cancellation), ReadAsync(primary, cancellation)));
+        return _notes.GetValueOrDefault(primary)?.Login;
+    }
+
+    /// <summary>On a primary.</summary>
+    public StandbyProgress Watch(StandbyRecord record)
+    {
+        var standbys = record.Turn.Standbys;
+        if (!standbys.IsEmpty)
+        {
+            BeginIfDue(cancellation => Task.WhenAll(
+                standbys.Select(id => ReadAsync(id, cancellation)).Append(ShareLoginAsync(record, cancellation))));
+        }
+
+        return new StandbyProgress { Standbys = [.. standbys.Select(StatusOf)], Problem = Problem };
+    }
+
+    private StandbyStatus StatusOf(string standby)
+    {
+        var now = DateTimeOffset.UtcNow;
+        _ = _expectedSince.TryAdd(standby, now);
+        var note = _notes.GetValueOrDefault(standby);
+        var status = note?.Status ?? new StandbyStatus(standby);
+        var heardAt = note?.Status is null ? _expectedSince[standby] : note.At;
+        var name = StandbyView.NameOf(standby);
+        if (now - heardAt <= StandbyStatus.Late)
+        {
+            return status with { Problem = status.Problem is { } problem ? $"the standby {name} reports: {problem}" : null };
+        }
+
+        var silent = $"the standby {name} has not reported since {StandbyView.TextOf(heardAt)}; see 'mysqlha standby status' there,"
+            + $" or run 'mysqlha standby forget {standby}' here";
+        return status with { Idle = false, Problem = silent };
+    }
+
+    private async Task ShareLoginAsync(StandbyRecord record, CancellationToken cancellation)
+    {
+        await using var session = new TableReader(node.Agent, cancellation);
+        var password = ApplicationPassword.Of(await session.RowAsync(ApplicationPassword.Query));
+        var account = node.ApplicationWith(password);
+        var login = new SharedLogin(account.User, password.Salt, account.Password);
+        var key = backups.VaultOf(Self).Key;
+
+        // A standby whose primary was gone from the start does not know the first password.
+        var isKnown = record.Root == Self || record.Login is not null || password.Salt.Length > 0;
+        if (isKnown && _posted != (login, key))
+        {
+            await PostAsync(new ClusterNote(record.Root, DateTimeOffset.UtcNow, Login: login), cancellation);
+            _posted = (login, key);
+        }
+    }
+
+    private Task PostAsync(ClusterNote note, CancellationToken cancellation) =>
+        BoardOf(Self).PostAsync(backups.VaultOf(Self), note, cancellation);
+
+    private async Task ReadAsync(string cluster, CancellationToken cancellation) =>
+        _notes[cluster] = await BoardOf(cluster).ReadAsync(backups.VaultOf(cluster), cancellation);
+
+    private NoteBoard BoardOf(string cluster) => _boards.GetOrAdd(cluster, _ => new NoteBoard());
+
+    private void BeginIfDue(Func<CancellationToken, Task> exchange)
+    {
+        if (_running.IsCompleted && Stopwatch.GetElapsedTime(_begun) >= Every)
+        {
+            _begun = Stopwatch.GetTimestamp();
+            _running = Task.Run(() => RunAsync(exchange), CancellationToken.None);
+        }
+    }
+
+    private async Task RunAsync(Func<CancellationToken, Task> exchange)
+    {
+        try
+        {
+            await exchange(ServerCalls.Within(Timeout, leads));
+            _failures = 0;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _failure = e.Message;
+            _failures++;
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using MySqlHa.Backups;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Standby;
+
+/// <summary>Reads the turns and carries out the steps for standbys. A failure becomes the problem of the result.</summary>
+public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, StagedData staged) : IAsyncDisposable
+{
+    private static readonly TimeSpan AppendTimeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan TidyEvery = TimeSpan.FromSeconds(10);
+    private readonly SemaphoreSlim _inUse = new(1);
+    private StandbySteps? _steps;
+    private (long Generation, string Primary) _stepsFor;
+
+    public Task<StandbyResult> ReadTurnAsync(string root, Turn? known, TimeSpan timeout) =>
+        TurnAsync(limit => TurnLog.NewestAsync(backups.VaultOf(root), known, limit), timeout);
+
+    /// <param name="leads">Cancelled before a demotion begins.</param>
+    public async Task<StandbyResult> RunAsync(LocalServer server, StandbyStep step, StandbyRecord record, Turn turn, CancellationToken leads)
+    {
+        if (step == StandbyStep.Append)
+        {
+            return await TurnAsync(limit => TurnLog.AppendAsync(backups.VaultOf(record.Root), turn, limit), AppendTimeout);
+        }
+
+        await _inUse.WaitAsync(leads);
+        try
+        {
+            var primary = (record.Turn.Generation, record.Turn.Primary);
+            if (_steps is { HasEnded: true } || _stepsFor != primary)
+            {
+                await EndStepsAsync();
+            }
+
+            _stepsFor = primary;
+            var steps = _steps ??= new StandbySteps(node, backups, staged, server, leads);
+            var outcome = await Outcomes.OfAsync(() => steps.RunAsync(step, record, turn), () => "a step for the standby");
+            return outcome is Outcome<StandbyResult>.Done done ? done.Value : new StandbyResult { Problem = ServerCalls.Sentence(outcome) };
+        }
+        catch (Exception e) when (e is BackupStorageException or BackupKeyException)
+        {
+            return new StandbyResult { Problem = e.Message };
+        }
+        finally
+        {
+            _ = _inUse.Release();
+        }
+    }
+
+    /// <summary>Until cancelled: removes what this node has left as a leader, and the data that a copy has replaced.</summary>
+    public async Task TidyAsync(Action<string> report, CancellationToken cancellation)
+    {
+        while (node.Backup is not null && !cancellation.IsCancellationRequested)
+        {
+            await Task.Delay(TidyEvery, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (await _inUse.WaitAsync(0, CancellationToken.None))
+            {
+                await TidyOnceAsync(report);
+                _ = _inUse.Release();
+            }
+        }
+    }
+
+    /// <summary>A step that is under way ends with its server or with the leader's token.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _inUse.WaitAsync();
+        await EndStepsAsync();
+        _inUse.Dispose();
+    }
+
+    private async Task TidyOnceAsync(Action<string> report)
+    {
+        try
+        {
+            await (_steps is { HasEnded: true } ? EndStepsAsync() : Task.CompletedTask);
+            var isCopying = _steps is { IsCopying: true };
+            if (!isCopying && node is { Standby.Staged: null, View.Established: true })
+            {
+                CopyJob.Clear(staged);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            report(e.Message);
+        }
+    }
+
+    private async Task EndStepsAsync()
+    {
+        var steps = _steps;
+        _steps = null;
+        await (steps?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    /// <summary>A call to a folder may hang for ever, so the limit does not rely on its cancellation.</summary>
+    private async Task<StandbyResult> TurnAsync(Func<CancellationToken, Task<Turn>> call, TimeSpan timeout)
+    {
+        var limit = ServerCalls.Within(timeout, node.AgentEnded);
+        try
+        {
+            return new StandbyResult { Turn = await Task.Run(() => call(limit), limit).WaitAsync(limit) };
+        }
+        catch (OperationCanceledException)
+        {
+            return new StandbyResult { Problem = $"{node.Backup?.To} does not answer; check the storage and the network" };
+        }
+        catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException)
+        {
+            return new StandbyResult { Problem = e.Message };
+        }
+    }
+}

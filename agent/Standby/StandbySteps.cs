@@ -1,0 +1,196 @@
+using MySqlHa.Backups;
+using MySqlHa.Linking;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+using MySqlHa.Tables;
+
+namespace MySqlHa.Standby;
+
+/// <summary>The steps of one leader beside one primary, one at a time. They decide nothing.</summary>
+internal sealed class StandbySteps : IAsyncDisposable
+{
+    /// <summary>A standby that needs longer is too far behind for a planned promotion.</summary>
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>A primary with a standby confirms more often than this that it is idle.</summary>
+    private static readonly TimeSpan IdleFor = TimeSpan.FromSeconds(12);
+
+    private readonly IStandbyNode _node;
+    private readonly BackupKeeper _backups;
+    private readonly StagedData _staged;
+    private readonly LocalServer _server;
+    private readonly CancellationTokenSource _leads;
+    private readonly TableReader _session;
+    private readonly NoteExchange _notes;
+    private ArchiveChannel? _channel;
+    private CopyJob? _copy;
+
+    public StandbySteps(IStandbyNode node, BackupKeeper backups, StagedData staged, LocalServer server, CancellationToken leads)
+    {
+        _node = node;
+        _backups = backups;
+        _staged = staged;
+        _server = server;
+        _leads = CancellationTokenSource.CreateLinkedTokenSource(leads, node.Life);
+        _session = new TableReader(node.Agent, _leads.Token) { LimitsScans = false };
+        _notes = new NoteExchange(node, backups, _leads.Token);
+    }
+
+    public bool HasEnded => _leads.IsCancellationRequested;
+
+    public bool IsCopying => _copy is not null;
+
+    public async Task<StandbyResult> RunAsync(StandbyStep step, StandbyRecord record, Turn turn) => step switch
+    {
+        StandbyStep.Watch => new StandbyResult { Progress = _notes.Watch(record), HasOldKey = turn.Key != _backups.VaultOf(record.Root).Key },
+        StandbyStep.Close => await CloseAsync(),
+        StandbyStep.Count => await CountAsync(turn.Promotion!),
+        StandbyStep.Copy => await CopyAsync(record),
+        StandbyStep.Follow => WithStatus(record, await ChannelOf(record).KeepAsync(_session)),
+        StandbyStep.CatchUp => WithStatus(record, await ChannelOf(record).ApplyAllAsync(_session, stops: false, CatchUpTimeout)),
+        StandbyStep.Drain => await DrainAsync(record),
+        _ => await FinishAsync(record.Claim!.Turn.Promotion!),
+    };
+
+    public async ValueTask DisposeAsync()
+    {
+        await _leads.CancelAsync();
+        await (_channel?.EndFeedAsync() ?? Task.CompletedTask);
+        await (_copy?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await _session.DisposeAsync();
+        _leads.Dispose();
+    }
+
+    private ArchiveChannel ChannelOf(StandbyRecord record) =>
+        _channel ??= new ArchiveChannel(_node, _server, () => _backups.VaultOf(record.Turn.Primary), record.Position!, _leads.Token);
+
+    /// <summary>An earlier run of the agent may have left a channel too.</summary>
+    private async Task RemoveChannelAsync()
+    {
+        _ = await _session.UseAsync(LinkChannel.RemoveAsync);
+        await (_channel?.EndFeedAsync() ?? Task.CompletedTask);
+    }
+
+    /// <summary>The place is read first, so that no transaction beyond the set is before it.</summary>
+    private async Task<ArchivePosition> OwnPositionAsync()
+    {
+        var epoch = _node.View!.Epoch;
+        var number = _backups.Archived is { } end && end.Epoch == epoch ? end.Number : 0;
+        return new ArchivePosition(epoch, number, await _session.ExecutedAsync(), DateTimeOffset.UtcNow);
+    }
+
+    private async Task<StandbyResult> CloseAsync()
+    {
+        var limit = ServerCalls.Within(CloseTimeout, _leads.Token);
+        await using var session = new TableReader(_node.Agent, limit);
+        try
+        {
+            var obstacle = (await Writers.LongWorkAsync(session, session)).FirstOrDefault();
+            if (obstacle is null)
+            {
+                await Writers.CloseClusterAsync(session);
+
+                // read_only would not prevent XA COMMIT.
+                obstacle = (await Writers.LongWorkAsync(session, session)).FirstOrDefault();
+            }
+
+            if (obstacle is not null)
+            {
+                return new StandbyResult { Problem = obstacle };
+            }
+
+            var own = await OwnPositionAsync();
+            await _backups.ArchiveNowAsync(own.Transactions, limit);
+            return new StandbyResult { Own = own };
+        }
+        catch (Exception e) when (limit.IsCancellationRequested || MysqlSession.IsServersAnswer(e))
+        {
+            return new StandbyResult { Problem = "its statements did not end in time, or were not archived; try again at a quieter moment" };
+        }
+    }
+
+    private async Task<StandbyResult> CountAsync(Promotion promotion)
+    {
+        await using var session = _session.Twin();
+        await Writers.CloseClusterAsync(session);
+        var own = await OwnPositionAsync();
+        var theirs = promotion.Start.Transactions.Union(promotion.Applied?.Transactions ?? GtidSet.Empty);
+        var lost = LostWritesSearch.Run(_node.MysqldDirectory, own.Transactions, own.Transactions.Minus(theirs), _leads.Token);
+        return new StandbyResult { Own = own, Lost = lost };
+    }
+
+    private async Task<StandbyResult> CopyAsync(StandbyRecord record)
+    {
+        if (_copy is null)
+        {
+            await RemoveChannelAsync();
+            _channel = null;
+            _copy = new CopyJob(_node, _staged, () => _backups.VaultOf(record.Turn.Primary), record.HasData(_node.View!.ClusterId));
+            _copy.Start(_leads.Token);
+        }
+
+        var cause = record.CopyCause is { } why ? $"the standby has old data until a new copy is complete, because {why}" : null;
+        var problem = cause is not null && _copy.Problem is { } failure ? $"{cause}; {failure}" : cause ?? _copy.Problem;
+        return WithStatus(record, new StandbyResult { Staged = _copy.Result, Applied = record.Position, Problem = problem });
+    }
+
+    private async Task<StandbyResult> DrainAsync(StandbyRecord record)
+    {
+        var result = record.Phase == StandbyPhase.Following
+            ? WithStatus(record, await ChannelOf(record).ApplyAllAsync(_session, stops: true, DrainTimeout))
+            : new StandbyResult();
+        if (result.IsBehind)
+        {
+            return result;
+        }
+
+        await RemoveChannelAsync();
+        return result with { Own = await OwnPositionAsync() };
+    }
+
+    private async Task<StandbyResult> FinishAsync(Promotion promotion)
+    {
+        if (!promotion.Planned)
+        {
+            _ = await _session.UseAsync(RestoredData.RaiseTermsAsync);
+        }
+
+        return new StandbyResult();
+    }
+
+    /// <summary>Adds what this standby shows, and what its primary has sent.</summary>
+    private StandbyResult WithStatus(StandbyRecord record, StandbyResult result)
+    {
+        var view = _node.View!;
+        var until = result.Applied?.Until;
+        var age = DateTimeOffset.UtcNow - until;
+        var proof = view.Backups?.Proof?.Primary == record.Turn.Primary && _copy is null ? view.Backups.Proof : null;
+        var late = age > StandbyStatus.Late ? Lateness(until!.Value) : null;
+        var unequal = proof is { Holds: false } ? "the comparison with the primary's backups has failed; see 'mysqlha backup list'" : null;
+        var status = new StandbyStatus(view.ClusterId)
+        {
+            Until = until,
+            Idle = _channel is { IsIdle: true } && age < IdleFor,
+            EqualAt = proof is { Holds: true } ? proof.Begun : null,
+            Copying = _copy?.Doing,
+            Problem = result.Problem ?? late ?? unequal ?? _notes.Problem,
+        };
+        var login = _notes.Report(record, status);
+        var otherUser = login is not null && login.User != _node.ClientUser
+            ? $"the primary's client-user is {Quoted.Of(login.User)}; set the same on each node of the standby"
+            : null;
+        return result with
+        {
+            Login = login is null || otherUser is not null ? null : _node.Seal(login.Salt, login.Password),
+            Progress = new StandbyProgress { Standbys = [status], Problem = otherUser },
+        };
+    }
+
+    private string Lateness(DateTimeOffset until) => _channel is { HasBacklog: true }
+        ? $"the standby is behind, and has applied the commits up to {StandbyView.TextOf(until)}; if that lasts, give it larger machines"
+        : $"the primary has archived nothing since {StandbyView.TextOf(until)}, not even that it is idle;"
+            + " check it, and if it is lost, run 'mysqlha promote' on the standby";
+}

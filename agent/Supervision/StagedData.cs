@@ -1,0 +1,71 @@
+using System.Runtime.InteropServices;
+using MySqlHa.Model;
+
+namespace MySqlHa.Supervision;
+
+/// <summary>
+/// R26: a second data directory beside the node's own, which takes its place in one step. A file in it names the copy, so that the
+/// exchange can be repeated after a crash.
+/// </summary>
+public sealed partial class StagedData(string dataDirectory)
+{
+    private const string NameFile = "mysqlha-copy.txt";
+    private const int CurrentDirectory = -100;
+    private const uint Exchange = 2;
+    private readonly Lock _gate = new();
+
+    public string Folder { get; } = dataDirectory + ".copy";
+
+    /// <summary>Call it when the data is on the disk.</summary>
+    public void Complete(GtidSet mark, string cluster, string node)
+    {
+        DataDirectory.MarkComplete(Folder, cluster, node);
+        SecretFile.Replace(Path.Combine(Folder, NameFile), mark.ToString());
+        DurableDirectory.Sync(Folder);
+    }
+
+    public bool Has(GtidSet mark) => Names(Folder, mark);
+
+    /// <summary>While mysqld is down. Afterwards <see cref="Folder"/> has the old data. Throws <see cref="IOException"/>.</summary>
+    public void Install(GtidSet mark)
+    {
+        lock (_gate)
+        {
+            if (Has(mark) && Rename(CurrentDirectory, Folder, CurrentDirectory, dataDirectory, Exchange) != 0)
+            {
+                throw new IOException(
+                    $"'{Folder}' cannot take the place of '{dataDirectory}' ({Marshal.GetLastPInvokeErrorMessage()});"
+                    + " keep both on one local file system");
+            }
+        }
+
+        DurableDirectory.Sync(Path.GetDirectoryName(dataDirectory)!);
+        if (!Names(dataDirectory, mark))
+        {
+            throw new IOException($"the copy in '{Folder}' is gone; wait for the next one");
+        }
+    }
+
+    /// <summary>The name goes first, so that nobody installs what is left after a crash.</summary>
+    public void Delete()
+    {
+        lock (_gate)
+        {
+            if (Directory.Exists(Folder))
+            {
+                File.Delete(Path.Combine(Folder, NameFile));
+                DurableDirectory.Sync(Folder);
+                Directory.Delete(Folder, recursive: true);
+            }
+        }
+    }
+
+    private static bool Names(string directory, GtidSet mark)
+    {
+        var file = Path.Combine(directory, NameFile);
+        return File.Exists(file) && File.ReadAllText(file) == mark.ToString();
+    }
+
+    [LibraryImport("libc", EntryPoint = "renameat2", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Rename(int fromDirectory, string from, int toDirectory, string to, uint flags);
+}
