@@ -65,9 +65,9 @@ internal static class LogAnnouncements
             case SetLink { Next: var link } when before.Link is not { } old || LinkView.SummaryOf(old) != LinkView.SummaryOf(link):
                 Agreed("link", LinkView.SummaryOf(link));
                 break;
-            case SetStandby { Next: var role }
-                when before.Standby is not { } was || StandbyView.SummaryOf(was) != StandbyView.SummaryOf(role):
-                Agreed("standby", StandbyView.SummaryOf(role) + (role.CopyCause is { } cause ? $": {cause}" : ""));
+            case SetStandby { Next: var standby }
+                when before.Standby is not { } was || StandbyView.SummaryOf(was) != StandbyView.SummaryOf(standby):
+                Agreed("standby", StandbyView.SummaryOf(standby) + (standby.CopyCause is { } cause ? $": {cause}" : ""));
                 break;
             case SetPaused pause:
                 Agreed(pause.Paused ? "paused" : "resumed", $"automatic failover is {(pause.Paused ? "paused" : "resumed")}");
