@@ -18,6 +18,7 @@ internal static class CloudMetrics
         ("SessionProblem", [Alarm.Sessions]),
         ("MachineProblem", [Alarm.SlowDisk, Alarm.RootDisk, Alarm.Memory]),
         ("LinkProblem", [Alarm.Link]),
+        ("StandbyProblem", [Alarm.Standby]),
         ("RebootStopped", [Alarm.RebootStopped]),
         ("Defect", [Alarm.Defect]),
         ("BackupProblem", [Alarm.Backups]),

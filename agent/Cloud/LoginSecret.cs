@@ -20,6 +20,12 @@ internal sealed class LoginSecret(LoginSettings settings, AwsApi aws, Action<str
             return;
         }
 
+        // Until a standby has its primary's accounts and password, client.cnf holds a login that will not work.
+        if (view.Standby is { HasData: false } or { ReadOnly: true, HasPassword: false })
+        {
+            return;
+        }
+
         var (text, rotation) = await ReadAsync(view, clientFile, cancellation);
         var own = LoginVersion.Of(view.ClusterId, rotation, view.Epoch, text);
         var (currentId, stored) = await DescribeAsync(own.Cluster, cancellation);

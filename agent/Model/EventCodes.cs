@@ -123,6 +123,10 @@ public static class EventCodes
             + "of leader or, with a global read lock, all writes; or it was busy "
             + "when its server was restarted or cloned"),
         new("session-proxy", Node, "The node's session proxy has failed, or runs again"),
+        new("standby", Cluster,
+            "The cluster's role as a primary or a standby has changed. A standby's "
+            + "leader also reports with this code that it has ended sessions",
+            "operation/standby.md"),
         new("statement-ended", Node,
             "An account statement waited for followers and was ended before it "
             + "changed anything, because it kept them from connecting"),

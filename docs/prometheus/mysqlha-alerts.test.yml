@@ -235,6 +235,28 @@ tests:
         eval_time: 60s
         exp_samples:
           - { labels: '{cluster="p",instance="a"}', value: 1 }
+  - name: 'MysqlhaLeaseShort: the leader of a standby too'
+    interval: 5s
+    input_series:
+      - series: 'mysqlha_lease_seconds{instance="a",cluster="p"}'
+        values: '0.9 0.4 0.9 0.4x30'
+      - series: 'mysqlha_lease_length_seconds{instance="a",cluster="p"}'
+        values: '1x40'
+      - series: 'mysqlha_standby_leader{instance="a",cluster="p"}'
+        values: '1x40'
+      - series: 'mysqlha_lease_seconds{instance="b",cluster="p"}'
+        values: '0x40'
+      - series: 'mysqlha_lease_length_seconds{instance="b",cluster="p"}'
+        values: '1x40'
+      - series: 'mysqlha_standby_leader{instance="b",cluster="p"}'
+        values: '0x40'
+    promql_expr_test:
+      - expr: 'count by (cluster,instance) (ALERTS{alertname="MysqlhaLeaseShort",alertstate="firing"})'
+        eval_time: 30s
+      - expr: 'count by (cluster,instance) (ALERTS{alertname="MysqlhaLeaseShort",alertstate="firing"})'
+        eval_time: 60s
+        exp_samples:
+          - { labels: '{cluster="p",instance="a"}', value: 1 }
   - name: 'MysqlhaSessionsClosed: the first and later sessions of a reason, but not those that the server ended'
     interval: 1m
     input_series:
@@ -520,6 +542,20 @@ tests:
       - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaLinkBroken",alertstate="firing"})'
         eval_time: 350s
       - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaLinkBroken",alertstate="firing"})'
+        eval_time: 370s
+        exp_samples:
+          - { labels: '{cluster="p"}', value: 1 }
+  - name: 'MysqlhaStandbyBroken: one node reports it'
+    interval: 1m
+    input_series:
+      - series: 'mysqlha_alarm{instance="a",cluster="p",code="standby"}'
+        values: '0 1x12'
+      - series: 'mysqlha_alarm{instance="b",cluster="p",code="standby"}'
+        values: '0x13'
+    promql_expr_test:
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaStandbyBroken",alertstate="firing"})'
+        eval_time: 350s
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaStandbyBroken",alertstate="firing"})'
         eval_time: 370s
         exp_samples:
           - { labels: '{cluster="p"}', value: 1 }

@@ -215,6 +215,15 @@ groups:
           description: "One side no longer follows the other, or rows differ. 'mysqlha status' has the remedy."
           runbook: docs/operations.md#mysqlhalinkbroken
 
+      - alert: MysqlhaStandbyBroken
+        expr: max by (cluster) (mysqlha_alarm{code="standby"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: a standby has a problem"
+          description: "A standby or a former primary does not follow, or rows differ. 'mysqlha standby status' has the remedy."
+          runbook: docs/operations.md#mysqlhastandbybroken
+
       - alert: MysqlhaBackupsFail
         expr: max by (cluster, member) (mysqlha_member_alarm{code="backups"}) == 1
         for: 10m
@@ -260,7 +269,7 @@ groups:
           runbook: docs/operations.md#mysqlhapaused
 
       - alert: MysqlhaLeaseShort
-        expr: mysqlha_lease_seconds / mysqlha_lease_length_seconds < 0.5 and mysqlha_leader == 1
+        expr: mysqlha_lease_seconds / mysqlha_lease_length_seconds < 0.5 and (mysqlha_leader == 1 or mysqlha_standby_leader == 1)
         for: 30s
         labels: { severity: warning }
         annotations:

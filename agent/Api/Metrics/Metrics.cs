@@ -20,6 +20,7 @@ internal static class Metrics
         Members(text, view);
         VerdictMetrics.Write(text, view);
         ChangeMetrics.Write(text, view);
+        StandbyMetrics.Write(text, view, leaseLeft);
         if (view.Backups is { } backups)
         {
             Backups(text, backups);

@@ -50,7 +50,7 @@ function drawMembers(view) {
       ["Member", "whole", make("span", "name", `${m.number} · ${m.name}`),
         make("small", "", where(m)), make("small", "mono", m.id.slice(0, 8))],
       ["Role", "", make("span", `tag ${m.role}`, m.role === "none" ? "no role" : m.role),
-        m.role === "leader" && !m.writable ? make("small", "", isLinked(view) ? "read-only (link)" : "not writable") : null,
+        m.role === "leader" && !m.writable ? make("small", "", readOnlyWords(view)) : null,
         m.role === "follower" && source && source.id !== leader?.id ? make("small", "", `of ${source.name}`) : null,
         view.controller === m.id ? make("small", "", "controller") : null,
         m.acker ? make("small", "", m.receiverRunning && !isGone(m) ? "acknowledges" : "ack counts") : null,

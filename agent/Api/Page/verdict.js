@@ -65,6 +65,8 @@ function drawFacts(view) {
 
 function drawCards(view) {
   byId("cards").hidden = false;
+  byId("standby").hidden = !view.standby;
+  if (view.standby) drawCard("standby", standbyCard(view));
   drawCard("connect", connectCard(view));
   drawCard("backups", backupCard(view));
   drawCard("space", spaceCard(view));
@@ -131,9 +133,10 @@ function connectCard(view) {
   const buttons = make("p", "asking"), refused = tlsRefusalLine(view);
   buttons.append(button("Copy", "plain small", () => copyText(url)));
   if (verifies) buttons.append(button("Download the CA file", "plain small", saveAuthority));
-  const tone = refused ? "warning" : view.leaderWritable ? "ok" : "unknown";
+  const tone = refused ? "warning" : view.leaderWritable || servesReads(view) ? "ok" : "unknown";
   return [tone, answer, `${addresses}${proxy ? ` Read-only: port ${proxy.readOnly.port}.` : ""}`, url, buttons,
-    withCode("The password is in ", "client.cnf", " in a node's data directory."),
+    isStandby(view) && !view.standby.hasPassword ? "The primary has not sent the password yet."
+      : withCode("The password is in ", "client.cnf", " in a node's data directory."),
     proxy && withCode("For drivers and frameworks: ", `mysqlha dsn${sessions ? " --sessions" : ""}`), refused];
 }
 
@@ -153,6 +156,7 @@ function backupCard(view) {
     return ["warning", "Not backed up", "No backups are configured, so deleted data cannot be restored.",
       withCode("Add ", "backup:", " to ", "agent.yaml", " on every node.")];
   }
+  if (awaitsData(view) && problems.length === 0) return ["unknown", "Nothing to back up yet", "Backups begin when the copy is complete."];
   const { copied, archivedUntil, proof, stored } = view.backups ?? {}, verified = proof?.holds && proof.tables > 0;
   const [tone, answer] = proof && !proof.holds ? ["critical", "The verification failed"]
     : problems.length ? ["warning", "Backups need attention"]

@@ -16,6 +16,12 @@ const livenessWords = m => m.liveness === "confirmed" ? "dead" : m.liveness;
 const isLinked = view => view.link?.readOnly === true;
 const followsLink = view => isLinked(view) && view.leaderServes === true;
 
+// So is the leader of a standby, and that of a former primary.
+const isStandby = view => view.standby?.readOnly === true;
+const servesReads = view => isStandby(view) && view.standby.hasData && view.leaderServes === true;
+const awaitsData = view => isStandby(view) && (!view.standby.hasData || view.standby.phase === "replacing");
+const readOnlyWords = view => isLinked(view) ? "read-only (link)" : isStandby(view) ? "read-only" : "not writable";
+
 // A replacement may have the same name.
 function formerName(view, id) {
   const name = view.history.find(e => e.leader === id)?.leaderName;
@@ -98,7 +104,7 @@ const healthTone = m => m.rebooting ? "warning" : isGone(m) ? "critical"
   : m.liveness === "suspect" && m.health === "ok" ? "warning" : m.health;
 
 function roleWords(view, m) {
-  if (m.role === "leader") return m.writable ? "leads, writable" : isLinked(view) ? "leads, read-only (link)" : "leads, not writable";
+  if (m.role === "leader") return m.writable ? "leads, writable" : `leads, ${readOnlyWords(view)}`;
   if (m.role === "follower") return `follows ${sourceOf(view, m)?.name ?? "nobody"}`;
   if (m.rebooting) return "rebooting";
   if (isGone(m)) return m.liveness === "departed" ? "left the ring" : "confirmed dead";
@@ -141,6 +147,8 @@ function answers(view) {
   if (leader && followsLink(view)) {
     const route = view.proxy ? `port ${view.proxy.readWrite.port} leads to` : "it is";
     found.push(["ok", "Applications use the old server", `${route} ${view.link.source}; this cluster is read-only until the switch`]);
+  } else if (leader && isStandby(view)) {
+    found.push(standbyAnswer(view, leader));
   } else if (leader && view.leaderWritable && commitsWait(view)) {
     found.push(["critical", "Clients wait", `commits on ${where(leader)} block until enough followers acknowledge them`]);
   } else if (leader && view.leaderWritable) {

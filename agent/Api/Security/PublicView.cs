@@ -24,6 +24,7 @@ internal static class PublicView
         Leader = view.Leader,
         LeaderWritable = view.LeaderWritable,
         LeaderServes = view.LeaderServes,
+        Standby = view.Standby is { } standby ? Of(standby) : null,
         Ackers = view.Ackers,
         AcksNeeded = view.AcksNeeded,
         AckersVersion = view.AckersVersion,
@@ -38,6 +39,13 @@ internal static class PublicView
     /// <summary>Each code stands in for its sentence.</summary>
     public static ImmutableArray<Reason> Of(ImmutableArray<Reason> reasons) =>
         [.. reasons.Select(reason => new Reason(reason.Code, reason.Code))];
+
+    private static StandbyView Of(StandbyView standby) => new(standby.Phase, standby.Primary, standby.ReadOnly, Alarm.Standby)
+    {
+        HasData = standby.HasData,
+        HasPassword = standby.HasPassword,
+        Problem = standby.Problem is null ? null : Alarm.Standby,
+    };
 
     private static MemberView Of(MemberView member) => new()
     {

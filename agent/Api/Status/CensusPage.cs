@@ -15,7 +15,7 @@ internal static class CensusPage
     /// <summary>The order matters: the last file starts the page.</summary>
     public static readonly string[] Scripts =
     [
-        "base.js", "words.js", "asking.js", "verdict.js", "topology.js", "history.js", "trends.js", "members.js", "load.js",
+        "base.js", "words.js", "asking.js", "verdict.js", "standby.js", "topology.js", "history.js", "trends.js", "members.js", "load.js",
         "events.js", "actions.js", "work.js", "dialog.js", "main.js",
     ];
 

@@ -14,13 +14,19 @@ internal static class HealthChecks
     /// </summary>
     public static ImmutableArray<Reason> HealthCheckFailures(ClusterView view, TimeSpan leaseLeft) => view.Member(view.Self) switch
     {
-        { Role: MemberRole.Leader } me => [.. LeaderCheckFailures(view, leaseLeft), .. MemberFailures(me)],
-        { } me when Follows(view, me) => FollowerCheckFailures(view, maxLag: null),
+        { Role: MemberRole.Leader } me => [.. LeadingFailures(view, leaseLeft), .. MemberFailures(me)],
+        { } me when Follows(view, me) => FollowingFailures(view, maxLag: null),
         var me => [new Reason("no-role", "this node neither leads nor follows"), .. me?.Problems ?? [], .. view.Reasons],
     };
 
-    /// <summary>Empty: this node is the leader, is writable unless a link forbids it, and has a lease.</summary>
-    public static ImmutableArray<Reason> LeaderCheckFailures(ClusterView view, TimeSpan leaseLeft)
+    /// <summary>Empty: this node leads, and its cluster is the primary. So a load balancer for several regions finds one node.</summary>
+    public static ImmutableArray<Reason> LeaderCheckFailures(ClusterView view, TimeSpan leaseLeft) =>
+        view.Standby is { ReadOnly: true } standby
+            ? LeadingFailures(view, leaseLeft).Add(new Reason("standby", standby.Summary))
+            : LeadingFailures(view, leaseLeft);
+
+    /// <summary>Empty: this node is the leader, is writable unless a link or the cluster's role forbids it, and has a lease.</summary>
+    public static ImmutableArray<Reason> LeadingFailures(ClusterView view, TimeSpan leaseLeft)
     {
         var me = view.Member(view.Self);
         if (view.Leader != view.Self || !view.EpochOpen || me is null)
@@ -36,7 +42,8 @@ internal static class HealthChecks
             reasons.Add(new Reason("no-lease", "this node leads the epoch, but its lease has run out"));
         }
 
-        if (!me.Writable && !(view.Link is not null && view.LeaderServes))
+        var mayBeReadOnly = view is { Link: not null } or { Standby.ReadOnly: true };
+        if (!me.Writable && !(mayBeReadOnly && view.LeaderServes))
         {
             reasons.Add(new Reason("not-writable", "this node leads the epoch, but is not writable"));
         }
@@ -46,16 +53,15 @@ internal static class HealthChecks
 
     /// <summary>Empty: this node is a healthy follower, and its lag is within the limit (null: no limit).</summary>
     public static ImmutableArray<Reason> FollowerCheckFailures(ClusterView view, TimeSpan? maxLag) =>
-        // Without a leader no receiver can run. The data can still be read, unless the caller limits the lag.
-        FollowerCheckFailures(view, maxLag, receives: view is { EpochOpen: true, Leader: not null } || maxLag is not null);
+        RequireData(view, FollowingFailures(view, maxLag));
 
     /// <summary>Empty: clients may read from this node. It leads, or it follows with a lag within the limit.</summary>
     public static ImmutableArray<Reason> ReaderCheckFailures(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
-        view.SelfLeads() ? LeaderCheckFailures(view, leaseLeft) : FollowerCheckFailures(view, maxLag);
+        RequireData(view, view.SelfLeads() ? LeadingFailures(view, leaseLeft) : FollowingFailures(view, maxLag));
 
     /// <summary>Empty: this node leads, or it receives from a leader and clients may read from it.</summary>
     public static ImmutableArray<Reason> ReadinessFailures(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
-        view.SelfLeads() ? LeaderCheckFailures(view, leaseLeft) : FollowerCheckFailures(view, maxLag, receives: true);
+        RequireData(view, view.SelfLeads() ? LeadingFailures(view, leaseLeft) : FollowingFailures(view, maxLag, receives: true));
 
     /// <summary>
     /// Empty: the agent's loop makes progress. On a leader it may hang for one lease, because after that its mysqld is killed. On other
@@ -91,7 +97,16 @@ internal static class HealthChecks
         || (view is { EpochOpen: false, Election: ElectionStatus.Running }
             && me is { Role: MemberRole.None, Readable: true, Writable: false, ApplierRunning: true });
 
-    private static ImmutableArray<Reason> FollowerCheckFailures(ClusterView view, TimeSpan? maxLag, bool receives)
+    private static ImmutableArray<Reason> RequireData(ClusterView view, ImmutableArray<Reason> failures) =>
+        view.Standby is { HasData: false }
+            ? failures.Add(new Reason("standby", "this standby has no copy of the primary's data yet"))
+            : failures;
+
+    private static ImmutableArray<Reason> FollowingFailures(ClusterView view, TimeSpan? maxLag) =>
+        // Without a leader no receiver can run. The data can still be read, unless the caller limits the lag.
+        FollowingFailures(view, maxLag, receives: view is { EpochOpen: true, Leader: not null } || maxLag is not null);
+
+    private static ImmutableArray<Reason> FollowingFailures(ClusterView view, TimeSpan? maxLag, bool receives)
     {
         if (view.Member(view.Self) is not { } me || !Follows(view, me))
         {

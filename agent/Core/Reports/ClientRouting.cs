@@ -23,6 +23,10 @@ internal sealed class ClientRouting(NodeContext node)
 
     private bool IsLinked => node.State.Link?.KeepsClusterReadOnly() == true;
 
+    /// <summary>During a promotion it is still open which side will take the writes, so sessions wait for the outcome.</summary>
+    private bool StaysReadOnly =>
+        node.State.Standby is { Phase: not (StandbyPhase.Primary or StandbyPhase.Closing or StandbyPhase.Promoting) };
+
     /// <summary>Gossip has news of a member.</summary>
     public void MembersChanged() => _membersChanged = true;
 
@@ -72,6 +76,7 @@ internal sealed class ClientRouting(NodeContext node)
             Round = node.Drain.Round,
             Next = node.Drain.Next is { } next ? Target(next) : null,
             Link = node.State.Link is { } link ? LinkPolicy.RouteOf(link) : null,
+            ReadOnly = StaysReadOnly && !IsLinked,
         };
 
     /// <summary>R21: clients use the source, whatever happens to the cluster's epochs, and wait while the direction changes.</summary>

@@ -50,6 +50,9 @@ public sealed record SessionRoute(string Cluster, long Epoch, bool Closed, bool 
 
     /// <summary>Null: there never was a link, or the agent is older.</summary>
     public LinkRoute? Link { get; init; }
+
+    /// <summary>R25: another cluster takes the writes. The leader serves reads, and no session waits for it to become writable.</summary>
+    public bool ReadOnly { get; init; }
 }
 
 /// <summary>R21, for session proxies.</summary>

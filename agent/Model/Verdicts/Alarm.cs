@@ -11,6 +11,7 @@ public sealed record Alarm(string Code, string Text, NodeId? Member = null)
     public const string WritesWait = "writes-wait";
     public const string NoFailover = "no-failover";
     public const string Link = "link";
+    public const string Standby = "standby";
     public const string RebootStopped = "reboot-stopped";
     public const string MemberGone = "member-gone";
     public const string NotFollowing = "not-following";
@@ -24,7 +25,7 @@ public sealed record Alarm(string Code, string Text, NodeId? Member = null)
     public const string RootDisk = "root-disk";
     public const string Memory = "memory";
 
-    public static ImmutableArray<string> OfCluster { get; } = [NoLeader, WritesWait, NoFailover, Link, RebootStopped];
+    public static ImmutableArray<string> OfCluster { get; } = [NoLeader, WritesWait, NoFailover, Link, RebootStopped, Standby];
 
     public static ImmutableArray<string> OfMembers { get; } =
         [MemberGone, NotFollowing, Lagging, Unguarded, Sessions, Defect, Backups, DiskFull, SlowDisk, RootDisk, Memory];

@@ -6,14 +6,9 @@ internal static class ClusterAlarms
     /// <param name="lacksOnlyPlanned">Planned work has a voter out of service, and no other member is lost.</param>
     public static IEnumerable<Alarm> Of(ClusterView view, bool lacksOnlyPlanned)
     {
-        if (WhyNobodyServes(view) is { } why)
+        if (!AwaitsClones(view) && Outage(view) is { } outage)
         {
-            yield return new Alarm(Alarm.NoLeader, why);
-        }
-        else if (!view.LeaderCommits || PossibleAckers(view) < view.AcksNeeded)
-        {
-            var leader = view.NameOf(view.Leader!.Value);
-            yield return new Alarm(Alarm.WritesWait, $"{leader} leads, and commits wait: too few followers receive");
+            yield return outage;
         }
 
         var isExpected = IsAlone(view) || (lacksOnlyPlanned && !view.Paused);
@@ -25,6 +20,11 @@ internal static class ClusterAlarms
         if (view.Link?.Problem is { } problem)
         {
             yield return new Alarm(Alarm.Link, problem);
+        }
+
+        if (StandbyProblem(view.Standby) is { } ofStandby)
+        {
+            yield return new Alarm(Alarm.Standby, ofStandby);
         }
 
         if (view.Reasons.FirstOrDefault(r => r.Code == Alarm.RebootStopped) is { } stopped)
@@ -42,9 +42,41 @@ internal static class ClusterAlarms
         { Election: ElectionStatus.NoQuorum } => "No quorum: this node reaches no majority of the voters",
         { EpochOpen: true, Leader: not null, LeaderServes: true } => null,
         { EpochOpen: true, Leader: { } id, Link.ReadOnly: true } => $"{view.NameOf(id)} is elected, but not ready yet",
+        { EpochOpen: true, Leader: { } id, Standby.ReadOnly: true } => $"{view.NameOf(id)} is elected, but not ready yet",
         { EpochOpen: true, Leader: { } id } => $"{view.NameOf(id)} is elected, but not writable yet",
         { Election: ElectionStatus.None } => $"Not founded yet: {view.Members.Length} of {view.VotersExpected} nodes found",
         _ => $"No leader: epoch {view.Epoch} is closed, an election is running",
+    };
+
+    /// <summary>A standby's leader has a new copy, and serves as soon as enough followers are cloned from it.</summary>
+    public static bool AwaitsClones(ClusterView view) =>
+        view is { Standby.Phase: StandbyPhase.Replacing, EpochOpen: true, Leader: not null, Election: not ElectionStatus.NoQuorum }
+        && !IsOutdated(view)
+        && view.Members.Any(m => m.Mysqld == MysqldState.Cloning);
+
+    private static Alarm? Outage(ClusterView view)
+    {
+        if (WhyNobodyServes(view) is { } why)
+        {
+            return new Alarm(Alarm.NoLeader, why);
+        }
+
+        var leader = view.NameOf(view.Leader!.Value);
+        if (view.Standby?.Phase == StandbyPhase.Closing)
+        {
+            return new Alarm(Alarm.NoLeader, $"{leader} leads, and writes are paused while they move to a standby");
+        }
+
+        var commitsWait = !view.LeaderCommits || PossibleAckers(view) < view.AcksNeeded;
+        return commitsWait ? new Alarm(Alarm.WritesWait, $"{leader} leads, and commits wait: too few followers receive") : null;
+    }
+
+    /// <summary>A cluster that is fenced or being promoted neither takes writes nor follows, so these phases must not last.</summary>
+    private static string? StandbyProblem(StandbyView? standby) => standby switch
+    {
+        { Problem: { } problem } => problem,
+        { Phase: StandbyPhase.Fenced or StandbyPhase.Promoting } => $"{standby.Summary}; see 'mysqlha standby status'",
+        _ => null,
     };
 
     /// <summary>Monitors take the best of all nodes' verdicts on the leader, so an old good one would hide an outage.</summary>

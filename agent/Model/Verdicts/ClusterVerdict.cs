@@ -36,8 +36,7 @@ public sealed record ClusterVerdict(VerdictLevel Level, string Summary, Immutabl
             return new ClusterVerdict(level, stop.Text, alarms, planned);
         }
 
-        var work = view.Link is { ReadOnly: true } link ? $"is linked to {link.Source}" : "takes writes";
-        var leads = $"{view.NameOf(view.Leader!.Value)} leads and {work}";
+        var leads = $"{view.NameOf(view.Leader!.Value)} leads {WorkOf(view)}";
         return Caveat(view, alarms, planned) is { } caveat
             ? new ClusterVerdict(VerdictLevel.Warning, $"{leads}; {caveat}", alarms, planned)
             : new ClusterVerdict(VerdictLevel.Ok, ClusterAlarms.IsAlone(view) ? $"{leads}, alone" : leads, alarms, planned);
@@ -45,8 +44,16 @@ public sealed record ClusterVerdict(VerdictLevel Level, string Summary, Immutabl
 
     public bool Has(string code) => Alarms.Any(a => a.Code == code);
 
-    /// <summary>A leader serves, and its commits are acknowledged.</summary>
+    /// <summary>A leader serves, and its commits are acknowledged. A standby also counts while its new copy is cloned.</summary>
     public bool Commits() => !Alarms.Any(StopsCommits);
+
+    private static string WorkOf(ClusterView view) => view switch
+    {
+        { Standby: { Phase: StandbyPhase.Fenced } fenced } => $"read-only, because {StandbyView.NameOf(fenced.Primary)} was promoted",
+        { Standby: { ReadOnly: true } standby } => $"a standby of {StandbyView.NameOf(standby.Primary)}",
+        { Link: { ReadOnly: true } link } => $"and is linked to {link.Source}",
+        _ => "and takes writes",
+    };
 
     private static bool StopsCommits(Alarm alarm) => alarm.Code is Alarm.NoLeader or Alarm.WritesWait;
 
@@ -66,11 +73,23 @@ public sealed record ClusterVerdict(VerdictLevel Level, string Summary, Immutabl
             return "the link has a problem";
         }
 
+        if (alarms.Any(a => a.Code == Alarm.Standby))
+        {
+            return view.Standby!.Phase switch
+            {
+                StandbyPhase.Fenced => "this cluster does not follow it",
+                StandbyPhase.Promoting => "it is being promoted",
+                _ => "the standby has a problem",
+            };
+        }
+
         bool IsAway(MemberView m) => m.Maintenance is not null || planned.Any(p => p.Member == m.Id);
         var unwell = view.Members.Where(m => m.Voter && m.Health != MemberHealth.Ok).ToList();
         var paused = ClusterAlarms.IsAlone(view) ? "automatic recovery is paused" : "failover is paused";
+        var copies = view.Standby?.Phase is StandbyPhase.Copying or StandbyPhase.Replacing;
         return Are(unwell.Where(m => !IsAway(m)), "unhealthy")
             ?? Are(view.Members.Where(m => alarms.Any(a => a.Member == m.Id)), "in need of attention")
+            ?? (copies ? "it is copying the primary's data" : null)
             ?? planned.FirstOrDefault()?.Text
             ?? Are(unwell, "in maintenance")
             ?? (view.Paused ? paused : alarms.FirstOrDefault()?.Text);

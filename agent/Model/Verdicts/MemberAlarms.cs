@@ -15,6 +15,7 @@ public static class MemberAlarms
     {
         var isInPlannedWork = PlannedWork.On(view, member) is not null;
         var failsToFollow = !isInPlannedWork && FailsToFollow(view, member);
+        var gap = view.Standby?.AwaitsData() == true ? null : Problem(member, "backup-gap");
         (string Code, string? Text)[] checks =
         [
             (Alarm.MemberGone, IsGone(member) && !member.Rebooting ? "does not report; check its machine, agent and network" : null),
@@ -23,7 +24,7 @@ public static class MemberAlarms
             (Alarm.Unguarded, Problem(member, "unguarded")),
             (Alarm.Sessions, member.Rebooting ? null : Problem(member, SessionProxy)),
             (Alarm.Defect, member.Defect?.What),
-            (Alarm.Backups, Problem(member, "backups") ?? Problem(member, "backup-gap")),
+            (Alarm.Backups, Problem(member, "backups") ?? gap),
             (Alarm.DiskFull, Problem(member, "disk-full")),
             (Alarm.SlowDisk, SlowSync(member)),
             (Alarm.RootDisk, RootDiskShortage(member.Usage)),

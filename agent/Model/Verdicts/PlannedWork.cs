@@ -27,7 +27,14 @@ public sealed record PlannedWork(NodeId Member, string Text)
             return new PlannedWork(member.Id, $"{member.Name} is changing its version of MySQL");
         }
 
-        var joins = member is { Voter: false, Mysqld: MysqldState.Cloning };
-        return joins ? new PlannedWork(member.Id, $"{member.Name} is getting its data") : null;
+        if (ClusterAlarms.AwaitsClones(view) && member.Mysqld == MysqldState.Running)
+        {
+            return new PlannedWork(member.Id, $"{member.Name} waits while the new copy is cloned");
+        }
+
+        // A standby follows again before the last voter has its new copy.
+        var expectsClone = !member.Voter || view.Standby?.Phase is StandbyPhase.Replacing or StandbyPhase.Following;
+        var getsData = expectsClone && member.Mysqld == MysqldState.Cloning;
+        return getsData ? new PlannedWork(member.Id, $"{member.Name} is getting its data") : null;
     }
 }

@@ -22,7 +22,8 @@ internal sealed class SessionPortWatch(AgentOptions options, Func<ClusterView> v
     private async Task CheckAsync(CancellationToken stopping)
     {
         // A new proxy learns its greeting from a leader.
-        if (options.Proxy is not { Sessions: { } port } proxy || !view().LeaderWritable)
+        var isRouted = view() is { LeaderWritable: true } or { LeaderServes: true, Standby: { ReadOnly: true, HasData: true } };
+        if (options.Proxy is not { Sessions: { } port } proxy || !isRouted)
         {
             return;
         }

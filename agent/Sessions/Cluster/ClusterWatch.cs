@@ -213,6 +213,13 @@ internal sealed class ClusterWatch(
             _ = _closing.CancelAsync();
         }
 
+        // The role changes within a term. Other agents may learn of that later than the leader's.
+        var knowsRole = isLaterTerm || notice.Node == gate.Leader?.Node || LinkOf(gate.Leader) is null;
+        if (term == gate.Term && knowsRole)
+        {
+            gate = gate with { ReadOnly = route.ReadOnly };
+        }
+
         LearnMembers(gate, notice);
         return gate;
     }

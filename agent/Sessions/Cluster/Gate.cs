@@ -12,6 +12,9 @@ internal sealed record Gate(
     /// <summary>Changes when the next server may lack the commits of the last one. No session moves then.</summary>
     public long Lineage { get; init; }
 
+    /// <summary>See <see cref="SessionRoute.ReadOnly"/>.</summary>
+    public bool ReadOnly { get; init; }
+
     public bool LeadsToSource => Leader?.IsSource() == true;
 
     public bool IsOpen =>

@@ -122,7 +122,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     /// <summary>False: the error only says that this server no longer leads, and nothing was done.</summary>
     private async Task<bool> ErrorStandsAsync(ServerLink link, ClientCommand command, Answer answer)
     {
-        if (answer.Error!.SaysReadOnly)
+        if (answer.Error!.SaysReadOnly && !proxy.Cluster.Gate.ReadOnly)
         {
             var mayBePartlyDone = MayBePartlyDone(command, answer);
             var canMove = attachment.Obstacle is null && !State.Hidden.MayHoldLock;

@@ -15,14 +15,6 @@ internal sealed class SessionLogin(
 
     /// <summary>For so long idle sessions log in at the next leader. The others follow after the switchover.</summary>
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(2);
-    private static readonly string[] Identity =
-        ["@@server_uuid", "@@global.gtid_executed", "@@read_only", "CURRENT_USER()"];
-
-    private static readonly string FirstQuery = ServerLink.Select(
-    [
-        .. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "CURRENT_ROLE()",
-        LinkSide.SystemZoneQuery,
-    ]);
 
     private readonly KeptPassword _kept = KeptPassword.Of(request.User, password);
     private (NodeId Node, Task<ServerLink?> Link)? _spare;
@@ -49,6 +41,14 @@ internal sealed class SessionLogin(
 
     /// <summary>The last login at a next leader. Its result is null if it has failed.</summary>
     public Task<ServerLink?> Prepared { get; private set; } = Task.FromResult<ServerLink?>(null);
+
+    /// <summary>Is 0 on a leader. A standby's leader has read_only, and only its followers have super_read_only.</summary>
+    private string Closed => proxy.Cluster.Gate.ReadOnly ? "@@super_read_only" : "@@read_only";
+
+    private string[] Identity => ["@@server_uuid", "@@global.gtid_executed", Closed, "CURRENT_USER()"];
+
+    private string FirstQuery => ServerLink.Select(
+        [.. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "CURRENT_ROLE()", LinkSide.SystemZoneQuery]);
 
     private LoginRequest ForServer =>
         Request with { Capabilities = Request.Capabilities | Capabilities.OfProxy };
@@ -99,7 +99,7 @@ internal sealed class SessionLogin(
         }
     }
 
-    /// <summary>Reads which server this is and what it has committed. False: it is read-only.</summary>
+    /// <summary>Reads which server this is and what it has committed. False: it does not serve as the leader.</summary>
     public async Task<bool> IdentifyAsync(ServerLink link, long term)
     {
         var result = await link.Add(ServerLink.Select(Identity)).RunAsync();

@@ -153,6 +153,19 @@ public sealed class AwsWatchTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_standby_stores_the_inherited_password_although_the_rotation_stays_the_same()
+    {
+        Assert.Empty(await KeepAsync(0, Leader.In(StandbyPhase.Copying)));
+        Assert.Null(Password);
+
+        var following = Leader.In(StandbyPhase.Following);
+        Assert.Empty(await KeepAsync(0, following));
+        MySqlHa.Runtime.ClientFile.Write(_folder.File("client.cnf"), new("app", "inherited"), null);
+        Assert.Empty(await RunAsync(Reports with { Login = new("arn", "db") }, following, new()));
+        Assert.Equal("inherited", Password);
+    }
+
+    [Fact]
     public void The_id_of_a_version_is_read_back_and_no_damaged_one_throws()
     {
         var random = new Random(1);

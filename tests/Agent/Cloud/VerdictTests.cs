@@ -50,6 +50,15 @@ public sealed class VerdictTests
         ["large cache"] = (Using(new() { MemoryAvailable = GiB, MemorySize = 64 * GiB }), "", ""),
         ["linked"] = (Well with { LeaderWritable = false, LeaderServes = true, Link = Link }, "", ""),
         ["broken link"] = (Well with { Link = Link with { Problem = "no answer" } }, "link", "link"),
+        ["standby"] = (Well.In(StandbyPhase.Following), "", ""),
+        ["late standby"] = (Well.In(StandbyPhase.Following, "late"), "standby", "standby"),
+        ["primary of a late standby"] = (Well.In(StandbyPhase.Primary, "late"), "standby", "standby"),
+        ["standby without a leader"] = (Well.In(StandbyPhase.Following) with { LeaderServes = false }, "no-leader", "no-leader"),
+        ["closing"] = (Well.In(StandbyPhase.Closing), "no-leader", "no-leader"),
+        ["fenced"] = (Well.In(StandbyPhase.Fenced), "standby", "standby"),
+        ["cloned copy"] = (Exposed.With(Id2, Refill).With(Id3, Refill).In(StandbyPhase.Replacing) with { LeaderServes = false }, "", ""),
+        ["last clone of a copy"] = (Exposed.With(Id3, Refill).In(StandbyPhase.Following), "", ""),
+        ["stuck copy"] = (Well.In(StandbyPhase.Replacing) with { LeaderServes = false }, "no-leader", "no-leader"),
         ["reboot"] = (Rebooting, "", ""),
         ["drain"] = (Reporting("session-proxy").With(Id3, m => m with { Rebooting = true }), "", ""),
         ["reboot and loss"] = (Rebooting.With(Id2, Lose), "member-gone no-failover", "member no-failover"),
@@ -132,6 +141,8 @@ public sealed class VerdictTests
     private static ClusterView Using(NodeUsage usage) => Well.With(Id3, m => m with { Usage = usage });
 
     private static MemberView Lose(MemberView m) => Stop(m) with { Liveness = MemberLiveness.Confirmed, Mysqld = MysqldState.Unknown };
+
+    private static MemberView Refill(MemberView m) => Stop(m) with { Mysqld = MysqldState.Cloning };
 
     private static MemberView Stop(MemberView m) => m with
     {

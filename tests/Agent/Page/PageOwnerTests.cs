@@ -54,6 +54,10 @@ public sealed class PageOwnerTests(Chromium browser)
             view.With(PageViews.Id(2), m => m with { DiskFree = free * GiB, Usage = m.Usage! with { GrowthPerDay = growth * GiB } });
         (ClusterView View, string Selector, string Words)[] cases =
         [
+            (view.In(StandbyPhase.Following), "#answers", "Clients can read"),
+            (view.In(StandbyPhase.Primary), "#standby", "Cluster bbbbbbbb has the primary"),
+            (view.In(StandbyPhase.Copying), "#backups .unknown", "Nothing to back up yet"),
+            (view.In(StandbyPhase.Fenced), "#standby .warning", "Replaced by cluster aaaaaaaa"),
             (view with { Backups = null }, "#backups .warning", "Not backed up"),
             (view with { Backups = new BackupsStatus() }, "#backups .warning", "No base copy yet"),
             (view with { Backups = view.Backups! with { Proof = null } }, "#backups .unknown", "not verified yet"),

@@ -49,9 +49,12 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
     /// <summary>Every expression must run without an error, and return a series if the cluster has one.</summary>
     private async Task EveryExpressionAsync(RunningPrometheus prometheus)
     {
-        // These panels may have no data while two of three nodes are healthy.
+        // These panels may have no data while two of three nodes are healthy, and there is no standby.
         string[] mayBeEmpty =
-            ["Alerts and reasons", "Changes of leader", "Time until the disk is full", "Closed sessions", "Interrupted commands"];
+        [
+            "Alerts and reasons", "Changes of leader", "Time until the disk is full", "Closed sessions", "Interrupted commands",
+            "Lag of standbys", "Time since standbys were proved equal",
+        ];
         foreach (var (title, expression) in Dashboard.Expressions(RunningPrometheus.Cluster))
         {
             var found = await prometheus.QueryAsync(expression);

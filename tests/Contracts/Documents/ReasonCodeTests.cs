@@ -12,7 +12,7 @@ public sealed partial class ReasonCodeTests
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
     private static readonly string[] Folders = ["agent/Failover/", "agent/Core/", "agent/Runtime/", "agent/Backups/Keeping/",
         "agent/Verification/Requested", "agent/Model/DataDefect", "agent/Linking/", "agent/Replication/Accounts/ApplicationPassword",
-        "agent/Replication/Accounts/ToolAccounts", "agent/Replication/Clients/Loads", "agent/Transport/RingProbe"];
+        "agent/Replication/Accounts/ToolAccounts", "agent/Replication/Clients/Loads", "agent/Transport/RingProbe", "agent/Standby/"];
 
     // Reasons for routine actions. Members do not report them (StatusReporter); they appear only in the node's log.
     private static readonly string[] RoutineCodes =

@@ -18,6 +18,10 @@ internal static partial class MetricList
             return (sample with
             {
                 Reasons = [reason],
+                Standby = new StandbyView(StandbyPhase.Primary, "a", ReadOnly: false, "")
+                {
+                    Standbys = [new StandbyStatus("b") { Until = DateTimeOffset.UnixEpoch, EqualAt = DateTimeOffset.UnixEpoch }],
+                },
                 Explanation = new Explanation { Epoch = 7, Why = reason, Loss = reason, Members = [], NextBehindSeconds = 1 },
             }).With(SampleCluster.Id3, m => m with { Problems = [reason] });
         }
