@@ -94,7 +94,7 @@ public static class AgentOptionsFile
             Backup = BackupSection.Read(read),
         };
         CheckPaths(read, data, options);
-        return options;
+        return options with { StandbyOf = StandbyKey.Read(read, options.Adopt) };
     }
 
     private static void Missing(OptionsReader read, string key, string allowed)

@@ -124,6 +124,10 @@ internal static class ConfigurationKeys
         new("backup.scratch", "the directory `data`",
             "Base copies and proofs work there. It may differ between nodes",
             "operation/backups.md#disk-and-memory"),
+        new("standby-of", "none",
+            "Create the cluster as a standby of the one whose backups are in `backup.to`; `auto`: the only "
+            + "primary there. The same on every node. It may stay after a promotion",
+            "operation/standby.md"),
     ];
 
     /// <summary>The names of the keys in a mapping, such as <c>ports</c>; empty: the top level.</summary>

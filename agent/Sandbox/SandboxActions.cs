@@ -44,11 +44,22 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
     /// <summary>Runs the mysql client with the application's account, and returns its exit code.</summary>
     public async Task<int> MysqlAsync(SandboxNode node, IEnumerable<string> arguments, CancellationToken cancellation)
     {
+        // Ctrl-C is meant for the client, which is in the same foreground process group. It cancels a statement there, and does not end
+        // this command.
+        using var client = Process.Start(ClientStart(place, node, arguments))!;
+        await client.WaitForExitAsync(CancellationToken.None);
+        cancellation.ThrowIfCancellationRequested();
+        return client.ExitCode;
+    }
+
+    /// <summary>Prepares a mysql client that logs in to a node with the application's account.</summary>
+    public static ProcessStartInfo ClientStart(SandboxPlace sandbox, SandboxNode node, IEnumerable<string> arguments)
+    {
         var account = File.Exists(node.ClientFile)
             ? node.ClientFile
             : throw new SandboxException(
                 SandboxExit.Error, $"{node.Name} has no application account yet ({node.ClientFile}): check './sandbox status'");
-        var start = new ProcessStartInfo(Mysqld.Client(place.Settings!));
+        var start = new ProcessStartInfo(Mysqld.Client(sandbox.Settings!));
         // MySQL's clients read these variables, and before all else a stored login path. Both could lead to another server.
         var variables = start.Environment.Keys.Where(k => k.StartsWith("MYSQL_", StringComparison.Ordinal)).Except(OfTheClient);
         foreach (var variable in variables.ToList())
@@ -63,12 +74,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
             start.ArgumentList.Add(argument);
         }
 
-        // Ctrl-C is meant for the client, which is in the same foreground process group. It cancels a statement there, and does not end
-        // this command.
-        using var client = Process.Start(start)!;
-        await client.WaitForExitAsync(CancellationToken.None);
-        cancellation.ThrowIfCancellationRequested();
-        return client.ExitCode;
+        return start;
     }
 
     /// <summary>

@@ -102,6 +102,7 @@ public static class SandboxCommand
         var oneFlush = Switch("--one-flush", "Let a commit wait for one disk flush instead of two (default: unchanged, else two)");
         var twoFlushes = Switch("--no-one-flush", "Return to two disk flushes for a commit");
         var command = new Command("up", Purpose) { nodes, timing, mysqld, group, ringOf, backup, from, to, oneFlush, twoFlushes, Json };
+        StandbyOptions.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(oneFlush) && result.GetValue(twoFlushes))
@@ -125,6 +126,7 @@ public static class SandboxCommand
                     parsed.GetValue(ringOf))
                 {
                     Waits = ForCluster.Waits(parsed),
+                    Standby = StandbyOptions.Read(parsed),
                     OneFlush = parsed.GetValue(oneFlush) ? true : parsed.GetValue(twoFlushes) ? false : null,
                     Backup = parsed.GetValue(backup) is { } folder ? Path.GetFullPath(folder) : null,
                     Restore = parsed.GetValue(from) is { } copies ? new RestoreFrom(Path.GetFullPath(copies), parsed.GetValue(to)) : null,

@@ -151,7 +151,10 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
             await new NetworkPartition(place).HealIfAbleAsync(cancellation);
             if (!keepData && Directory.Exists(place.Directory))
             {
-                Directory.Delete(place.Directory, recursive: true);
+                foreach (var kept in SandboxRemoval.Delete(place))
+                {
+                    await output.WriteLineAsync($"{kept} stays, because another cluster may use these backups; delete it when none does");
+                }
             }
         }
 

@@ -19,7 +19,7 @@ namespace MySqlHa.Sandbox;
 /// <param name="Group">The service group.</param>
 /// <param name="RingOf">The first address of the sandbox whose ring this one is in; null: it has its own ring.</param>
 /// <param name="MysqlPort">The port of each node's mysqld.</param>
-/// <param name="Backup">The folder for its backups; null: it has none.</param>
+/// <param name="Backup">The folder or bucket for its backups; null: it has none.</param>
 /// <param name="Restored">True: the first node begins with restored data.</param>
 public sealed record SandboxSettings(
     int Nodes, string Timing, string Mysqld, string Group = "production", string? RingOf = null, int MysqlPort = SandboxNode.UsualMysqlPort,
@@ -31,6 +31,14 @@ public sealed record SandboxSettings(
     /// <summary>False: agent.yaml lacks the key, which agents up to 0.4.0 refuse.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OneFlush { get; init; }
+
+    /// <summary>The id of the first primary; null: the sandbox was not created as a standby.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StandbyOf { get; init; }
+
+    /// <summary>How a standby reads its primary's backups; null: with the key that all sandboxes share.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BackupAccess? Access { get; init; }
 
     public int Voters => Nodes >= 7 ? 7 : Nodes >= 5 ? 5 : Nodes >= 2 ? 3 : 1;
 }
@@ -77,8 +85,10 @@ public sealed class SandboxPlace
 
     public string RingKeyFile => Path.Combine(Directory, "ring.key");
 
-    /// <summary>All sandboxes of a computer share this key, so that each can restore the backups of the others.</summary>
-    public string BackupKeyFile => Path.Combine(Path.GetDirectoryName(Directory)!, "backup.key");
+    /// <summary>
+    /// All sandboxes of a computer share one key, so that each can restore the backups of the others. A standby has its primary's.
+    /// </summary>
+    public string BackupKeyFile => Settings?.Access?.Key ?? Path.Combine(Path.GetDirectoryName(Directory)!, "backup.key");
 
     /// <summary>The CA certificate with which clients verify its servers.</summary>
     public string AuthorityFile => Path.Combine(Directory, "ca.pem");
@@ -124,6 +134,29 @@ public sealed class SandboxPlace
         ? System.IO.Directory.EnumerateDirectories(home).Select(Path.GetFileName).Where(name => IsBase(name ?? ""))
             .Select(name => At(name!, home)).Where(place => place.Nodes.Any(n => n.Ip == address))
         : [];
+
+    /// <summary>Returns the sandbox whose own folder this is; null: there is none, or its settings cannot be read.</summary>
+    internal static SandboxPlace? In(string directory)
+    {
+        var name = Path.GetFileName(directory);
+        try
+        {
+            return IsBase(name) && new SandboxPlace(name, directory) is { Settings: not null } found ? found : null;
+        }
+        catch (Exception e) when (e is SandboxException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the other sandboxes of the same home.</summary>
+    internal IEnumerable<SandboxPlace> Others()
+    {
+        var home = Path.GetDirectoryName(Directory)!;
+        return System.IO.Directory.Exists(home)
+            ? System.IO.Directory.GetDirectories(home).Where(folder => folder != Directory).Select(In).OfType<SandboxPlace>()
+            : [];
+    }
 
     private static bool IsBase(string ip) =>
         IPAddress.TryParse(ip, out var parsed) && parsed.ToString() == ip && parsed.GetAddressBytes() is [127, _, _, >= 2 and <= 246];
@@ -189,10 +222,10 @@ public sealed class SandboxPlace
             (ring is null ? RingKey.Create("sandbox") : RingKey.Load(ring.RingKeyFile)).Save(RingKeyFile);
         }
 
-        if (settings.Backup is { } folder)
+        if (settings.Backup is { } folder && !BackupAddress.MeansBucket(folder))
         {
             _ = System.IO.Directory.CreateDirectory(folder); // agents do not create it, because a disk may have to be mounted there
-            if (!File.Exists(BackupKeyFile))
+            if (settings.StandbyOf is null && !File.Exists(BackupKeyFile))
             {
                 Backups.BackupKeyFile.Create(BackupKeyFile, new BackupKeys([BackupKey.Make()]));
             }
@@ -233,7 +266,26 @@ public sealed class SandboxPlace
         """
         + (settings.Restored && node.Number == 1 ? "adopt: true\n" : "")
         + (settings.OneFlush ? "one-flush: true\n" : "")
-        + (settings.Backup is { } folder ? $"backup:\n  to: {Quoted(folder)}\n  key: {Quoted(BackupKeyFile)}\n" : "");
+        + Line("standby-of", settings.StandbyOf)
+        + BackupYaml(settings);
+
+    private string BackupYaml(SandboxSettings settings)
+    {
+        if (settings.Backup is not { } to)
+        {
+            return "";
+        }
+
+        var bucket = BackupAddress.MeansBucket(to) ? settings.Access : null;
+        return "backup:\n"
+            + Line("  to", to)
+            + Line("  key", BackupKeyFile)
+            + Line("  endpoint", bucket?.Endpoint)
+            + Line("  region", bucket?.Region)
+            + Line("  credentials", bucket?.Credentials);
+    }
+
+    private static string Line(string key, string? value) => value is null ? "" : $"{key}: {Quoted(value)}\n";
 
     private static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text)}\"";
 

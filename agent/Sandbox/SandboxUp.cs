@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Model;
-using MySqlHa.Transport;
 
 namespace MySqlHa.Sandbox;
 
@@ -15,6 +14,9 @@ internal sealed record UpOptions(int? Nodes, string? Timing, string? Mysqld, str
 
     /// <summary>The backups with which a new cluster begins; null: it begins empty.</summary>
     public RestoreFrom? Restore { get; init; }
+
+    /// <summary>The primary of a new cluster; null: it is not created as a standby.</summary>
+    public StandbySource? Standby { get; init; }
 
     /// <summary>False: the command returns when the agents are started.</summary>
     public bool Waits { get; init; } = true;
@@ -33,6 +35,9 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
 
     /// <summary>The additional time for each node that joins, which needs a data directory, a clone, a vote and an epoch.</summary>
     private static readonly TimeSpan DeadlineToJoin = TimeSpan.FromSeconds(30);
+
+    /// <summary>The additional time for a standby, which sees no progress while its primary makes the first base copy.</summary>
+    private static readonly TimeSpan DeadlineToCopy = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private static readonly int[] OtherMysqlPorts = [13306, 23306, 33306, 43306, 53306];
@@ -40,12 +45,20 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly Dictionary<SandboxNode, string> _lastStatus = [];
     private readonly HashSet<(SandboxNode Node, string Words)> _heard = [];
+    private TimeSpan _lastCopyProgress;
     private TimeSpan _deadline = DeadlineToStart;
     private TimeSpan _lastProgress;
     private bool _askedForVoters;
 
     public async Task<SandboxExit> RunAsync(UpOptions options, CancellationToken cancellation)
     {
+        PrimaryBackups? primary = null;
+        if (options.Standby is { } source)
+        {
+            primary = await source.CheckAsync(place, Mysqld.Choose(options.Mysqld, place.Settings), cancellation);
+            options = options with { Backup = null };
+        }
+
         if (place.Settings is { Nodes: > 1 } && options.Nodes == 1)
         {
             throw new SandboxException(
@@ -73,13 +86,14 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
 
         SandboxOwner.RequireOwn(place.Directory);
         var changesBackups = options.Backup is not null && options.Backup != place.Settings?.Backup;
+        var changesAccess = primary is not null && primary.Access != place.Settings?.Access;
         var changesFlushes = options.OneFlush is not null && options.OneFlush != place.Settings?.OneFlush;
         IReadOnlyList<SandboxNode> started;
         _deadline += DeadlineToJoin * Math.Max(0, (options.Nodes ?? 0) - (place.Settings?.Nodes ?? 7));
         using (await place.LockAsync(cancellation))
         {
             var isNew = place.Settings is null;
-            place.Prepare(await WithFreePortAsync(Wanted(options)));
+            place.Prepare(await WithFreePortAsync(Wanted(options, primary)));
             if (options.Restore is { } restore)
             {
                 await RestoreAsync(restore, isNew, cancellation);
@@ -89,7 +103,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         }
 
         // An agent reads its configuration only when it starts.
-        var isReconfigured = wasAlone || changesBackups || changesFlushes;
+        var isReconfigured = wasAlone || changesBackups || changesAccess || changesFlushes;
         var outdated = isReconfigured ? place.Nodes.ExceptBy(started.Select(n => n.Number), n => n.Number) : [];
         foreach (var node in outdated)
         {
@@ -102,7 +116,8 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
                 : $"starting {string.Join(", ", started.Select(n => $"{n.Name} ({n.Ip})"))}, timing {place.Settings!.Timing}");
         if (options.Waits)
         {
-            await SummaryAsync(await WaitAsync(cancellation));
+            var view = await WaitAsync(cancellation);
+            await new UpSummary(place, output).PrintAsync(view, LeaderNode(StatusDocument.LeaderOf(view)!));
         }
 
         return SandboxExit.Fine;
@@ -148,12 +163,12 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         }
         catch
         {
-            Directory.Delete(place.Directory, recursive: true); // the next 'up' creates the sandbox again
+            _ = SandboxRemoval.Delete(place); // the next 'up' creates the sandbox again
             throw;
         }
     }
 
-    internal SandboxSettings Wanted(UpOptions options)
+    internal SandboxSettings Wanted(UpOptions options, PrimaryBackups? primary = null)
     {
         var made = place.Settings;
         var wanted = new SandboxSettings(
@@ -163,11 +178,13 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             options.Group ?? made?.Group ?? "production",
             options.RingOf ?? made?.RingOf,
             made?.MysqlPort ?? SandboxNode.UsualMysqlPort,
-            options.Backup ?? made?.Backup,
+            primary?.Address.ToString() ?? options.Backup ?? made?.Backup,
             made is null ? options.Restore is not null : made.Restored)
         {
             Memory = made?.Memory ?? SpareMemory.OfNode(options.Nodes ?? 3),
             OneFlush = options.OneFlush ?? made?.OneFlush ?? false,
+            StandbyOf = primary?.Cluster ?? made?.StandbyOf,
+            Access = primary?.Access ?? made?.Access,
         };
         if (made is not null && (wanted.Group, wanted.RingOf) != (made.Group, made.RingOf))
         {
@@ -209,6 +226,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
 
     private async Task<ClusterView> WaitAsync(CancellationToken cancellation)
     {
+        var standby = new StandbyWait(place, output);
         while (true)
         {
             var answers = await census.AskAsync(place.Nodes, cancellation);
@@ -219,9 +237,20 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
 
             var view = SandboxCensus.Best(answers);
             await AskForVotersAsync(view, cancellation);
+            await standby.PrintAsync(view?.Standby, _clock.Elapsed);
+            if (standby.LastProgress > _lastCopyProgress)
+            {
+                _lastCopyProgress = standby.LastProgress;
+                _lastProgress = standby.LastProgress;
+            }
+
             if (view is not null && Missing(view).Length == 0 && answers.All(a => a.View is { Election: ElectionStatus.Finished }))
             {
-                return view;
+                var isSettled = await standby.SettleLoginAsync(view.Standby, cancellation);
+                if (isSettled)
+                {
+                    return view;
+                }
             }
 
             await PauseAsync(place.Nodes, view, cancellation);
@@ -237,8 +266,9 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             throw AgentStart.Ended(dead);
         }
 
-        var deadline = _deadline * MachineLoad.Slowness();
-        var isLate = _clock.Elapsed - _lastProgress > deadline || _clock.Elapsed > deadline * MostDeadlines;
+        var forCopy = view?.Standby?.AwaitsData() == true ? DeadlineToCopy : TimeSpan.Zero;
+        var deadline = (_deadline + forCopy) * MachineLoad.Slowness();
+        var isLate = _clock.Elapsed - _lastProgress > deadline || _clock.Elapsed - _lastCopyProgress > deadline * MostDeadlines;
         return isLate ? throw TooLate(view) : Task.Delay(Pause, cancellation);
     }
 
@@ -261,12 +291,21 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             return leader is null ? "there is no leader" : $"{leader.Name} leads and is not writable yet";
         }
 
+        if (StandbyWait.Missing(view.Standby) is { } copy)
+        {
+            return copy;
+        }
+
+        // A standby gets time zones and accounts from its primary. Its followers of an earlier epoch may still lack the copy.
+        var isStandby = view.Standby is { ReadOnly: true };
         var fit = view.Members.Where(m => m is { Role: not MemberRole.None, Health: MemberHealth.Ok })
+            .Where(m => !isStandby || (m.Readable && m.Epoch == view.Epoch))
             .Select(m => m.Address.Host).ToHashSet();
         var unfit = place.Nodes.Where(n => !fit.Contains(n.Ip)).ToList();
         var voters = place.Settings!.Voters;
         return unfit.Count > 0 ? $"{string.Join(", ", unfit.Select(n => n.Name))} {(unfit.Count == 1 ? "is" : "are")} not healthy yet"
             : view.VotersExpected != voters || view.Ackers.Length != voters - 1 ? $"{view.VotersExpected} of {voters} vote"
+            : isStandby ? ""
             : view.Members.Any(m => ServerNotes.AwaitsTimeZones(view, m)) ? "the named time zones are not loaded yet"
             : File.Exists(LeaderNode(leader).ClientFile) ? ""
             : "the application account does not exist yet";
@@ -324,63 +363,4 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
     }
 
     private SandboxNode LeaderNode(MemberView leader) => place.Nodes.First(n => n.Ip == leader.Address.Host);
-
-    /// <summary>
-    /// Returns the shell command for a MySQL client. It works with any value of MYSQL_TCP_PORT, and with any folder name.
-    /// </summary>
-    private string Client(SandboxNode node, int port)
-    {
-        var number = port.ToString(CultureInfo.InvariantCulture);
-        return ShellWords.Of(Mysqld.Client(place.Settings!), $"--defaults-file={node.ClientFile}", "-h", node.Ip, "-P", number);
-    }
-
-    private async Task SummaryAsync(ClusterView view)
-    {
-        var leader = LeaderNode(StatusDocument.LeaderOf(view)!);
-        var follower = place.Nodes.FirstOrDefault(n => n != leader) ?? leader;
-        await output.WriteLineAsync(
-            $"""
-
-            leaderIp:   {leader.Ip}
-            censusUrl:  http://{leader.Ip}:{leader.Address.HttpPort}/census
-            token:      {RingKeys.Load(place.RingKeyFile).First.ApiToken}
-                        (for the buttons of that page; it opens this sandbox and nothing else)
-            leader:     {Client(leader, leader.Address.MysqlPort)}
-            """);
-        await output.WriteLineAsync(follower == leader
-            ? "alone:      no failover is possible; up --nodes 3 makes it a cluster"
-            : $"follower:   {Client(follower, follower.Address.MysqlPort)}");
-        await output.WriteLineAsync(
-            $"""
-            CA:         {place.AuthorityFile}
-                        (clients verify the servers with it: --ssl-mode=VERIFY_IDENTITY --ssl-ca=…)
-            """);
-        if (place.Settings?.Backup is { } backups)
-        {
-            await output.WriteLineAsync(
-                $"""
-                backups:    {backups}
-                            (only the key {place.BackupKeyFile} decrypts them: keep a copy elsewhere)
-                """);
-        }
-
-        if (view.Proxy?.Sessions is { } sessions)
-        {
-            await output.WriteLineAsync(
-                $"""
-                for apps:   {Client(follower, sessions.Port)}
-                            (use this port: on every node it leads to the leader, and keeps the connection through switchovers and crashes)
-                """);
-        }
-
-        if (view.Proxy is { } proxy)
-        {
-            await output.WriteLineAsync(
-                $"""
-                to write:   {Client(follower, proxy.ReadWrite.Port)}
-                to read:    {Client(follower, proxy.ReadOnly.Port)}
-                            (on every node, these ports lead to the leader and to a follower; a single node serves both)
-                """);
-        }
-    }
 }

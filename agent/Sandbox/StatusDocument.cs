@@ -9,6 +9,10 @@ namespace MySqlHa.Sandbox;
 /// <param name="Client">The application's account; null: it does not exist yet.</param>
 public sealed record StatusDocument(string? Leader, IReadOnlyList<NodeDocument> Nodes, ClientAccount? Client)
 {
+    /// <summary>Null: the cluster neither is a standby nor has one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StandbyView? Standby { get; init; }
+
     /// <summary>Combines roles and health from the view with process ids from this machine.</summary>
     public static StatusDocument Of(
         IReadOnlyList<SandboxNode> nodes,
@@ -16,7 +20,7 @@ public sealed record StatusDocument(string? Leader, IReadOnlyList<NodeDocument> 
         ClusterView? view,
         ClientAccount? client)
     {
-        return new StatusDocument(LeaderOf(view)?.Id.Hex, [.. nodes.Select(One)], client);
+        return new StatusDocument(LeaderOf(view)?.Id.Hex, [.. nodes.Select(One)], client) { Standby = view?.Standby };
 
         NodeDocument One(SandboxNode node)
         {

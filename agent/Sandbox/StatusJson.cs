@@ -8,6 +8,6 @@ namespace MySqlHa.Sandbox;
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
     WriteIndented = true,
-    Converters = [typeof(CamelCaseEnum<MemberRole>), typeof(CamelCaseEnum<MemberHealth>)])]
+    Converters = [typeof(CamelCaseEnum<MemberRole>), typeof(CamelCaseEnum<MemberHealth>), typeof(CamelCaseEnum<StandbyPhase>)])]
 [JsonSerializable(typeof(StatusDocument))]
 internal sealed partial class StatusJson : JsonSerializerContext;

@@ -32,6 +32,14 @@ internal static class StatusTable
             _ = text.Append("  ").Append(flushes).Append('\n');
         }
 
+        if (view?.Standby is { } standby)
+        {
+            foreach (var line in StandbyLines.Of(standby, DateTimeOffset.UtcNow))
+            {
+                _ = text.Append("  ").Append(line).Append('\n');
+            }
+        }
+
         if (view is { BackupsConfigured: false })
         {
             _ = text.Append($"  backups: {OwnerHints.NoBackups}; './sandbox up --backup FOLDER' makes them\n");

@@ -28,6 +28,7 @@ internal static class AgentCommand
             Text("--mysqld", "mysqld 8.4 or 9.x (default: the one in PATH)", "FILE"),
             Text("--timing", "How soon a lost leader is replaced: fast, lan, balanced or wan (default: lan)", "PRESET"),
             Text("--voters", "Number of voters: 3, 5 or 7 (default: 3)", "COUNT"),
+            Text("--standby-of", "Create the cluster as a standby of this one in 'backup.to': its id, or auto", "CLUSTER"),
         ];
         const string Description = "Runs the agent of this node until it receives SIGTERM or SIGINT";
         var command = new Command("agent", Description) { config, peers, adopt, oneFlush, check };

@@ -1,0 +1,63 @@
+using MySqlHa.Configuration;
+
+namespace MySqlHa.Sandbox;
+
+/// <summary>Deletes the folder of a sandbox, apart from backups in it that another cluster uses.</summary>
+internal static class SandboxRemoval
+{
+    private const string Turns = "turn";
+
+    /// <summary>Returns the paths that stay.</summary>
+    public static IReadOnlyList<string> Delete(SandboxPlace place)
+    {
+        var kept = place.Others()
+            .SelectMany(other => new[] { other.Settings!.Backup, other.BackupKeyFile })
+            .OfType<string>()
+            .Select(path => path.TrimEnd('/'))
+            .Where(path => IsBelow(path, place.Directory) && Path.Exists(path))
+            .Union(BackupsWithStandbys(place.Directory))
+            .ToList();
+        DeleteExcept(place.Directory, kept);
+        return kept;
+    }
+
+    /// <summary>A standby may have another home. Then only its turns in the backups show that it exists.</summary>
+    private static IEnumerable<string> BackupsWithStandbys(string directory)
+    {
+        var everywhere = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        return Directory.EnumerateDirectories(directory, Turns, everywhere)
+            .Select(turns => Path.GetDirectoryName(turns)!)
+            .Where(cluster => StandbyKey.IsClusterId(Path.GetFileName(cluster)))
+            .Select(cluster => Path.GetDirectoryName(cluster)!)
+            .SelectMany(backups => backups == directory ? ClustersIn(backups) : [backups]);
+    }
+
+    private static IEnumerable<string> ClustersIn(string backups) =>
+        Directory.EnumerateDirectories(backups).Where(cluster => StandbyKey.IsClusterId(Path.GetFileName(cluster)));
+
+    private static bool IsBelow(string path, string folder) => path.StartsWith(folder + "/", StringComparison.Ordinal);
+
+    private static void DeleteExcept(string folder, List<string> kept)
+    {
+        if (!kept.Exists(path => IsBelow(path, folder)))
+        {
+            Directory.Delete(folder, recursive: true);
+            return;
+        }
+
+        foreach (var file in Directory.GetFiles(folder).Except(kept))
+        {
+            File.Delete(file);
+        }
+
+        // A link that leads to kept backups stays, and nothing behind it is deleted.
+        foreach (var below in Directory.GetDirectories(folder).Except(kept))
+        {
+            var isNeededLink = new DirectoryInfo(below).LinkTarget is not null && kept.Exists(path => IsBelow(path, below));
+            if (!isNeededLink)
+            {
+                DeleteExcept(below, kept);
+            }
+        }
+    }
+}
