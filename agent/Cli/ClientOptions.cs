@@ -106,6 +106,7 @@ internal static class ClientOptions
                 SystemCertificates.MayBeIgnored &= command.Name != AwsWatchCommand.Name;
                 if (SandboxTarget.Of(parse) is { } sandbox)
                 {
+                    SystemCertificates.MayBeIgnored &= sandbox.Settings?.Access is null; // its backups may be in a bucket
                     using var ofSandbox = await SandboxTarget.ConnectAsync(parse, sandbox, cancellation);
                     return SandboxTarget.ExitCodeOf(parse, await run(parse, ofSandbox, cancellation));
                 }

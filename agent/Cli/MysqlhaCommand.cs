@@ -81,6 +81,8 @@ public static class MysqlhaCommand
         QueriesCommand.Build(),
         CompareCommand.Build(),
         LinkCommand.Build(),
+        PromoteCommand.Build(),
+        StandbyCommand.Build(),
         RebootCommand.Build(),
         UpgradeCommand.Build(),
         ReinitCommand.Build(),

@@ -14,7 +14,10 @@ internal sealed record WorkState(string Text, bool IsDone = false, bool IsAdvanc
 /// </summary>
 internal static class ProgressWait
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
+    /// <summary>How long a node may still show the cluster as it was before a request.</summary>
+    public static readonly TimeSpan ViewDelay = TimeSpan.FromSeconds(3);
+
+    public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
     public static Option<string> Timeout { get; } = WaitCommand.TimeoutOption();
 

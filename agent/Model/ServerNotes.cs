@@ -19,8 +19,14 @@ public sealed record ServerNotes(string TimeZones, PasswordRotation? Password = 
     public OneFlushState? OneFlush { get; init; }
 
     /// <summary>Whether the member's server lacks named time zones that the leader has, or is about to load.</summary>
-    public static bool AwaitsTimeZones(ClusterView view, MemberView member) =>
-        member.TimeZones == Pending && view.Leader is { } leader && view.Member(leader)?.TimeZones is Pending or Loaded;
+    public static bool AwaitsTimeZones(ClusterView view, MemberView member)
+    {
+        var ofLeader = view.Leader is { } leader ? view.Member(leader)?.TimeZones : null;
+
+        // The leader of a standby loads none: it has only those of the primary.
+        var willLoad = ofLeader == Pending && view.Standby is not { ReadOnly: true };
+        return member.TimeZones == Pending && (ofLeader == Loaded || willLoad);
+    }
 }
 
 /// <summary>The last rotation of the application's password that a node's server and its client.cnf have.</summary>

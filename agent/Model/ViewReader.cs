@@ -109,6 +109,7 @@ public static class ViewReader
                 Problems = Completed(m.Problems, "problems", r => r),
             }),
         },
+        Standby = view.Standby is not { } standby ? null : standby with { Standbys = Completed(standby.Standbys, "standbys", s => s) },
         Rolling = view.Rolling is not { } rolling ? null : rolling with { Steps = Completed(rolling.Steps, "steps", s => s) },
         Explanation = view.Explanation is not { } explanation ? null : explanation with
         {

@@ -20,6 +20,7 @@ internal static class OperatorBody
         ["step-down"] = [SeenEpoch, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
         ["pause"] = [SeenEpoch, Paused],
         ["link"] = [SeenEpoch, .. BodyProperty.Link],
+        ["standby"] = [SeenEpoch, .. BodyProperty.Standby],
         ["upgrade"] = [SeenEpoch, .. BodyProperty.Upgrade],
         ["reinit"] = [SeenEpoch, BodyProperty.Node, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
         ["voters"] = [SeenEpoch, BodyProperty.Count],
@@ -82,6 +83,7 @@ internal static class OperatorBody
         return request is PlanSwitchoverRequest plan && plan.At is null == plan.InMilliseconds is null
             ? throw new FormatException("plan-switchover needs one of the properties 'at' and 'inMilliseconds', and not both")
             : request is AddUserRequest add ? V1Request.AddUser(add)
+            : request is StandbyRequest standby ? V1Request.Checked(standby)
             : request;
     });
 }

@@ -42,6 +42,16 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         Flag("force"),
     ];
 
+    /// <summary>The properties of a <see cref="StandbyRequest"/>.</summary>
+    public static BodyProperty[] Standby { get; } =
+    [
+        new("action", e => IsText(e) && e.GetString() is "promote" or "rejoin" or "recopy" or "forget", "promote, rejoin, recopy or forget",
+            """{"type":"string","enum":["promote","rejoin","recopy","forget"]}""", Needed: true),
+        Flag("acceptDataLoss"),
+        Flag("force"),
+        Optional("cluster", ClusterIdPrefix.IsValid, ClusterIdPrefix.Allowed),
+    ];
+
     /// <summary>The properties of an <see cref="UpgradeRequest"/>.</summary>
     public static BodyProperty[] Upgrade { get; } =
     [

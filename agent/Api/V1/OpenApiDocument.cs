@@ -200,6 +200,7 @@ internal static class OpenApiDocument
     {
         var type = Nullable.GetUnderlyingType(context.TypeInfo.Type) ?? context.TypeInfo.Type;
         var mayBeNull = type != context.TypeInfo.Type
+            || (type == typeof(GtidSet) && context.PropertyInfo is { IsGetNullable: true })
             || (schema is JsonObject { } known && known["type"] is JsonArray kinds && kinds.Any(k => k?.GetValue<string>() == "null"));
         JsonNode Text(string key, string value) => new JsonObject
         {

@@ -168,6 +168,8 @@ internal static class V1
             a => a.Reboot, BodyProperty.Reboot),
         Asks("link", HttpMethods.Post, "/v1/link", "Checks, starts, switches or ends the link to a server outside of the cluster",
             "link", a => a.Link, BodyProperty.Link),
+        Asks("standby", HttpMethods.Post, "/v1/standby", "Promotes this standby, makes it rejoin or copy again, or forgets a standby",
+            "standby", a => a.Standby, BodyProperty.Standby),
         Asks("upgrade", HttpMethods.Post, "/v1/upgrade", "Checks, starts, finishes or undoes an upgrade of MySQL; done when that has begun",
             "upgrade", a => a.Upgrade, BodyProperty.Upgrade),
         Asks("drill", HttpMethods.Post, "/v1/drill", "Tests a failover: kills the leader's mysqld", "drill",

@@ -37,6 +37,21 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
         SeenEpoch, Enum.Parse<LinkAction>(Given("action")!.Value.GetString()!, ignoreCase: true), Given("from")?.GetString(),
         Given("password")?.GetString(), Given("ca")?.GetString(), Force, Given("transaction")?.GetString());
 
+    public StandbyRequest Standby => Checked(new StandbyRequest(
+        SeenEpoch, Enum.Parse<StandbyAction>(Given("action")!.Value.GetString()!, ignoreCase: true), AcceptDataLoss, Force,
+        Given("cluster")?.GetString()));
+
+    /// <summary>Throws <see cref="FormatException"/> if the properties do not fit the action.</summary>
+    internal static StandbyRequest Checked(StandbyRequest request) => request switch
+    {
+        { Action: StandbyAction.Forget, Cluster: null } => throw new FormatException("cluster: name the standby to forget"),
+        { Action: not StandbyAction.Forget, Cluster: not null } =>
+            throw new FormatException("cluster: applies only to forget; send other actions to the cluster that they change"),
+        { Action: not StandbyAction.Promote } when request.AcceptDataLoss || request.Force =>
+            throw new FormatException("acceptDataLoss and force apply only to promote; leave them out"),
+        _ => request,
+    };
+
     public RebootRequest Reboot =>
         new(SeenEpoch, All, DryRun, InterruptWrites, Given("timeoutMilliseconds")?.GetInt64(), WaitMilliseconds, Force);
 

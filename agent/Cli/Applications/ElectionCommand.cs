@@ -81,6 +81,11 @@ internal static class ElectionCommand
         async (parse, cluster, cancellation) =>
         {
             var view = await cluster.ViewAsync(cancellation);
+            if (parse.CommandResult.Command is { Name: not "status" } writing)
+            {
+                PrimaryOnly.Require(view, CommandTree.WordsOf(writing));
+            }
+
             var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
             var account = ElectionAccount.Of(parse, leader, file);
             try

@@ -24,7 +24,8 @@ internal sealed class BackupSource : IAsyncDisposable
 
     private static readonly Option<string?> Cluster = new("--cluster")
     {
-        Description = "Cluster id, if several clusters share the backup location", HelpName = "ID",
+        Description = "Cluster id, if several clusters share the backup location. Default among standbys: their primary",
+        HelpName = "ID",
     };
 
     private static readonly Option<string?> Endpoint = new("--endpoint")
@@ -95,7 +96,16 @@ internal sealed class BackupSource : IAsyncDisposable
             parse.GetValue(Credentials) ?? own.S3.Credentials);
         await using var searched = own.To.Open(s3);
         var places = (await BackedUpClusters.ListAsync(searched, cancellation)).Select(below => $"{own.To}/{below}".TrimEnd('/')).ToList();
-        var place = Choose(own.To, places, parse.GetValue(Cluster), view?.ClusterId);
+        var preferred = view?.ClusterId;
+        var isAmbiguous = places.Count > 1 && parse.GetValue(Cluster) is null && !places.Exists(one => Path.GetFileName(one) == preferred);
+        if (isAmbiguous && await CommonPrimaryAsync(places, s3, keys, cancellation) is { } primary)
+        {
+            preferred = primary;
+            await parse.InvocationConfiguration.Error.WriteLineAsync(
+                $"note: these are the backups of the current primary, {StandbyView.NameOf(primary)}; --cluster chooses another cluster");
+        }
+
+        var place = Choose(own.To, places, parse.GetValue(Cluster), preferred);
         if (WrongAddress(place[..place.LastIndexOf('/')]) is not null)
         {
             throw new ClientException(
@@ -179,7 +189,7 @@ internal sealed class BackupSource : IAsyncDisposable
         {
             var folder = sandbox.Settings?.Backup ?? throw new ClientException(
                 ExitCodes.Refused, $"the sandbox at {sandbox.BaseIp} has no backups: enable them with 'up --backup FOLDER'");
-            return new BackupSettings(AddressOf(folder), sandbox.BackupKeyFile);
+            return new BackupSettings(AddressOf(folder), sandbox.BackupKeyFile) { S3 = sandbox.Settings?.Access?.ToS3() ?? new() };
         }
 
         var ofAgent = NodeAddresses.File is { } file ? KnownNodes.BackupOf(file) : null;
@@ -187,11 +197,39 @@ internal sealed class BackupSource : IAsyncDisposable
             ExitCodes.Usage, "no agent with backups is configured on this machine; pass --backups ADDRESS and --key FILE");
     }
 
-    /// <summary>Returns the place of the named cluster, of the running one, or of the only one that has backups there.</summary>
-    private static string Choose(BackupAddress address, List<string> places, string? named, string? running)
+    /// <summary>Null: the places are not those of one primary and its standbys.</summary>
+    private static async Task<string?> CommonPrimaryAsync(
+        List<string> places, S3Options s3, BackupKeys keys, CancellationToken cancellation)
+    {
+        var parents = places.Select(place => place[..place.LastIndexOf('/')]).Distinct().ToList();
+        if (parents is not [var parent] || WrongAddress(parent) is not null)
+        {
+            return null;
+        }
+
+        await using var storage = AddressOf(parent).Open(s3);
+        var primaries = new HashSet<string>(StringComparer.Ordinal);
+        try
+        {
+            foreach (var place in places.TakeWhile(_ => primaries.Count < 2))
+            {
+                var vault = new BackupVault(storage, keys, Path.GetFileName(place));
+                _ = primaries.Add(await PrimarySearch.PrimaryOfAsync(vault, cancellation));
+            }
+        }
+        catch (Exception e) when (e is BackupDamagedException or BackupKeyException)
+        {
+            return null; // an unrelated cluster has another key
+        }
+
+        return primaries.Count == 1 ? primaries.Single() : null;
+    }
+
+    /// <summary>Returns the place of the named cluster, of the preferred one, or of the only one that has backups there.</summary>
+    private static string Choose(BackupAddress address, List<string> places, string? named, string? preferred)
     {
         var all = string.Join(", ", places.Take(20).Select(Path.GetFileName)) + (places.Count > 20 ? " and more" : "");
-        return places.Find(place => Path.GetFileName(place) == (named ?? running)) ?? (places, named) switch
+        return places.Find(place => Path.GetFileName(place) == (named ?? preferred)) ?? (places, named) switch
         {
             ([], _) => throw new ClientException(ExitCodes.Refused, $"there are no backups in {address}"),
             (_, { } one) => throw new ClientException(

@@ -78,6 +78,7 @@ internal static class RestoreSchemaCommand
         var schema = parse.GetRequiredValue(Schema);
         var order = new SchemaOrder(schema, [.. (parse.GetValue(Tables) ?? []).Distinct()], NewName(schema, parse.GetValue(As)));
         var view = await client.ViewAsync(cancellation);
+        PrimaryOnly.Require(view, "restore-schema");
         var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
         var cluster = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, new MysqlAccount(account.User, account.Password));

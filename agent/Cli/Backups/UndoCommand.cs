@@ -56,6 +56,11 @@ internal static class UndoCommand
         return run.ReportAsync(async () =>
         {
             var view = await client.ViewAsync(cancellation);
+            if (parse.GetValue(Apply))
+            {
+                PrimaryOnly.Require(view, "undo --apply");
+            }
+
             var leader = ViewText.Leader(view)
                 ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
             await using var source = await BackupSource.OpenAsync(parse, view, cancellation);

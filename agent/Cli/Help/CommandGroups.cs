@@ -13,6 +13,7 @@ internal static class CommandGroups
         new("Data and backups", ["import", "link", "backup", "undo", "restore-schema", "restore"]),
         new("Diagnosis", ["explain", "explain-code", "history", "compare", "census", "services", "role", "wait"]),
         new("Leader and failover", ["step-down", "failover", "pause", "resume", "drill"]),
+        new("Standby in another region", ["standby", "promote"]),
         new("Members and maintenance", ["add", "remove", "voters", "reinit", "maintenance", "restart-mysqld", "reboot", "upgrade"]),
         new("Applications and access", ["user", "proxy", "election", "token", "ring"]),
     ];

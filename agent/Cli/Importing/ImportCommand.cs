@@ -77,6 +77,7 @@ internal static class ImportCommand
         }
 
         var view = await client.ViewAsync(cancellation);
+        PrimaryOnly.Require(view, "import");
         var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
         using var members = client.WithMembers(view);

@@ -77,6 +77,7 @@ internal static class DrillCommand
     {
         var kind = parse.GetRequiredValue(Kind);
         var view = await cluster.ViewAsync(cancellation);
+        PrimaryOnly.Require(view, "drill");
         var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
         int? sessions = parse.GetValue(Sessions) ? DsnCommand.SessionsPort(view) : null;
         var account = ElectionAccount.Of(parse, User, leader, ElectionAccount.Application);

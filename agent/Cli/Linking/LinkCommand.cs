@@ -18,9 +18,6 @@ internal static class LinkCommand
 
     private static readonly WaitOptions ForCopy = new("the copy is complete and the cluster follows the source", byDefault: false);
 
-    /// <summary>How long a node may still show the link as it was before a request.</summary>
-    private static readonly TimeSpan ViewDelay = TimeSpan.FromSeconds(3);
-
     /// <summary>Adds <c>--link-from</c> to <c>./sandbox up</c>.</summary>
     public static void AddToUp(Command sandbox)
     {
@@ -149,7 +146,7 @@ internal static class LinkCommand
 
             if (request.Action == LinkAction.Recopy)
             {
-                await Task.Delay(ViewDelay, cancellation);
+                await Task.Delay(ProgressWait.ViewDelay, cancellation);
             }
 
             return await ProgressWait.RunAsync(parse, client, CopyState, cancellation);

@@ -88,9 +88,9 @@ internal static class StatusCommand
             },
             _ => "no base copy is known yet",
         });
-        foreach (var hint in OwnerHints.Of(view, DateTimeOffset.UtcNow))
+        foreach (var line in ViewText.Standbys(view).Concat(OwnerHints.Of(view, DateTimeOffset.UtcNow)))
         {
-            output.WriteLine(hint);
+            output.WriteLine(line);
         }
 
         if (view.Proxy is { } proxy)

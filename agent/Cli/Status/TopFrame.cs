@@ -16,7 +16,7 @@ internal enum TopStyle
 }
 
 /// <summary>
-/// Builds the screen of <c>mysqlha top</c>: a pure function of the current view, the previous one, and the size of the terminal.
+/// Builds the screen of <c>mysqlha top</c> from the current view, the previous one, and the size of the terminal.
 /// </summary>
 internal static class TopFrame
 {
@@ -35,9 +35,11 @@ internal static class TopFrame
     public static IReadOnlyList<string> Of(
         ClusterView? before, ClusterView view, TimeSpan between, IReadOnlyList<ClusterEvent> events, int width, int height, bool colours)
     {
+        var standbyStyle = view.Standby?.Problem is null ? TopStyle.Plain : TopStyle.Warning;
         List<List<(string Text, TopStyle Style)>> lines =
         [
             .. Wrap(ViewText.Headline(view), StyleOf(view.Verdict), width), .. Wrap(FailoverForecast(view), TopStyle.Quiet, width),
+            .. ViewText.Standbys(view).SelectMany(line => Wrap(line, standbyStyle, width)),
             .. view.Reasons.SelectMany(r => Wrap(r.Text, TopStyle.Warning, width, "  - ")), [], .. Members(before, view, between, width),
         ];
         var room = Math.Max(FewestEvents, height - lines.Count - 2);

@@ -61,6 +61,11 @@ internal static class WaitCommand
             return [new Reason("no-leader", "there is no leader"), .. view.Reasons, .. me?.Problems ?? []];
         }
 
+        if (StandbyWaitReason(view, selfOnly) is { } unready)
+        {
+            return [new Reason("standby", unready)];
+        }
+
         if (!view.Established || !view.LeaderServes)
         {
             return [new Reason("not-established", $"epoch {view.Epoch} has a leader that takes no writes yet"), .. view.Reasons];
@@ -73,6 +78,22 @@ internal static class WaitCommand
             .Where(m => m.Readable && ServerNotes.AwaitsTimeZones(view, m))
             .Select(m => new Reason("busy", $"{m.Name} does not have the named time zones yet"));
         return [.. view.Leader == view.Self ? [] : FollowerWaitReasons(view, me), .. obstacles, .. zones];
+    }
+
+    /// <summary>A single node needs only the data, so that the nodes of a fenced or copying cluster can be updated in turn.</summary>
+    private static string? StandbyWaitReason(ClusterView view, bool selfOnly)
+    {
+        if (view.Standby is not { ReadOnly: true } standby)
+        {
+            return null;
+        }
+
+        if (standby.AwaitsData() || (!selfOnly && standby.Phase != StandbyPhase.Following))
+        {
+            return StandbyCommand.StateOf(view).Text;
+        }
+
+        return standby.HasPassword ? null : "the primary has not sent the application's password yet";
     }
 
     private static IEnumerable<Reason> FollowerWaitReasons(ClusterView view, MemberView me)
@@ -162,7 +183,8 @@ internal static class WaitCommand
             var view = await client.ViewAsync(cancellation);
             var me = view.Member(view.Self);
             var progress = view.Members.Where(m => m == me || (!selfOnly && m.Mysqld == MysqldState.Cloning))
-                .Select(m => m is { Role: MemberRole.Follower, LagSeconds: null } ? $"{m.Executed.Count}" : m.Activity);
+                .Select(m => m is { Role: MemberRole.Follower, LagSeconds: null } ? $"{m.Executed.Count}" : m.Activity)
+                .Append(view.Standby is { ReadOnly: true, Standbys: [{ Copying: { } copying }] } ? copying : "");
             return (me?.Name ?? view.Self.Short, [.. WaitReasons(view, selfOnly).Select(r => r.Text).Distinct()], string.Concat(progress));
         }
         catch (ClientException e)

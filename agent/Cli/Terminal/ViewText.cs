@@ -29,6 +29,10 @@ internal static class ViewText
             + (view.Plan is { } plan ? $"; {plan.What} is planned" : "") + (view.Link is { } link ? $"; link: {link.Summary}" : "");
     }
 
+    /// <summary>Empty if the cluster neither is a standby nor has one.</summary>
+    public static IEnumerable<string> Standbys(ClusterView view) =>
+        view.Standby is { } standby ? StandbyLines.Of(standby, DateTimeOffset.UtcNow) : [];
+
     private static string Voters(ClusterView view) =>
         view.VotersTarget == 0 || view.VotersTarget == view.VotersExpected ? "" : $"; {view.VotersExpected} of {view.VotersTarget} voters";
 

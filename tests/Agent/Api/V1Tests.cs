@@ -21,6 +21,7 @@ public sealed class V1Tests
         "stack", // several requests for each step of the cloud stack
         "import", // reads a local file, and writes through SQL
         "undo", // reads the bucket, and writes through SQL
+        "promote", // repeats an action of the operation for standbys
         "explain-code", // needs no cluster
         "kill", "restart", // older names of kill-session and restart-mysqld
         "aws-watch", // works on its own machine

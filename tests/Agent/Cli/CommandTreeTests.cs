@@ -17,11 +17,11 @@ public sealed class CommandTreeTests
     private static readonly string[] StartLongWork =
     [
         "add", "reinit", "voters", "restart-mysqld", "reboot", "upgrade", "backup now", "backup verify", "link start",
-        "up", "start", "replace",
+        "standby rejoin", "standby recopy", "up", "start", "replace",
     ];
 
     /// <summary>The command drives this work itself, so it cannot return earlier.</summary>
-    private static readonly string[] DoLongWork = ["import", "restore", "restore-schema", "undo", "compare", "drill", "install"];
+    private static readonly string[] DoLongWork = ["import", "restore", "restore-schema", "undo", "compare", "drill", "install", "promote"];
 
     /// <summary>Commands that only read or are done at once, and groups of such commands.</summary>
     private static readonly string[] StartNoLongWork =
@@ -30,6 +30,7 @@ public sealed class CommandTreeTests
         "wait", "switchover", "step-down", "failover", "pause", "resume", "remove", "maintenance", "user", "election", "token", "ring",
         "backup list", "backup find", "backup key", "link check", "link status", "link switch", "link back", "link skip", "link end",
         "adopt-check", "stop", "completion", "version", "mysql", "logs", "down", "kill-node", "restart-agent", "partition", "heal",
+        "standby status", "standby forget",
     ];
 
     private static Command Root => CommandLineRun.Root;

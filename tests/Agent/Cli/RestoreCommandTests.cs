@@ -1,6 +1,7 @@
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Cli;
+using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Cli;
 using Xunit;
 
@@ -70,6 +71,25 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Contains("'zz' has no backups", (await RunAsync("--dry-run", "--cluster", "zz")).Error, StringComparison.Ordinal);
         var inside = await CommandLineRun.OfAsync("restore", "--from", Path.Combine(Store, "ab"), "--key", Key, "--dry-run");
         Assert.Contains("there is no base copy", inside.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Among_a_primary_and_its_standbys_the_current_primary_is_chosen()
+    {
+        await WriteAsync("aa");
+        await WriteAsync("bb");
+        await using var storage = new FolderStorage(Store);
+        var root = new BackupVault(storage, _keys, "aa");
+        await new NoteBoard().PostAsync(root.Of("bb"), new ClusterNote("aa", DateTimeOffset.UnixEpoch), CancellationToken.None);
+        Assert.Contains("current primary, cluster aa", (await RunAsync("--dry-run")).Error, StringComparison.Ordinal);
+
+        _ = await TurnLog.AppendAsync(root, new Turn(1, "bb") { Generation = 1 }, CancellationToken.None);
+        var promoted = await RunAsync("--dry-run");
+        Assert.Contains("current primary, cluster bb", promoted.Error, StringComparison.Ordinal);
+        Assert.Contains("there is no base copy", promoted.Error, StringComparison.Ordinal);
+
+        await WriteAsync("cc");
+        Assert.Contains("name one with --cluster", (await RunAsync("--dry-run")).Error, StringComparison.Ordinal);
     }
 
     private Task<CommandLineRun> RunAsync(params string[] options) =>

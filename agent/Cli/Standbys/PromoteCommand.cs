@@ -1,0 +1,83 @@
+using System.CommandLine;
+using MySqlHa.ApiClient;
+using MySqlHa.Model;
+
+namespace MySqlHa.Cli;
+
+/// <summary><c>mysqlha promote</c>: makes a standby the primary.</summary>
+internal static class PromoteCommand
+{
+    private const string CutOff = "If the old primary runs and cannot reach the backups, it still takes writes: keep applications off it.";
+
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "Do not ask the primary, and open even if the backups are unavailable or incomplete. Later commits are lost",
+    };
+
+    public static Command Build()
+    {
+        const string Description = "Makes this standby the primary. Nothing is lost if the primary answers; otherwise it asks first";
+        var timeout = WaitCommand.TimeoutOption();
+        timeout.Description = "How long to try again while the standby catches up or its leader changes, like 30s or 5m";
+        var command = new Command("promote", Description) { Confirmation.Yes, Force, timeout, ClientOptions.Json };
+        return command.Client((parse, client, cancellation) =>
+            RunAsync(parse, client, Times.TryParse(parse.GetValue(timeout), out var limit) ? limit : default, cancellation));
+    }
+
+    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, TimeSpan limit, CancellationToken cancellation)
+    {
+        var view = await client.ViewAsync(cancellation);
+        var request = new StandbyRequest(0, StandbyAction.Promote, parse.GetValue(Confirmation.Yes), parse.GetValue(Force));
+        var until = view.Standby?.Standbys.FirstOrDefault(standby => standby.Cluster == view.ClusterId)?.Until;
+        if (request.Force && !IsConfirmed(parse, "The primary is not asked to close first.", until))
+        {
+            return await StandbyCommand.NotConfirmedAsync(parse);
+        }
+
+        using var members = client.WithMembers(view);
+        var messages = CommandOutput.Messages(parse);
+        var run = new PromoteRun(members, view, limit, messages, cancellation);
+        var answer = await run.RunAsync(request);
+        if (answer.Reason.Code == "primary-silent" && Confirmation.TerminalInput() is not null)
+        {
+            if (!IsConfirmed(parse, "The primary does not answer.", answer.Promotion?.Until))
+            {
+                return await StandbyCommand.NotConfirmedAsync(parse, answer.Promotion);
+            }
+
+            answer = await run.RunAsync(request with { AcceptDataLoss = true });
+        }
+
+        var code = await OperatorCall.PrintAsync(parse, answer);
+        if (code == ExitCodes.Ok)
+        {
+            await messages.WriteLineAsync(string.Join('\n', NextSteps(parse, answer.Promotion)));
+        }
+
+        return code;
+    }
+
+    private static bool IsConfirmed(ParseResult parse, string why, DateTimeOffset? until)
+    {
+        var loss = until is { } moment
+            ? $"This cluster has its commits up to {StandbyView.TextOf(moment)}. Later ones will be missing here."
+            : "It is not known which of its commits this cluster has. All others will be missing here.";
+        return Confirmation.IsGiven(parse, "that commits may be lost", [$"{why} {loss}", CutOff], "the word", "promote");
+    }
+
+    /// <param name="promotion">Null: the answer was lost, so it is not known whether the old primary closed first.</param>
+    private static IEnumerable<string> NextSteps(ParseResult parse, PromotionView? promotion)
+    {
+        var program = CommandTree.ProgramOf(parse);
+        yield return $"Point the applications at this cluster; '{StandbyCommand.LineOf(parse, "dsn")}' prints the connection string.";
+        if (promotion is { Planned: true })
+        {
+            yield return $"The old primary is read-only, and follows this cluster by itself. To go back, run '{program} promote' there.";
+            yield break;
+        }
+
+        yield return CutOff;
+        yield return $"Once it reaches them, it takes no writes. On that cluster, '{program} standby status' then lists the transactions"
+            + $" that are missing here, and '{program} standby rejoin' makes it a standby.";
+    }
+}

@@ -1,0 +1,128 @@
+using System.Diagnostics;
+using MySqlHa.ApiClient;
+using MySqlHa.Model;
+
+namespace MySqlHa.Cli;
+
+/// <summary>
+/// Asks for a promotion until there is a final answer or the time is up. It repeats the request only if the view shows that no cluster was
+/// promoted meanwhile, because otherwise it could take the writes from a new primary.
+/// </summary>
+/// <param name="before">The view before the first request.</param>
+internal sealed class PromoteRun(
+    ClusterClient client, ClusterView before, TimeSpan limit, TextWriter messages, CancellationToken cancellation)
+{
+    private static readonly TimeSpan Pause = ProgressWait.Pause;
+
+    private readonly HashSet<string> _said = new(StringComparer.Ordinal);
+    private readonly Stopwatch _clock = new();
+
+    public async Task<OperatorAnswer> RunAsync(StandbyRequest request)
+    {
+        if (before.Standby is not { ReadOnly: true })
+        {
+            return await client.AskAsync(request, cancellation);
+        }
+
+        _clock.Restart();
+        var isInDoubt = false;
+        while (true)
+        {
+            var answer = await AskAsync(request);
+            var isUnknown = answer.Outcome == OperatorOutcome.Unknown;
+            var mayRepeat = isUnknown || answer.Reason.Code is "standby-behind" or "no-leader" or "not-heard" or "mysqld-down";
+
+            // These refusals show that no earlier request is at work. Another one may be the result of such a request.
+            var isStillStandby = answer.Reason.Code is "standby-behind" or "standby-incomplete" or "primary-silent";
+            isInDoubt = isUnknown || (isInDoubt && !isStillStandby);
+            var isFinal = answer.Outcome == OperatorOutcome.Done || !(mayRepeat || isInDoubt);
+            if (isFinal || cancellation.IsCancellationRequested)
+            {
+                return answer;
+            }
+
+            if (_said.Add(answer.Reason.Text))
+            {
+                await messages.WriteLineAsync($"  waiting: {answer.Reason.Text.Split("; try again")[0]}");
+            }
+
+            if (await WatchAsync(isInDoubt ? ProgressWait.ViewDelay : Pause) is { } result)
+            {
+                return result;
+            }
+
+            if (!mayRepeat || _clock.Elapsed >= limit)
+            {
+                return isInDoubt ? answer with { Outcome = OperatorOutcome.Unknown } : answer;
+            }
+        }
+    }
+
+    private async Task<OperatorAnswer> AskAsync(StandbyRequest request)
+    {
+        try
+        {
+            return await client.AskAsync(request, cancellation);
+        }
+        catch (ClientException e)
+        {
+            // No node has received the request.
+            return new OperatorAnswer(OperatorOutcome.Refused, new Reason("not-heard", PlainText.OneLine(e.Message)));
+        }
+    }
+
+    /// <summary>Null: the time is up, or the cluster has been a standby with a leader for as long as <paramref name="steady"/>.</summary>
+    private async Task<OperatorAnswer?> WatchAsync(TimeSpan steady)
+    {
+        var unchanged = Stopwatch.StartNew();
+        do
+        {
+            await Task.Delay(Pause, cancellation);
+            var view = await ViewAsync();
+            if (ResultIn(view) is { } result)
+            {
+                return result;
+            }
+
+            if (view is not { Established: true, LeaderServes: true, Standby: { ReadOnly: true, Phase: not StandbyPhase.Promoting } })
+            {
+                unchanged.Restart();
+            }
+        }
+        while (unchanged.Elapsed < steady && _clock.Elapsed < limit);
+
+        return null;
+    }
+
+    private OperatorAnswer? ResultIn(ClusterView? view)
+    {
+        if (view?.Standby is not { } standby)
+        {
+            return null;
+        }
+
+        if (standby.Phase == StandbyPhase.Primary && view.LeaderWritable)
+        {
+            return new OperatorAnswer(OperatorOutcome.Done, new Reason("standby", "this cluster is the primary now"));
+        }
+
+        var former = before.Standby!.Primary;
+        var anotherHasWon = standby.Primary != former && standby.Primary != view.ClusterId && former != view.ClusterId;
+        var why = $"{StandbyView.NameOf(standby.Primary)} has just been promoted; see 'mysqlha standby status'";
+        return anotherHasWon ? new OperatorAnswer(OperatorOutcome.Refused, new Reason("standby", why)) : null;
+    }
+
+    /// <summary>Null: no node with a leader answers.</summary>
+    private async Task<ClusterView?> ViewAsync()
+    {
+        try
+        {
+            var view = await client.ViewAsync(cancellation);
+            return ViewText.Leader(view) is null ? null : view;
+        }
+        catch (ClientException)
+        {
+            return null;
+        }
+    }
+}
