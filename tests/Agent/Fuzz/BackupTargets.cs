@@ -1,8 +1,10 @@
 using System.Text;
+using System.Text.Json.Serialization.Metadata;
 using MySqlHa.Backups;
 using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.SqlText;
+using MySqlHa.Tests.Agent.Backups.Following;
 using MySqlHa.Tests.Fixtures.Backups;
 
 namespace MySqlHa.Tests.Agent.Fuzz;
@@ -13,7 +15,22 @@ internal static class BackupTargets
     private const string Name = "cluster/log/0000000001/0000000001";
 
     public static readonly IReadOnlyList<FuzzTarget> All =
-        [Keys(), Objects(), Manifests(), Logs(), Proofs(), Rows(), Documents(), Points()];
+    [
+        Keys(), Objects(), Manifests(), Logs(), Proofs(), Rows(), Documents(), Points(),
+        StoredJson("turns", StandbySamples.Turn, BackupJson.Default.Turn),
+        StoredJson("notes of clusters", StandbySamples.Note, BackupJson.Default.ClusterNote),
+    ];
+
+    private static FuzzTarget StoredJson<T>(string name, string sample, JsonTypeInfo<T> type) where T : class
+    {
+        var keys = new BackupKeys([BackupKey.Make()]);
+        return new FuzzTarget(name, [Encoding.UTF8.GetBytes(sample)], bytes =>
+        {
+            var vault = new BackupVault(MemoryStorage.Make(), keys, "cluster");
+            vault.WriteAsync(name, bytes, CancellationToken.None).GetAwaiter().GetResult();
+            _ = vault.ReadJsonAsync(name, type, CancellationToken.None).GetAwaiter().GetResult();
+        }, e => e is BackupDamagedException);
+    }
 
     /// <summary>Accepted keys must survive a round trip.</summary>
     private static FuzzTarget Keys() => new(

@@ -7,6 +7,7 @@ using MySqlHa.Failover;
 using MySqlHa.Gossip;
 using MySqlHa.Model;
 using MySqlHa.Storage;
+using MySqlHa.Tests.Agent.Backups.Following;
 using MySqlHa.Tests.Simulator;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
@@ -91,6 +92,8 @@ internal static class FuzzTargets
         script.Until("another leads", () => script.Leads(script[1], 2) || script.Leads(script[2], 2));
         script.AskSwitchover(script[0]);
         script.For(1);
+        var standby = JsonSerializer.Deserialize(StandbySamples.Record, FailoverJson.Default.StandbyRecord)!;
+        frames[nameof(StandbyProposal)] = PeerCodec.Encode(new StandbyProposal(standby));
         return ([.. frames.Values], [.. datagrams.Values]);
     }
 
