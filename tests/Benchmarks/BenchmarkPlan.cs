@@ -19,7 +19,7 @@ internal static class BenchmarkPlan
     public static IReadOnlyList<string> Words { get; } = (Text("WORDS") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Words that select a whole section of the report.</summary>
-    public static IReadOnlyList<string> Parts { get; } = [SessionRace.Part, CommitLoads.Part, WarmLeader.Part];
+    public static IReadOnlyList<string> Parts { get; } = [SessionRace.Part, CommitLoads.Part, WarmLeader.Part, StandbyCosts.Part];
 
     /// <summary>Three targets of ssh, USER@ADDRESS; empty: the hosts are on this machine.</summary>
     public static IReadOnlyList<string> Machines { get; } = (Text("MACHINES") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);

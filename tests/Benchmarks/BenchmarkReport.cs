@@ -66,7 +66,7 @@ internal sealed partial class BenchmarkReport(
     /// <param name="name">The kind, the system, and optionally the event or load.</param>
     private Sample SampleOf(string name)
     {
-        var systems = Contender.Named.Select(contender => contender.Id).Concat([WarmLeader.Id, Floor.Id]);
+        var systems = Contender.Named.Select(contender => contender.Id).Concat([WarmLeader.Id, StandbyCosts.Id, Floor.Id]);
         if (name.Split(' ', 3) is not [var kind, var system, .. var of] || !systems.Contains(system))
         {
             throw new FormatException($"{{{name}}} names nothing that is measured; write it like {{gap ours-lan switchover}}");

@@ -50,6 +50,12 @@ public sealed class SideBySideBenchmark
                         await RunSessionsAsync(run, raw, network, home.FullName);
                     }
 
+                    if (BenchmarkPlan.Measures(StandbyCosts.Part))
+                    {
+                        _ = await TryMeasureAsync(
+                            run, raw, home.FullName, StandbyCosts.Id, StandbyCosts.Part, StandbyCosts.MedianLag, StandbyCosts.MeasureAsync);
+                    }
+
                     if (BenchmarkPlan.Measures(CommitLoads.Part) || BenchmarkPlan.Measures(WarmLeader.Part))
                     {
                         await using var emulated = network is SshHosts ? null : await EmulatedHosts.StartAsync(home.FullName);

@@ -24,6 +24,15 @@ internal sealed class S3Proxy : IAsyncDisposable
     /// <summary>Chooses a request's fault from its method and the number of earlier requests with that method.</summary>
     public Func<string, int, Fault> Faults { get; set; } = (_, _) => Fault.None;
 
+    /// <summary>The time that is added to each request.</summary>
+    public TimeSpan Latency { get; set; }
+
+    /// <summary>Gets a request's method and path. The store gets the request when this has ended.</summary>
+    public Func<string, string, Task> BeforeStore { get; set; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>The same after the store has answered. The client gets the answer when this has ended.</summary>
+    public Func<string, string, Task> AfterStore { get; set; } = (_, _) => Task.CompletedTask;
+
     /// <summary>The maximum number of keys in one page of a listing.</summary>
     public int? Page { get; set; }
 
@@ -81,6 +90,7 @@ internal sealed class S3Proxy : IAsyncDisposable
 
     private async Task AnswerAsync(HttpContext context)
     {
+        await Task.Delay(Latency);
         var (request, method) = (context.Request, context.Request.Method);
         (IsConditional, LastAuthorization) = (request.Headers.IfNoneMatch.Count > 0, request.Headers.Authorization.ToString());
         context.Response.Headers.Date = (DateTimeOffset.UtcNow + Ahead).ToString("R", CultureInfo.InvariantCulture);
@@ -108,6 +118,7 @@ internal sealed class S3Proxy : IAsyncDisposable
             return;
         }
 
+        await BeforeStore(method, request.Path.ToString());
         using var forwarded = Forward(request, body.ToArray(), fault);
         using var answer = await _store.SendAsync(forwarded, context.RequestAborted);
         var content = await answer.Content.ReadAsByteArrayAsync(context.RequestAborted);
@@ -116,6 +127,7 @@ internal sealed class S3Proxy : IAsyncDisposable
             _stored[request.Path.ToString()] = true;
         }
 
+        await AfterStore(method, request.Path.ToString());
         if (fault.Kind == FaultKind.AnswerLost)
         {
             context.Abort();

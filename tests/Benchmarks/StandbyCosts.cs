@@ -1,0 +1,155 @@
+using System.Globalization;
+using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Fixtures.Standbys;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Benchmarks;
+
+/// <summary>How far a standby is behind, how long a promotion takes, and what a standby costs. Clients measure all times.</summary>
+internal sealed class StandbyCosts(RegionPair pair)
+{
+    public const string Part = "standby";
+    public const string Id = "ours-standby";
+    public const string MedianLag = "median lag";
+
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
+
+    private readonly List<(string System, string Kind, string Of, double Value)> _numbers = [];
+
+    public static async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync()
+    {
+        Assert.True(Has.Minio, RegionPair.NeedsMinio);
+        Environment.SetEnvironmentVariable(TestedAgent.Variable, BenchmarkPlan.Agent);
+        await using var server = new MinioServer();
+        await server.InitializeAsync();
+        await using var regions = new RegionPair(server);
+        var costs = new StandbyCosts(regions);
+        await costs.CommitsAsync();
+        await costs.PlannedPauseAsync();
+        await costs.PlannedPauseAsync();
+        await costs.LagAsync();
+        await costs.MemoryAsync(megabytes: 100);
+        await costs.MemoryAsync(megabytes: 500);
+        await costs.FirstWriteAsync();
+        return costs._numbers;
+    }
+
+    private void Add(string of, double value) => _numbers.Add((Id, Part, of, value));
+
+    /// <summary>Each side makes its daily proof first, so that none begins during a measurement.</summary>
+    private async Task CommitsAsync()
+    {
+        await pair.StartPrimaryAsync(nodes: 1);
+        _ = await pair.Primary.RunAsync("backup", "verify", "--wait", "--queue");
+        await CommitAsync("commit alone");
+
+        await pair.StartStandbyAsync(pair.Standby, nodes: 1);
+        _ = await pair.Standby.RunAsync("backup", "verify", "--wait", "--queue");
+        await CommitAsync("commit followed");
+
+        _ = await pair.Standby.RunAsync("kill-node", "1", "--freeze");
+        await CommitAsync("commit frozen");
+        await pair.Standby.StartAsync();
+        await pair.UntilEqualAsync();
+    }
+
+    private async Task CommitAsync(string name)
+    {
+        const int WarmUp = 400;
+        await using var writers = new ShopWriters(pair.Primary, Shop.Chains);
+        await writers.UntilMoreAsync(WarmUp + 2000);
+        Add(name, new Sample(writers.Acknowledged.Skip(WarmUp).Select(entry => (entry.Ended - entry.Begun).TotalMilliseconds)).Median);
+    }
+
+    private async Task PlannedPauseAsync()
+    {
+        await using var former = new ShopWriters(pair.Primary, Shop.Chains);
+        await using var next = new ShopWriters(pair.Standby);
+        await former.UntilMoreAsync(400);
+        _ = await pair.PromoteAsync();
+        await next.UntilMoreAsync(1);
+        await Task.WhenAll(former.StopAsync(), next.StopAsync());
+        await pair.UntilEqualAsync();
+        await former.AssertKeptAsync(pair.Primary);
+        var pause = next.Acknowledged.Min(entry => entry.Ended) - former.Acknowledged.Max(entry => entry.Ended);
+        Add("planned pause", pause.TotalSeconds);
+    }
+
+    private async Task LagAsync()
+    {
+        await using var reader = await pair.Standby.ConnectAsync();
+        await using var writers = new ShopWriters(pair.Primary, Shop.Chains, withDdl: true);
+        var looks = new List<(DateTimeOffset At, long[] Newest)>();
+        var load = LoadAsync(writers);
+        while (!load.IsCompleted)
+        {
+            await LookAsync();
+            await Task.Delay(LookEvery);
+        }
+
+        var largeAt = await load;
+        await LookAsync();
+        var entries = writers.Acknowledged.ToList();
+        var lags = new Sample(entries.Select(LagOf));
+        Add(MedianLag, lags.Median);
+        Add("highest lag", lags.Sorted[^1]);
+        Add("highest ordinary lag", entries.Where(entry => entry.Ended < largeAt).Max(entry => LagOf(entry)));
+        Add("writes", entries.Count / (entries[^1].Ended - entries[0].Begun).TotalSeconds);
+
+        double LagOf(EntryAttempt entry) => (looks.First(look => look.Newest[entry.Writer] >= entry.Id).At - entry.Ended).TotalSeconds;
+
+        async Task LookAsync()
+        {
+            var rows = await Region.QueryAsync(reader, "SELECT newest FROM shop.totals ORDER BY writer");
+            long[] newest = [.. rows.Select(row => long.Parse(row, CultureInfo.InvariantCulture))];
+            looks.Add((DateTimeOffset.UtcNow, newest));
+        }
+    }
+
+    /// <summary>Ends when the standby has everything. Returns when the large transaction began.</summary>
+    private async Task<DateTimeOffset> LoadAsync(ShopWriters writers)
+    {
+        await Task.Delay(TimeSpan.FromSeconds(40));
+        var largeAt = DateTimeOffset.UtcNow;
+        await pair.Primary.DoAsync(Shop.Files(megabytes: 200));
+        await Task.Delay(TimeSpan.FromSeconds(40));
+        await writers.StopAsync();
+        await pair.UntilEqualAsync();
+        return largeAt;
+    }
+
+    /// <summary>A new agent applies each backlog, so that earlier work does not count.</summary>
+    private async Task MemoryAsync(int megabytes)
+    {
+        const int PerTransaction = 2;
+        var name = $"memory {megabytes}";
+        await pair.Standby.LoseAsync();
+        await pair.Primary.DoAsync("TRUNCATE shop.files");
+        await pair.Primary.DoAsync(string.Join("; ", Enumerable.Repeat(Shop.Files(PerTransaction), megabytes / PerTransaction)));
+        await pair.Primary.DoAsync(Shop.Note(name));
+        var written = DateTimeOffset.UtcNow;
+        await pair.Primary.UntilViewAsync("the backlog is archived", view => view.Backups?.ArchivedUntil > written);
+
+        await pair.Standby.StartAsync();
+        await pair.Standby.UntilRowAsync(Shop.CountOf(name), "1", seconds: 600);
+        var status = await File.ReadAllLinesAsync($"/proc/{NodeProcesses.Of(pair.Standby.Nodes[0]).AgentPid}/status");
+        var peak = status.Single(line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
+        Add(name, double.Parse(string.Concat(peak.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture) / 1024);
+    }
+
+    private async Task FirstWriteAsync()
+    {
+        await using var former = new ShopWriters(pair.Primary, Shop.Chains);
+        await using var next = new ShopWriters(pair.Standby);
+        await former.UntilMoreAsync(600);
+        await pair.Primary.LoseAsync();
+        await former.StopAsync();
+        var typed = DateTimeOffset.UtcNow;
+        _ = await pair.PromoteAsync("--yes");
+        await next.UntilMoreAsync(1);
+        Add("first write", (next.Acknowledged.Min(entry => entry.Ended) - typed).TotalSeconds);
+    }
+}
