@@ -106,6 +106,11 @@ config:
   # scratchGb gives each node a volume of that size for base copies and proofs (test restores), which otherwise need half of the data
   # volume; 0: none. Default: 90 % of dataGb and 5 GiB for new stacks, none for stacks created by earlier versions.
   mysql-ha-stack:backup: {}
+  # The region of the bucket and of the copy of its key. Default: aws:region. A bucket that exists cannot move.
+  # mysql-ha-stack:backupRegion: eu-west-1
+  # Makes a new cluster the standby of the one with this backupBucket. Also run `pulumi config set --secret standbyKey < backup.key`.
+  # If that place has the backups of several primaries, standbyCluster names the id of one. The keys stay after a promotion.
+  # mysql-ha-stack:standbyOf: s3://my-backups/mysql
   # Restores another cluster's backups into a new cluster. Also run `pulumi config set --secret restoreKey < backup.key`. restoreTo is
   # latest, a time like 2026-03-08T14:20:00Z, or a transaction. A cluster that has data is not changed.
   # mysql-ha-stack:restoreFrom: s3://my-backups/mysql

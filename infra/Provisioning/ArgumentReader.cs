@@ -37,6 +37,8 @@ internal sealed record ArgumentReader(
         ["linkFrom"] = $"user@{Later}.invalid",
         ["linkPassword"] = Later,
         ["linkCa"] = "-----BEGIN CERTIFICATE-----",
+        ["standbyOf"] = StandbySource.UnknownPlace,
+        ["standbyKey"] = StandbySource.KeyStart + Later,
         ["image"] = "ami-00000000",
         ["jumpHost"] = $"user@{Later}.invalid",
         ["jumpHostKey"] = "ssh-ed25519 AAAA",

@@ -160,6 +160,10 @@ public sealed class MySqlCluster : ComponentResource
     [Output("monthlyCost")]
     public Output<string> MonthlyCost { get; private set; } = null!;
 
+    /// <summary>The sum with which <see cref="MonthlyCost"/> begins, to add up several clusters.</summary>
+    [Output("monthlyUsd")]
+    public Output<int> MonthlyUsd { get; private set; } = null!;
+
     /// <summary>
     /// Creates the cluster of this repository's stack from its configuration. Validation runs before any resource is registered, so each
     /// error is reported once and nothing has changed.
@@ -203,6 +207,7 @@ public sealed class MySqlCluster : ComponentResource
         BackupBucket = Known(c => c.BackupBucket, "");
         SshPrivateKey = Known(c => c.SshPrivateKey, "");
         MonthlyCost = Known(c => c.MonthlyCost, "");
+        MonthlyUsd = Known(c => c.MonthlyUsd, 0);
         RegisterOutputs();
     }
 }

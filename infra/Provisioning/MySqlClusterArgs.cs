@@ -238,6 +238,22 @@ public sealed class MySqlClusterArgs : ResourceArgs
         set => _backup = value;
     }
 
+    /// <summary>The region of the bucket and of the copy of its key. By default that of the machines.</summary>
+    [Input("backupRegion")]
+    public Input<string>? BackupRegion { get; set; }
+
+    /// <summary>Another cluster's backupBucket. A new cluster becomes its standby. It stays set after a promotion.</summary>
+    [Input("standbyOf")]
+    public Input<string>? StandbyOf { get; set; }
+
+    /// <summary>Secret. That cluster's backupKey.</summary>
+    [Input("standbyKey")]
+    public Input<string>? StandbyKey { get; set; }
+
+    /// <summary>That cluster's id, if the bucket has the backups of several primaries.</summary>
+    [Input("standbyCluster")]
+    public Input<string>? StandbyCluster { get; set; }
+
     /// <summary>Bucket with backups of another cluster, which a new cluster begins with.</summary>
     [Input("restoreFrom")]
     public Input<string>? RestoreFrom { get; set; }

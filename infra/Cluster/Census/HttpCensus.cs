@@ -93,7 +93,8 @@ public sealed class HttpCensus : ICensus
         {
             using var response = await client.GetAsync(new Uri($"http://{node.Address}:{_port}/{path}"), cancellation);
             using var document = JsonDocument.Parse(await response.Content.ReadAsStringAsync(cancellation));
-            return new Answer(node, response.IsSuccessStatusCode, Epoch(document.RootElement), Reasons(document.RootElement), true)
+            var isGood = response.IsSuccessStatusCode || (path == "leader" && LeadsReadOnly(document.RootElement));
+            return new Answer(node, isGood, Epoch(document.RootElement), Reasons(document.RootElement), true)
             {
                 Reboot = Reboot(node, document.RootElement),
             };
@@ -112,6 +113,11 @@ public sealed class HttpCensus : ICensus
         }
     }
 
+    /// <summary>The leader of a standby or of a fenced cluster answers 503, with the cluster's role as the only reason.</summary>
+    private static bool LeadsReadOnly(JsonElement answer) =>
+        answer.TryGetProperty("reasons", out var reasons) && reasons.GetArrayLength() == 1
+        && reasons[0].TryGetProperty("code", out var code) && code.ValueEquals("standby");
+
     private static Answer Silent(CensusNode node, string why) => new(node, false, 0, why, false);
 
     private static long Epoch(JsonElement answer) => answer.TryGetProperty("epoch", out var epoch) ? epoch.GetInt64() : 0;
@@ -125,7 +131,7 @@ public sealed class HttpCensus : ICensus
         ? string.Join(", ", reasons.EnumerateArray().Select(r => r.GetProperty("text").GetString()))
         : "gives no reason";
 
-    /// <param name="Good">Status 200: the node leads, or is healthy.</param>
+    /// <param name="Good">The node leads, or is healthy.</param>
     private sealed record Answer(CensusNode Node, bool Good, long Epoch, string Text, bool FromAgent)
     {
         public PendingReboot? Reboot { get; init; }

@@ -29,13 +29,18 @@ internal sealed class Cluster
         var tool = StackTool.Of(plan.Settings);
 
         var mayHaveMissed = MayHaveMissed(survey, parent);
+
+        // The bucket comes first, because it refuses another region.
+        var backups = plan.Settings.Backup is { IsOwn: true } ? new OwnBackups("backups", plan, Below()) : null;
         var network = new ClusterNetwork("network", plan, survey.HasEarlierRoute ?? mayHaveMissed, Below());
         var firewall = new ClusterFirewall("firewall", plan, network, survey.LacksSecondGroup, Below());
         var login = new Login("login", plan, configuration, Below());
 
-        var backups = plan.Settings.Backup is { IsOwn: true } ? new OwnBackups("backups", plan, Below()) : null;
-        var watch = plan.Settings.Watch is not null || survey.WasWatched ? new ClusterWatch(plan, backups?.Role, Below()) : null;
-        var profile = (backups?.Role ?? watch?.Role) is { } role ? (Input<string>)role.Profile.Name
+        var shared = plan.Settings.Standby is { } standby ? new SharedBackups(plan, standby.Place, Below()) : null;
+        var backupRole = backups?.Role ?? shared?.Role;
+        var bucket = backups?.Address ?? shared?.Address;
+        var watch = plan.Settings.Watch is not null || survey.WasWatched ? new ClusterWatch(plan, backupRole, Below()) : null;
+        var profile = (backupRole ?? watch?.Role) is { } role ? (Input<string>)role.Profile.Name
             : plan.Settings.Existing.InstanceProfile.OrNothing();
 
         var newNodes = mayHaveMissed ? [] : survey.NewNodes;
@@ -54,14 +59,14 @@ internal sealed class Cluster
         List<Installation> installations =
         [
             .. machines.Select(machine =>
-                new Installation(machine, plan, Release.Of(plan, machine.Node, agent.Version), archive, tool, backups?.Address, Below())),
+                new Installation(machine, plan, Release.Of(plan, machine.Node, agent.Version), archive, tool, bucket, Below())),
         ];
         var member = Member(census, machines);
         var ringKey = new RingKey("ring-key", plan, installations[0].NewRingKey(), login, machines, member, Below());
         installations.ForEach(installation => installation.PutRingKey(ringKey.Now));
         var backupKey = plan.Settings.Backup is null
             ? null
-            : new BackupKey("backup-key", plan, installations[0].NewBackupKey(), login, machines, member, Below());
+            : new BackupKey("backup-key", plan, installations[0].FirstBackupKey(), login, machines, member, Below());
         if (backupKey is not null)
         {
             installations.ForEach(installation => installation.PutBackupKey(backupKey.Now));
@@ -102,7 +107,7 @@ internal sealed class Cluster
         SubnetIds = Output.All(plan.Subnets.Select(subnet => network.SubnetIn(subnet.Zone)));
         RouteTableId = network.RouteTableId ?? Output.Create("");
         SecurityGroupId = firewall.CustomGroupId;
-        RoleName = (backups?.Role ?? watch?.Role)?.RoleName ?? Output.Create("");
+        RoleName = (backupRole ?? watch?.Role)?.RoleName ?? Output.Create("");
         SshCommands = NodeIps.Apply(ips => ips.Select(ip => Commands.Ssh(plan.Settings, ip)).ToImmutableArray());
         WriterEndpoint = balancer?.WriterEndpoint ?? Output.Create("");
         ReaderEndpoint = balancer?.ReaderEndpoint ?? Output.Create("");
@@ -116,6 +121,7 @@ internal sealed class Cluster
         BackupBucket = backups?.Address ?? Output.Create(plan.Settings.Backup?.To ?? "");
         SshPrivateKey = login.PrivateKey;
         MonthlyCost = Output.Create(Plan.MonthlyCost.Of(plan));
+        MonthlyUsd = Output.Create(Plan.MonthlyCost.Usd(plan));
     }
 
     public Output<string> LeaderIp { get; }
@@ -163,6 +169,8 @@ internal sealed class Cluster
     public Output<string> SshPrivateKey { get; }
 
     public Output<string> MonthlyCost { get; }
+
+    public Output<int> MonthlyUsd { get; }
 
     private static CensusNode NoNode { get; } = new("", "", "");
 

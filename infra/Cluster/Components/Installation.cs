@@ -75,6 +75,10 @@ public sealed class Installation : ComponentResource
     /// </summary>
     public Output<string> NewBackupKey() => Machine.Secret("backup-key", Steps.NewBackupKey(Release.Version), null, this, [Staged]);
 
+    /// <summary>The primary's key on a standby, and otherwise a new one. Both resolve when the machine is ready.</summary>
+    internal Output<string> FirstBackupKey() =>
+        _plan.Settings.Standby is { } standby ? Output.CreateSecret(Staged.Urn.Apply(_ => standby.Key)) : NewBackupKey();
+
     /// <summary>No step depends on this one: the agent picks up the names at any time.</summary>
     public void PutClientNames(Output<IEnumerable<string>> names) => _ = Machine.Step(
         "client-names", names.Apply(all => Steps.ClientNames(_plan, Machine.Node, all)), this, [Staged]);

@@ -1,5 +1,6 @@
 using MySqlHa.Infra.Plan;
 using Pulumi;
+using Pulumi.Utilities;
 using Aws = Pulumi.Aws;
 using Local = Pulumi.Command.Local;
 
@@ -23,10 +24,11 @@ internal sealed class OwnBackups : ComponentResource
     {
         (_plan, _name) = (plan, name);
         // Unique per bucket, because a retained bucket keeps its name.
-        var id = Change.Of(plan.Resource(name), this).Id;
+        var id = RecordRegion().Id;
         _bucket = new Aws.S3.Bucket(plan.Resource($"{name}-bucket"), new Aws.S3.BucketArgs
         {
             BucketName = id.Apply(text => $"mysql-{plan.Settings.Group}-backups-{Release.Hash(text)}"),
+            Region = Region,
             Tags = Tags.Of(plan, name),
         }, Retained(unchanged: "bucket"));
         Resource[] before = [.. Secured(), .. plan.Settings.Existing.InstanceProfile is null ? Rights() : []];
@@ -50,6 +52,9 @@ internal sealed class OwnBackups : ComponentResource
     /// <summary>The role of the machines; null: they use an existing one.</summary>
     public MachineRole? Role { get; private set; }
 
+    /// <summary>Null: the provider's.</summary>
+    private Input<string>? Region => _plan.Settings.OtherBackupRegion.OrNothing();
+
     /// <summary>Stores the key in Secrets Manager, because the stack's state is deleted with the stack.</summary>
     /// <param name="key">Secret.</param>
     public void StoreKey(Output<string> key)
@@ -57,16 +62,45 @@ internal sealed class OwnBackups : ComponentResource
         var secret = new Aws.SecretsManager.Secret(_plan.Resource($"{_name}-key"), new Aws.SecretsManager.SecretArgs
         {
             Name = _bucket.Id.Apply(SecretOf),
+            Region = Region,
             Description = "Opens the backups of a MySQL cluster. Without it they are lost.",
             Tags = Tags.Of(_plan, _name),
         }, Retained(unchanged: "name"));
         _ = new Aws.SecretsManager.SecretVersion(
             _plan.Resource($"{_name}-key-text"),
-            new Aws.SecretsManager.SecretVersionArgs { SecretId = secret.Id, SecretString = key },
+            new Aws.SecretsManager.SecretVersionArgs { SecretId = secret.Id, SecretString = key, Region = Region },
             Retained());
     }
 
     private static string SecretOf(string bucket) => $"mysqlha/{bucket}";
+
+    /// <summary>
+    /// Keeps the bucket's region in the state for as long as the bucket is there, and refuses another one, for which the provider would
+    /// replace the bucket. A note without a text stands for the machines' region.
+    /// </summary>
+    private Local.Command RecordRegion()
+    {
+        var args = new Local.CommandArgs
+        {
+            Stdin = Region,
+            Triggers = Array.Empty<object>(),
+            Logging = Local.Logging.None,
+            AddPreviousOutputInEnv = false,
+        };
+        var note = new Local.Command(
+            _plan.Resource($"{_name}-change"), args, new CustomResourceOptions { Parent = this, IgnoreChanges = { "stdin" } });
+        var exists = Blocking.Await(() => OutputUtilities.GetIsKnownAsync(note.Id));
+        var recorded = Blocking.Await(() => OutputUtilities.GetValueAsync(note.Stdin));
+        var first = string.IsNullOrEmpty(recorded) ? _plan.Settings.Region : recorded;
+        var wanted = _plan.Settings.OtherBackupRegion ?? _plan.Settings.Region;
+        if (exists && first != wanted)
+        {
+            throw new RunException($"backupRegion '{wanted}': this stack's bucket is in {first}, and cannot move: use {first}; "
+                + "for a new bucket, run `pulumi up` with backup.to none, which keeps the old one, and then with backup.to new");
+        }
+
+        return note;
+    }
 
     /// <param name="after">S3 refuses two changes of one bucket at a time.</param>
     private CustomResourceOptions Retained(Resource? after = null, string? unchanged = null) => new()
@@ -83,6 +117,7 @@ internal sealed class OwnBackups : ComponentResource
         var versions = new Aws.S3.BucketVersioning(Name("versions"), new Aws.S3.BucketVersioningArgs
         {
             Bucket = _bucket.Id,
+            Region = Region,
             VersioningConfiguration = new Aws.S3.Inputs.BucketVersioningVersioningConfigurationArgs { Status = "Enabled" },
         }, Retained());
         yield return versions;
@@ -91,6 +126,7 @@ internal sealed class OwnBackups : ComponentResource
             new Aws.S3.BucketServerSideEncryptionConfigurationArgs
             {
                 Bucket = _bucket.Id,
+                Region = Region,
                 Rules =
                 {
                     new Aws.S3.Inputs.BucketServerSideEncryptionConfigurationRuleArgs
@@ -106,6 +142,7 @@ internal sealed class OwnBackups : ComponentResource
         var closed = new Aws.S3.BucketPublicAccessBlock(Name("closed"), new Aws.S3.BucketPublicAccessBlockArgs
         {
             Bucket = _bucket.Id,
+            Region = Region,
             BlockPublicAcls = true,
             BlockPublicPolicy = true,
             IgnorePublicAcls = true,
@@ -115,11 +152,13 @@ internal sealed class OwnBackups : ComponentResource
         yield return new Aws.S3.BucketPolicy(Name("policy"), new Aws.S3.BucketPolicyArgs
         {
             Bucket = _bucket.Id,
+            Region = Region,
             Policy = _bucket.Arn.Apply(arn => BackupRights.OfBucket(arn, _plan.Settings.Existing.InstanceRole)),
         }, Retained(after: closed));
         yield return new Aws.S3.BucketLifecycleConfiguration(Name("cleaning"), new Aws.S3.BucketLifecycleConfigurationArgs
         {
             Bucket = _bucket.Id,
+            Region = Region,
             Rules =
             {
                 new Aws.S3.Inputs.BucketLifecycleConfigurationRuleArgs

@@ -45,6 +45,11 @@ public static class AgentYaml
             Line(backup.Line);
         }
 
+        if (settings.Standby is { } standby)
+        {
+            Line($"standby-of: {Quoted(standby.Cluster)}");
+        }
+
         if (settings.MaintenanceWindow is { } window)
         {
             Line($"maintenance-window: {window}");

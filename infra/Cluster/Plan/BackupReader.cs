@@ -10,6 +10,8 @@ namespace MySqlHa.Infra.Plan;
 /// </summary>
 internal static partial class BackupReader
 {
+    public const string RegionKey = "backupRegion";
+
     private const string Key = "backup";
     private const string New = "new";
     private const string None = "none";
@@ -28,20 +30,32 @@ internal static partial class BackupReader
     /// <summary>Adds the backup configuration to the settings.</summary>
     public static Settings Read(ValueReader read, Settings settings)
     {
-        var own = Of(settings.Region, new Dictionary<string, string>(), null, null);
-        if (!read.Has(Key) || read.Mapping(Key, Allowed) is not { } map || !map.EnumerateObject().Any())
+        var map = read.Has(Key) ? read.Mapping(Key, Allowed) : null;
+        var values = map is { } given ? ValuesOf(read, given) : new SortedDictionary<string, string>(StringComparer.Ordinal);
+        if (values.Count == 0 && !read.Has(RegionKey) && settings.Standby is null)
         {
-            return settings with { BackupByDefault = own };
+            return settings with { BackupByDefault = Of(settings.Region, values, null, null) };
         }
 
-        var values = ValuesOf(read, map);
         var scratch = ScratchOf(read, values);
+        var bucketKeys = OfBucket.Where(values.ContainsKey).ToList();
+        AddRegion(read, values);
+        if (settings.Standby is { } standby)
+        {
+            if (values.GetValueOrDefault("to", standby.Place) != standby.Place)
+            {
+                read.Refuse($"{Key}.to", "differs from standbyOf", "a standby keeps its backups beside the primary's: remove backup.to");
+            }
+
+            return settings with { Backup = Of(settings.Region, values, standby.Place, scratch) };
+        }
+
         switch (values.GetValueOrDefault("to", New))
         {
             case None:
                 return settings;
             case New:
-                foreach (var key in OfBucket.Where(values.ContainsKey))
+                foreach (var key in bucketKeys)
                 {
                     read.Refuse($"{Key}.{key}", "needs an existing bucket", "set backup.to to that bucket's address, or remove this key");
                 }
@@ -51,6 +65,21 @@ internal static partial class BackupReader
                 Check(read, to, values, settings.Existing.InstanceProfile);
                 return settings with { Backup = Of(settings.Region, values, to, scratch) };
         }
+    }
+
+    private static void AddRegion(ValueReader read, SortedDictionary<string, string> values)
+    {
+        if (read.Optional(RegionKey, SettingsReader.RegionPattern(), "a region like eu-west-1") is not { } region)
+        {
+            return;
+        }
+
+        if (values.GetValueOrDefault("region", region) != region)
+        {
+            read.Refuse(RegionKey, $"'{region}'", "backup.region names another region: remove one of them");
+        }
+
+        values["region"] = region;
     }
 
     private static int? ScratchOf(ValueReader read, SortedDictionary<string, string> values)

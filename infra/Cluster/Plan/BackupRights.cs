@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>IAM's policies for the stack's own bucket.</summary>
+/// <summary>IAM's policies for the bucket of the backups.</summary>
 public static class BackupRights
 {
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -55,7 +55,25 @@ public static class BackupRights
         return Policy([guard, .. use]);
     }
 
-    private static JsonObject[] Use(string bucket) =>
+    /// <summary>The permissions of a standby's machines on the place that they share with the primary.</summary>
+    /// <param name="place">Like s3://my-backups/mysql.</param>
+    internal static string OfStandby(string place, string region)
+    {
+        var partition = region.Split('-') switch
+        {
+            ["cn", ..] => "aws-cn",
+            ["us", "gov", ..] => "aws-us-gov",
+            _ => "aws",
+        };
+        var folder = $"arn:{partition}:s3:::{place["s3://".Length..].TrimEnd('/')}";
+        return Policy(Use(folder.Split('/')[0], folder));
+    }
+
+    /// <summary>
+    /// The right to list has no condition on the prefix. Agents ask for objects that do not exist yet, and S3 answers that with 404 only
+    /// if the caller may list the bucket.
+    /// </summary>
+    private static JsonObject[] Use(string bucket, string? folder = null) =>
     [
         new()
         {
@@ -69,7 +87,7 @@ public static class BackupRights
             ["Sid"] = "Use",
             ["Effect"] = "Allow",
             ["Action"] = new JsonArray("s3:GetObject", "s3:PutObject", "s3:DeleteObject"),
-            ["Resource"] = $"{bucket}/*",
+            ["Resource"] = $"{folder ?? bucket}/*",
         },
     ];
 

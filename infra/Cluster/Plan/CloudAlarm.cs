@@ -41,6 +41,9 @@ internal sealed record CloudAlarm(string Name, string Metric, int Minutes, strin
         if (hasBackups)
         {
             yield return new("backups", "BackupProblem", 10, "The backups are behind, damaged or not proved");
+
+            // A primary's stack does not know whether it has a standby.
+            yield return new("standby", "StandbyProblem", 5, "A standby is behind or silent, or has replaced this cluster as the primary");
         }
 
         yield return new("sessions", "SessionProblem", 3, $"Port {Ports.Sessions} of a node does not answer");

@@ -42,6 +42,7 @@ public static class MadeVolumes
     private const string ArchitectureTag = "mysqlha:architecture";
     private const string ClientUserTag = "mysqlha:client-user";
     private const string KeyTag = "mysqlha:key";
+    private const string StandbyTag = "mysqlha:founded-as-standby";
     private const string RootTag = "mysqlha:root-gb";
 
     /// <summary>The version of the defaults that a stack was created with. Stacks without this tag have no backups by default.</summary>
@@ -74,6 +75,11 @@ public static class MadeVolumes
         if (plan.Settings.Watch is not null)
         {
             tags[WatchTag] = "yes";
+        }
+
+        if (plan.Settings.Standby is not null)
+        {
+            tags[StandbyTag] = "yes";
         }
 
         if (plan.Settings.HasNewDefaults)
@@ -121,6 +127,7 @@ public static class MadeVolumes
                 data, ArchitectureTag, settings.Architecture.Name, "architecture",
                 "its machines cannot be changed one by one to another architecture"),
             .. CheckUnchanged(data, ClientUserTag, settings.ClientUser, "clientUser", "that account is created once, with the cluster"),
+            .. CheckStandby(settings, data),
             .. CheckZones(settings, planned),
             .. CheckSizes(settings, planned),
             .. CheckSingleNode(settings, [.. data.Except(planned)]),
@@ -141,6 +148,21 @@ public static class MadeVolumes
         { VpcId: { } vpc } => ("network", $"{settings.Network} in {vpc}"),
         _ => ("network", settings.Network.ToString()),
     };
+
+    private static IEnumerable<string> CheckStandby(Settings settings, IReadOnlyList<MadeVolume> data)
+    {
+        var wasFoundedAsStandby = data.Any(volume => volume.Tags.ContainsKey(StandbyTag));
+        if (wasFoundedAsStandby && settings.Standby is null)
+        {
+            yield return "standbyOf is missing: this cluster was founded as a standby, and that bucket says which cluster may write, "
+                + "also after a promotion: set standbyOf and standbyKey again";
+        }
+        else if (data.Count > 0 && !wasFoundedAsStandby && settings.Standby is not null)
+        {
+            yield return "standbyOf: only a new stack can be founded as a standby: remove the key, and create another stack; "
+                + "on a former primary, run `mysqlha standby rejoin`";
+        }
+    }
 
     private static IEnumerable<string> CheckKmsKey(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
         .Where(volume => settings.Existing.KmsKeyId is { } key ? volume.Key.Length > 0 && volume.Key != key

@@ -24,13 +24,22 @@ internal static class MonthlyCost
     private const double Metric = 0.3, Alarm = 0.1, Report = 0.00001;
 
     /// <summary>Each machine has one more.</summary>
-    private const int MetricsOfCluster = 11;
+    private const int MetricsOfCluster = 12;
 
     /// <summary>A secret for a month, with one request a minute.</summary>
     private const double Secret = 0.4 + (Hours * 60 * 0.000005);
 
-    /// <summary>Writes every 0.7 s with the agents' checks, and 9 base copies with 14 old versions at 0.023 USD a GiB.</summary>
+    /// <summary>
+    /// Writes every 0.7 s, the agents' checks with a read of the turn every 5 s, and 9 base copies with 14 old versions at 0.023 USD a GiB.
+    /// </summary>
     private const string Bucket = "; backups in S3 add up to 25 USD for requests and, by default, 0.53 USD for each compressed GiB of data";
+
+    /// <summary>At 0.02 USD a GiB, the daily base copy and the log cross twice: to the bucket, and back for the proof.</summary>
+    private const string Transfer =
+        "; the transfer between regions adds about 1.20 USD for each compressed GiB of data and 0.04 USD for each GiB of log";
+
+    /// <summary>One request to S3. A list costs as much as a write.</summary>
+    private const double Read = 0.0000004, Write = 0.000005;
 
     /// <summary>A 'large' of each family, with Linux, on demand. Other sizes cost in proportion.</summary>
     private static readonly Dictionary<string, double> Large = new()
@@ -45,25 +54,7 @@ internal static class MonthlyCost
     public static string Of(ClusterPlan plan)
     {
         var (settings, nodes) = (plan.Settings, plan.Nodes.Count);
-        // A balancer that the internet reaches has an address in each zone.
-        var addresses = (settings.PublicAddresses ? nodes : 0) + (settings.LoadBalancer == "internet-facing" ? settings.Zones.Count : 0);
-        var machine = InstanceTypeName.SizeIn(settings.InstanceType, out var family) is { } size && Large.TryGetValue(family, out var large)
-            ? size * large * Hours
-            : (double?)null;
-        List<(string What, double Price)> parts =
-        [
-            ($"{nodes} x {settings.InstanceType}", nodes * (machine ?? 0)),
-            ("disks", nodes * (settings.RootGb + settings.DataGb) * Gigabyte),
-            ("scratch disks for backups", nodes * (settings.Backup?.ScratchGb ?? 0) * Gigabyte),
-            ("alarms", settings.Watch?.AlarmsTo is null ? 0 : Alarms(plan)),
-            ("login secret", settings.Watch is { KeepsLogin: true } ? Secret : 0),
-            ("public addresses", addresses * Address * Hours),
-        ];
-        if (settings.HasLoadBalancer)
-        {
-            parts.Add(("load balancer", Balancer * Hours));
-        }
-
+        var parts = Parts(plan);
         var items = parts.Where(part => part.Price > 0).Select(part => $"{part.What} {Round(part.Price)}");
         var sum = $"about {Round(parts.Sum(part => part.Price))} USD ({string.Join(", ", items)})";
         if (settings.Watch?.MaxGb - settings.DataGb is > 0 and var more)
@@ -72,10 +63,59 @@ internal static class MonthlyCost
             sum += $", up to {Round(nodes * (more + moreScratch) * Gigabyte)} more at dataGbMax";
         }
 
-        var unknown = machine is null ? $" and {nodes} x {settings.InstanceType}, whose price is not known here" : "";
+        var unknown = Machine(settings) is null ? $" and {nodes} x {settings.InstanceType}, whose price is not known here" : "";
         var elsewhere = settings.Region == Region ? "" : $", which are not those of {settings.Region}";
+        var crossesRegions = settings.OtherBackupRegion is not null && !settings.Backup!.Service.ContainsKey("endpoint");
         return $"{sum}{unknown}; at list prices of {Region} in {Day}{elsewhere}; "
-            + $"without data transfer, also between zones, snapshots and taxes{(settings.Backup is null ? "" : Bucket)}";
+            + $"without data transfer, also between zones, snapshots and taxes{(settings.Backup is null ? "" : Bucket)}"
+            + (crossesRegions ? Transfer : "");
+    }
+
+    /// <summary>The sum with which <see cref="Of"/> begins.</summary>
+    public static int Usd(ClusterPlan plan) => (int)Math.Round(Parts(plan).Sum(part => part.Price));
+
+    private static List<(string What, double Price)> Parts(ClusterPlan plan)
+    {
+        var settings = plan.Settings;
+        var nodes = plan.Nodes.Count;
+        // A balancer that the internet reaches has an address in each zone.
+        var addresses = (settings.PublicAddresses ? nodes : 0) + (settings.LoadBalancer == "internet-facing" ? settings.Zones.Count : 0);
+        List<(string What, double Price)> parts =
+        [
+            ($"{nodes} x {settings.InstanceType}", nodes * (Machine(settings) ?? 0)),
+            ("disks", nodes * (settings.RootGb + settings.DataGb) * Gigabyte),
+            ("scratch disks for backups", nodes * (settings.Backup?.ScratchGb ?? 0) * Gigabyte),
+            ("alarms", settings.Watch?.AlarmsTo is null ? 0 : Alarms(plan)),
+            ("login secret", settings.Watch is { KeepsLogin: true } ? Secret : 0),
+            ("public addresses", addresses * Address * Hours),
+            ("requests to follow the primary", settings.Standby is null ? 0 : Following(nodes)),
+        ];
+        if (settings.HasLoadBalancer)
+        {
+            parts.Add(("load balancer", Balancer * Hours));
+        }
+
+        return parts;
+    }
+
+    /// <summary>Null: the price is not known.</summary>
+    private static double? Machine(Settings settings) =>
+        InstanceTypeName.SizeIn(settings.InstanceType, out var family) is { } size && Large.TryGetValue(family, out var large)
+            ? size * large * Hours
+            : null;
+
+    /// <summary>The requests that a standby causes on both sides, with a busy primary of three nodes. The rates are per second.</summary>
+    private static double Following(int nodes)
+    {
+        const double LogReads = (1 / 0.2) + (1 / 0.7);
+        const double LogLists = 1 / 10.0;
+        const double Notes = 1 / 5.0;
+        static double TurnReads(int members) => 2 + ((members - 1) * 0.5);
+
+        // Each exchange of notes takes three lists, a write and a read.
+        var reads = LogReads + TurnReads(nodes) + TurnReads(3) + Notes;
+        var writes = LogLists + (4 * Notes);
+        return ((reads * Read) + (writes * Write)) * Hours * 3600;
     }
 
     private static double Alarms(ClusterPlan plan) =>

@@ -130,6 +130,12 @@ public sealed record Settings
     /// <summary>The backups to restore into a new cluster; null: start empty.</summary>
     public Restore? Restore { get; init; }
 
+    /// <summary>What the cluster was founded to follow, also after its promotion; null: it was founded as a primary.</summary>
+    internal StandbySource? Standby { get; init; }
+
+    /// <summary>The region of the backups; null: it is that of the machines.</summary>
+    internal string? OtherBackupRegion => Backup?.Service.GetValueOrDefault("region") is { } region && region != Region ? region : null;
+
     /// <summary>The server that an empty cluster copies and follows; null: none.</summary>
     internal Link? Link { get; init; }
 

@@ -13,7 +13,7 @@ public static partial class SettingsReader
         "clientsFrom", "loadBalancer", "sshPublicKey", "sshPrivateKey", "timing", "durability", "mysqlSettings", "agent", "tags", "backup",
         "withoutToken", "maintenanceWindow", "preserveClientIp", "oneFlush",
         "clientUser", "mysqlVersion", "ubuntu", "image", "loginUser", "protectData", "agentArchive", "waitSeconds", .. ExistingReader.Keys,
-        .. Restore.Keys, .. Link.Keys, "dataGbMax", "alarmsTo", "loginSecret",
+        .. Restore.Keys, .. Link.Keys, "dataGbMax", "alarmsTo", "loginSecret", BackupReader.RegionKey, .. StandbySource.Keys,
     ];
 
     /// <summary>Stands in a preview for a value that is not known yet.</summary>
@@ -134,6 +134,7 @@ public static partial class SettingsReader
             ProtectData = read.Switch("protectData", IsProduction(stackName)),
             AgentArchive = read.Optional("agentArchive", ArchivePattern(), "the path of a .deb or .tar.gz"),
             WaitSeconds = read.Number("waitSeconds", 30, 3600, 300),
+            Standby = StandbySource.Read(read),
         };
         settings = ExistingReader.Read(read, MachineSize.WithBufferPool(settings));
         settings = BackupReader.Read(read, settings) with { GroupsFrom = GroupsFrom(read) };
@@ -259,7 +260,7 @@ public static partial class SettingsReader
     }
 
     [GeneratedRegex(@"\A[a-z]{2}(-[a-z]+)+-\d\z")]
-    private static partial Regex RegionPattern();
+    internal static partial Regex RegionPattern();
 
     [GeneratedRegex(@"\A[A-Za-z][A-Za-z0-9._-]{0,39}\z")]
     private static partial Regex ComponentPattern();

@@ -158,7 +158,11 @@ public static class Steps
         Shell.Step(["mysql", "newer"], [.. Common(plan, plan.Nodes[0]), .. Mysql(plan), ("IMAGE", image)]);
 
     /// <summary>Prints the password of the account for people and applications.</summary>
-    public static string ReadPassword(ClusterPlan plan) => Shell.Step("password", [.. Common(plan, plan.Nodes[0]), ("DATA", Paths.Data)]);
+    public static string ReadPassword(ClusterPlan plan)
+    {
+        (string Name, string Value)[] standby = plan.Settings.Standby is null ? [] : [("STANDBY", "yes")];
+        return Shell.Step("password", [.. Common(plan, plan.Nodes[0]), ("DATA", Paths.Data), .. standby]);
+    }
 
     private static string Rollout(ClusterPlan plan, PlannedNode node, Release release, string round) => Shell.Step(
         ["mysql", "programs", "rollout"],

@@ -7,7 +7,8 @@ internal static class LeftProfiles
 {
     public static async Task CheckAsync(Settings settings, Found found, Questions questions)
     {
-        if (found.Volumes.Count == 0 || settings is not { Existing.InstanceProfile: null, Watch: null, Backup: null or { IsOwn: false } })
+        var hasProfile = settings is not { Existing.InstanceProfile: null, Watch: null, Standby: null, Backup: null or { IsOwn: false } };
+        if (found.Volumes.Count == 0 || hasProfile)
         {
             return;
         }

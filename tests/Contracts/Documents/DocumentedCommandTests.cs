@@ -117,12 +117,13 @@ public sealed partial class DocumentedCommandTests
         {
             // Some keys require one of these to be set too.
             var link = new Dictionary<string, string> { ["linkFrom"] = "admin@shop", ["linkPassword"] = "a", [key] = value };
+            var isOfStandby = key.StartsWith("standby", StringComparison.Ordinal);
             var values = key.StartsWith("link", StringComparison.Ordinal) ? link : new Dictionary<string, string>
             {
                 ["clientsFrom"] = "[\"10.0.0.0/8\"]",
                 ["instanceProfile"] = "mysql-backups",
-                ["restoreFrom"] = "s3://my-backups",
-                ["restoreKey"] = "MYSQLHA-BACKUP-KEY-1 5f0c1e0d2b7a9c44 c2VjcmV0",
+                [isOfStandby ? "standbyOf" : "restoreFrom"] = "s3://my-backups",
+                [isOfStandby ? "standbyKey" : "restoreKey"] = "MYSQLHA-BACKUP-KEY-1 5f0c1e0d2b7a9c44 c2VjcmV0",
                 [key] = value,
             };
             _ = SettingsReader.Read("dev", "eu-central-1", values);

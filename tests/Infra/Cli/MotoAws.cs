@@ -34,6 +34,9 @@ internal sealed partial class MotoAws : IAsyncDisposable
     /// <summary>Like "ec2:DescribeVolumes"; for S3 the method and the first parameter.</summary>
     public ConcurrentQueue<string> Calls { get; } = new();
 
+    /// <summary>The region and the action of each call.</summary>
+    public ConcurrentQueue<(string? Region, string Action)> RegionalCalls { get; } = new();
+
     public static async Task<MotoAws> StartAsync(string program)
     {
         using var free = new TcpListener(IPAddress.Loopback, 0);
@@ -48,6 +51,23 @@ internal sealed partial class MotoAws : IAsyncDisposable
         }
 
         return aws;
+    }
+
+    /// <summary>Asks moto itself. It takes service and region from the signature, which it does not verify.</summary>
+    /// <param name="target">The action of a service that speaks JSON.</param>
+    public async Task<string> ReadAsync(string region, string service, string path, string? target = null)
+    {
+        using var request = new HttpRequestMessage(target is null ? HttpMethod.Get : HttpMethod.Post, path);
+        _ = request.Headers.TryAddWithoutValidation(
+            "Authorization", $"AWS4-HMAC-SHA256 Credential=a/20260101/{region}/{service}/aws4_request, SignedHeaders=host, Signature=0");
+        if (target is not null)
+        {
+            request.Headers.Add("X-Amz-Target", target);
+            request.Content = new StringContent("{}", Encoding.UTF8, "application/x-amz-json-1.1");
+        }
+
+        using var answer = await _client.SendAsync(request);
+        return await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -68,6 +88,7 @@ internal sealed partial class MotoAws : IAsyncDisposable
             ?? ((string?)request.Headers["X-Amz-Target"])?.Split('.')[^1]
             ?? (service == "s3" ? $"{request.Method} {request.Query.Keys.FirstOrDefault()}" : path.Split('/')[^1]);
         Calls.Enqueue($"{(service == "monitoring" ? "cloudwatch" : service)}:{action}");
+        RegionalCalls.Enqueue(($"{request.Headers.Authorization}".Split('/').ElementAtOrDefault(2), action));
         if (request.Headers.TryGetValue("smithy-protocol", out var protocol))
         {
             context.Response.Headers["smithy-protocol"] = protocol;
@@ -85,7 +106,9 @@ internal sealed partial class MotoAws : IAsyncDisposable
         await (own is null ? ForwardAsync(context, body.ToArray()) : context.Response.WriteAsync(own));
     }
 
-    [GeneratedRegex("/dev (no-leader|no-failover|defect|backups|disk|member|sessions|link|reboot-stopped|machine|silent(-node[1-9])?)")]
+    [GeneratedRegex(
+        "/(dev|[a-z]+/orders) "
+        + "(no-leader|no-failover|defect|backups|standby|disk|member|sessions|link|reboot-stopped|machine|silent(-node[1-9])?)")]
     private static partial Regex AlarmName();
 
     /// <summary>moto does not speak CBOR, in which the provider sends alarms. Each is described as it was put.</summary>

@@ -17,7 +17,7 @@ internal sealed class RealAwsProvider : IDisposable
     private readonly Schemas _schemas;
 
     /// <param name="aws">The endpoint of all services, and the proxy for any other address.</param>
-    public RealAwsProvider(string program, string aws)
+    public RealAwsProvider(string program, string aws, string region)
     {
         var start = new ProcessStartInfo("/bin/sh", ["-c", "exec \"$0\" 2>/dev/null", program]) { RedirectStandardOutput = true };
         start.Environment.Clear();
@@ -41,8 +41,8 @@ internal sealed class RealAwsProvider : IDisposable
             },
         });
         _schemas = Client.GetSchema(new None());
-        var settings =
-            JsonNode.Parse("""{"region": "eu-central-1", "accessKey": "a", "secretKey": "b", "s3UsePathStyle": true, "maxRetries": 2}""");
+        var settings = JsonNode.Parse("""{"accessKey": "a", "secretKey": "b", "s3UsePathStyle": true, "maxRetries": 2}""")!;
+        settings["region"] = region;
         Require(Client.Configure(new Named { Name = "1.9.0", Value = TerraformValues.Pack(settings, _schemas.Provider) }).Remarks);
     }
 

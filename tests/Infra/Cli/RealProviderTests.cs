@@ -68,11 +68,11 @@ public sealed class RealProviderTests
         _ = await pulumi.RunAsync("destroy --yes");
     }
 
-    internal static RealAwsProvider Provider(MotoAws aws)
+    internal static RealAwsProvider Provider(MotoAws aws, string region = Good.Region)
     {
         _ = ThreadPool.SetMinThreads(64, 64); // look-ups block their threads
         var program = Directory.GetFiles(Path.GetFullPath("../../plugins", Moto), "terraform-provider-aws*", SearchOption.AllDirectories);
-        return new RealAwsProvider(program.Single(), aws.Address);
+        return new RealAwsProvider(program.Single(), aws.Address, region);
     }
 
     private static void TwoClusters()

@@ -35,6 +35,8 @@ public class Unbooted : DispatchProxy
         _ = commands.Setup(c => c.MustReplace("triggers", It.IsAny<ResourceState>(), It.IsAny<JsonObject>())).Returns(true);
         _ = commands.Setup(c => c.CreateAsync(It.IsAny<string>(), It.IsAny<JsonObject>(), It.IsAny<StateFile>(), default))
             .ReturnsAsync(() => ($"{Guid.NewGuid()}", Printed()));
+        _ = commands.Setup(c => c.CreateAsync(It.IsRegex("backup-key-now$"), It.IsAny<JsonObject>(), It.IsAny<StateFile>(), default))
+            .ReturnsAsync(() => ($"{Guid.NewGuid()}", new JsonObject { ["stdout"] = $"MYSQLHA-BACKUP-KEY-1 {Guid.NewGuid()}" }));
         _ = commands.Setup(c => c.UpdateAsync(It.IsAny<ResourceState>(), It.IsAny<JsonObject>(), default)).ReturnsAsync(Printed);
         _ = commands.Setup(c => c.Foreseen(It.IsAny<ResourceState>())).Returns(() => []);
         _ = commands.Setup(c => c.ReadAsync(It.IsAny<ResourceState>())).ReturnsAsync((ResourceState old) => old);

@@ -20,6 +20,9 @@ internal static class Rows
 
     private static readonly (string Key, string? Value)[] Link = [("linkFrom", "admin@shop.example.com"), ("linkPassword", "a")];
 
+    private static readonly (string Key, string? Value)[] Standby =
+        [("standbyOf", "s3://shop-backups/mysql"), ("standbyKey", "MYSQLHA-BACKUP-KEY-1 a a")];
+
     public static IReadOnlyList<Row> All { get; } =
     [
         One("group", "another", "shop"),
@@ -98,6 +101,10 @@ internal static class Rows
         One("maintenanceWindow", "a first one", "sun:03:00-sun:04:00"),
         One("withoutToken", "only the census", "census"),
         One("oneFlush", "on", "true"),
+        One("backupRegion", "another", "eu-north-1", ("backupRegion", "eu-west-1")),
+        Many("standbyOf", "none any more", [("standbyOf", null), ("standbyKey", null)], Standby),
+        One("standbyKey", "another", "MYSQLHA-BACKUP-KEY-1 b b", Standby),
+        One("standbyCluster", "named", "1a2b3c4d", Standby),
     ];
 
     private static Row One(string key, string title, string value, params (string Key, string? Value)[] before) =>

@@ -55,7 +55,7 @@ internal sealed class EngineClient(string monitor, string engine) : IDisposable
             wanted.InputDependencies[name] = new Urns { All = { await UrnsAsync(input.Resources) } };
         }
 
-        var made = await Monitor.RegisterResourceAsync(wanted);
+        var made = options.Id is { } id ? await ReadAsync(wanted, id) : await Monitor.RegisterResourceAsync(wanted);
         var outputs = (made.Outputs?.Fields ?? []).ToDictionary(p => p.Key, p => WireValues.Read(p.Value));
         (outputs["urn"], outputs["id"]) = (OutputData.Plain(made.Urn), OutputData.Plain(made.Id) with { Known = made.Id.Length > 0 });
         return outputs;
@@ -68,6 +68,22 @@ internal sealed class EngineClient(string monitor, string engine) : IDisposable
     {
         _monitor.Dispose();
         _engine.Dispose();
+    }
+
+    /// <summary>A resource with a given id exists already, and is only read.</summary>
+    private async Task<Registered> ReadAsync(Wanted wanted, Input<string> id)
+    {
+        var sought = new Sought
+        {
+            Id = await TextAsync(id.ToOutput()),
+            Type = wanted.Type,
+            Name = wanted.Name,
+            Parent = wanted.Parent,
+            Inputs = wanted.Inputs,
+            AcceptSecrets = true,
+        };
+        var found = await Monitor.ReadResourceAsync(sought);
+        return new Registered { Urn = found.Urn, Id = sought.Id, Outputs = found.Outputs };
     }
 
     private static GrpcChannel Open(string address) => GrpcChannel.ForAddress($"http://{address}");

@@ -24,4 +24,7 @@ public sealed class BucketLifecycleConfigurationArgs : ResourceArgs
         get => _rules ??= new();
         set => _rules = value;
     }
+
+    [Input("region")]
+    public Input<string>? Region { get; set; }
 }

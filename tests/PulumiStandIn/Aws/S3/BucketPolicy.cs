@@ -16,4 +16,7 @@ public sealed class BucketPolicyArgs : ResourceArgs
 
     [Input("policy", required: true)]
     public Input<string> Policy { get; set; } = null!;
+
+    [Input("region")]
+    public Input<string>? Region { get; set; }
 }

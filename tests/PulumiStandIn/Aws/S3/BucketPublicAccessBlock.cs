@@ -25,4 +25,7 @@ public sealed class BucketPublicAccessBlockArgs : ResourceArgs
 
     [Input("restrictPublicBuckets")]
     public Input<bool>? RestrictPublicBuckets { get; set; }
+
+    [Input("region")]
+    public Input<string>? Region { get; set; }
 }

@@ -25,4 +25,7 @@ public sealed class BucketServerSideEncryptionConfigurationArgs : ResourceArgs
         get => _rules ??= new();
         set => _rules = value;
     }
+
+    [Input("region")]
+    public Input<string>? Region { get; set; }
 }

@@ -16,4 +16,7 @@ public sealed class BucketVersioningArgs : ResourceArgs
 
     [Input("versioningConfiguration", required: true)]
     public Input<Inputs.BucketVersioningVersioningConfigurationArgs> VersioningConfiguration { get; set; } = null!;
+
+    [Input("region")]
+    public Input<string>? Region { get; set; }
 }

@@ -28,4 +28,7 @@ public sealed class SecretArgs : ResourceArgs
         get => _tags ??= new();
         set => _tags = value;
     }
+
+    [Input("region")]
+    public Input<string>? Region { get; set; }
 }

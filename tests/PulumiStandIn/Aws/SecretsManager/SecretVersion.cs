@@ -16,4 +16,7 @@ public sealed class SecretVersionArgs : ResourceArgs
 
     [Input("secretString")]
     public Input<string>? SecretString { get; set; }
+
+    [Input("region")]
+    public Input<string>? Region { get; set; }
 }
