@@ -11,7 +11,7 @@ internal static class HookEvents
     /// <summary>Null: only the hook <c>event</c> runs.</summary>
     public static string? HookOf(ClusterEvent happened, ClusterView view) => happened.Code switch
     {
-        "promoted" when view.Standby is not { ReadOnly: true } => "became-leader",
+        "promoted" => "became-leader",
         "follows" => "became-follower",
         "fence" => "fenced",
         "epoch-established" when Before(view, happened.Epoch) is { } before && before.Leader != happened.Node => "failed-over",

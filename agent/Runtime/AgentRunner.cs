@@ -128,8 +128,8 @@ public static class AgentRunner
             effects.RequireFit(binary!.Version);
         }
 
-        var standbyOf = options is { StandbyOf: { } primary, Backup: { } backup } && local.ClusterId.Length == 0
-            ? await PrimarySearch.RootAsync(backup, primary, binary!.Version.ToString(), stopping)
+        var standbyOf = options is { StandbyOf: { } primary, Backup: { } backup } && local.ClusterId.Length == 0 && binary is not null
+            ? await PrimarySearch.RootAsync(backup, primary, binary.Version.ToString(), stopping)
             : options.StandbyOf;
         var server = binary?.VersionText ?? $"pid {pid}, taken over";
         var restored = new CoreRestored(log.Kept, local, state, lease.Read(BootClock.Now + options.Timing.Rest), pid, announced.Index);

@@ -45,10 +45,11 @@ internal sealed class ArchiveChannel(
     /// <summary>The present feed will not get the server any further.</summary>
     private bool IsOver => _feed is null || !_applierRuns || _feed.IsCut || (_feed.HasEnded && _feed.IsAllApplied);
 
-    public async Task<StandbyResult> KeepAsync(TableReader session)
+    /// <param name="atOnce">There is no pause after a fault.</param>
+    public async Task<StandbyResult> KeepAsync(TableReader session, bool atOnce = false)
     {
         await ObserveAsync(session, node.ReaderPatience);
-        var mayStart = Result.Problem is null || _sinceStart.Elapsed > Retry;
+        var mayStart = atOnce || Result.Problem is null || _sinceStart.Elapsed > Retry;
         if (IsOver && _break is null && mayStart)
         {
             _ = await session.UseAsync(LinkChannel.RemoveAsync);
@@ -63,7 +64,7 @@ internal sealed class ArchiveChannel(
     /// <param name="stops">Nothing later is applied.</param>
     public async Task<StandbyResult> ApplyAllAsync(TableReader session, bool stops, TimeSpan timeout)
     {
-        _ = await KeepAsync(session);
+        _ = await KeepAsync(session, atOnce: true);
         _feed?.SeekEnd(stops);
         var waited = Stopwatch.StartNew();
         var before = Applied;

@@ -42,6 +42,7 @@ internal sealed class ArchiveFeed(ArchiveTail tail, LoopbackSource source, Apply
     private long _batchesSent;
     private long _batchesApplied;
     private long _heartbeatAt;
+    private bool _hasFailed;
 
     public ArchivePosition Applied { get; private set; } = start;
 
@@ -132,7 +133,7 @@ internal sealed class ArchiveFeed(ArchiveTail tail, LoopbackSource source, Apply
             return await SendAsync(next);
         }
 
-        if (hasRoom && request is not null)
+        if (hasRoom && !_hasFailed && request is not null)
         {
             request.Batches = _batchesSent;
             return !request.Stops;
@@ -147,11 +148,13 @@ internal sealed class ArchiveFeed(ArchiveTail tail, LoopbackSource source, Apply
         try
         {
             var next = await Task.Run(() => tail.NextAsync(thorough, cancellation), cancellation);
+            _hasFailed = false;
             Problem = tail.Damage is { } damage ? $"{damage}; check that the standby has all of the primary's backup keys" : null;
             return next;
         }
-        catch (Exception e) when (e is BackupStorageException or BackupKeyException or BackupConflictException)
+        catch (Exception e) when (e is BackupStorageException or BackupKeyException)
         {
+            _hasFailed = true;
             Problem = $"the primary's backups cannot be read: {e.Message}";
             return null;
         }

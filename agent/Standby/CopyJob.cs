@@ -98,6 +98,7 @@ internal sealed class CopyJob(IStandbyNode node, StagedData staged, Func<BackupV
         }
 
         _failed.Copy = newest;
+        staged.RequireExchangeable();
         Clear(staged);
         var position = await copy.RunAsync(this, cancellation);
         var view = node.View!;

@@ -116,7 +116,8 @@ internal sealed class LoopbackSource : IDisposable
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var now = DateTimeOffset.UtcNow;
-        return new CertificateRequest("CN=mysqlha standby", key, HashAlgorithmName.SHA256).CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        var request = new CertificateRequest("CN=mysqlha standby", key, HashAlgorithmName.SHA256);
+        return request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
     }
 
     private ValueTask BeginLogAsync()

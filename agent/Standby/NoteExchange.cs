@@ -18,7 +18,7 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
 
     private readonly ConcurrentDictionary<string, NoteBoard> _boards = [];
     private readonly ConcurrentDictionary<string, ClusterNote?> _notes = [];
-    private readonly Dictionary<string, DateTimeOffset> _expectedSince = [];
+    private Dictionary<string, DateTimeOffset> _expectedSince = [];
     private Task _running = Task.CompletedTask;
     private long _begun;
     private (SharedLogin Login, string Key)? _posted;
@@ -43,6 +43,7 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
     public StandbyProgress Watch(StandbyRecord record)
     {
         var standbys = record.Turn.Standbys;
+        _expectedSince = standbys.ToDictionary(id => id, id => _expectedSince.GetValueOrDefault(id, DateTimeOffset.UtcNow));
         if (!standbys.IsEmpty)
         {
             BeginIfDue(cancellation => Task.WhenAll(
@@ -52,10 +53,22 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
         return new StandbyProgress { Standbys = [.. standbys.Select(StatusOf)], Problem = Problem };
     }
 
+    /// <summary>Before a promotion, which may follow a rotation closely. It waits for a second at most.</summary>
+    public Task ExchangeLoginAsync(StandbyRecord record)
+    {
+        var primary = record.Turn.Primary;
+        var earlier = _running;
+        _running = Task.Run(async () =>
+        {
+            await earlier;
+            await RunAsync(cancellation => primary == Self ? ShareLoginAsync(record, cancellation) : ReadAsync(primary, cancellation));
+        });
+        return Task.WhenAny(_running, Task.Delay(TimeSpan.FromSeconds(1), leads));
+    }
+
     private StandbyStatus StatusOf(string standby)
     {
         var now = DateTimeOffset.UtcNow;
-        _ = _expectedSince.TryAdd(standby, now);
         var note = _notes.GetValueOrDefault(standby);
         var status = note?.Status ?? new StandbyStatus(standby);
         var heardAt = note?.Status is null ? _expectedSince[standby] : note.At;

@@ -15,10 +15,11 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
     private (long Generation, string Primary) _stepsFor;
 
     public Task<StandbyResult> ReadTurnAsync(string root, Turn? known, TimeSpan timeout) =>
-        TurnAsync(limit => TurnLog.NewestAsync(backups.VaultOf(root), known, limit), timeout);
+        TurnAsync(limit => NewestAsync(backups.VaultOf(root), known, limit), timeout);
 
     /// <param name="leads">Cancelled before a demotion begins.</param>
-    public async Task<StandbyResult> RunAsync(LocalServer server, StandbyStep step, StandbyRecord record, Turn turn, CancellationToken leads)
+    public async Task<StandbyResult> RunAsync(
+        LocalServer server, StandbyStep step, StandbyRecord record, Turn turn, CancellationToken leads)
     {
         if (step == StandbyStep.Append)
         {
@@ -95,6 +96,23 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
         await (steps?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
+    private async Task<Turn> NewestAsync(BackupVault root, Turn? known, CancellationToken cancellation)
+    {
+        try
+        {
+            return await TurnLog.NewestAsync(root, known, cancellation);
+        }
+        catch (BackupDamagedException)
+        {
+            if (await TurnLog.DespiteDamageAsync(root, node.Standby?.Turn ?? Turn.First(root.Cluster), cancellation) is { } turn)
+            {
+                return turn;
+            }
+
+            throw;
+        }
+    }
+
     /// <summary>A call to a folder may hang for ever, so the limit does not rely on its cancellation.</summary>
     private async Task<StandbyResult> TurnAsync(Func<CancellationToken, Task<Turn>> call, TimeSpan timeout)
     {
@@ -109,7 +127,7 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
         }
         catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException)
         {
-            return new StandbyResult { Problem = e.Message };
+            return new StandbyResult { Problem = e.Message, IsUnreadable = e is BackupDamagedException };
         }
     }
 }

@@ -45,8 +45,9 @@ internal sealed class StandbySteps : IAsyncDisposable
 
     public async Task<StandbyResult> RunAsync(StandbyStep step, StandbyRecord record, Turn turn) => step switch
     {
-        StandbyStep.Watch => new StandbyResult { Progress = _notes.Watch(record), HasOldKey = turn.Key != _backups.VaultOf(record.Root).Key },
-        StandbyStep.Close => await CloseAsync(),
+        StandbyStep.Watch =>
+            new StandbyResult { Progress = _notes.Watch(record), HasOldKey = turn.Key != _backups.VaultOf(record.Root).Key },
+        StandbyStep.Close => await CloseAsync(record),
         StandbyStep.Count => await CountAsync(turn.Promotion!),
         StandbyStep.Copy => await CopyAsync(record),
         StandbyStep.Follow => WithStatus(record, await ChannelOf(record).KeepAsync(_session)),
@@ -82,8 +83,9 @@ internal sealed class StandbySteps : IAsyncDisposable
         return new ArchivePosition(epoch, number, await _session.ExecutedAsync(), DateTimeOffset.UtcNow);
     }
 
-    private async Task<StandbyResult> CloseAsync()
+    private async Task<StandbyResult> CloseAsync(StandbyRecord record)
     {
+        await _notes.ExchangeLoginAsync(record);
         var limit = ServerCalls.Within(CloseTimeout, _leads.Token);
         await using var session = new TableReader(_node.Agent, limit);
         try
@@ -108,7 +110,7 @@ internal sealed class StandbySteps : IAsyncDisposable
         }
         catch (Exception e) when (limit.IsCancellationRequested || MysqlSession.IsServersAnswer(e))
         {
-            return new StandbyResult { Problem = "its statements did not end in time, or were not archived; try again at a quieter moment" };
+            return new StandbyResult { Problem = "its statements did not end in time, or were not archived; try again later" };
         }
     }
 
@@ -139,9 +141,14 @@ internal sealed class StandbySteps : IAsyncDisposable
 
     private async Task<StandbyResult> DrainAsync(StandbyRecord record)
     {
-        var result = record.Phase == StandbyPhase.Following
-            ? WithStatus(record, await ChannelOf(record).ApplyAllAsync(_session, stops: true, DrainTimeout))
-            : new StandbyResult();
+        var result = new StandbyResult();
+        if (record.Phase == StandbyPhase.Following)
+        {
+            var applying = ChannelOf(record).ApplyAllAsync(_session, stops: true, DrainTimeout);
+            await _notes.ExchangeLoginAsync(record);
+            result = WithStatus(record, await applying);
+        }
+
         if (result.IsBehind)
         {
             return result;

@@ -16,6 +16,15 @@ public sealed partial class StagedData(string dataDirectory)
 
     public string Folder { get; } = dataDirectory + ".copy";
 
+    /// <summary>Throws <see cref="IOException"/> if the node's data is not a plain folder beside <see cref="Folder"/>.</summary>
+    public void RequireExchangeable()
+    {
+        if (new DirectoryInfo(dataDirectory).LinkTarget is not null || Directory.GetLogicalDrives().Contains(dataDirectory))
+        {
+            throw new IOException($"'{dataDirectory}' is a link or a mount point; mount the volume at the folder above it");
+        }
+    }
+
     /// <summary>Call it when the data is on the disk.</summary>
     public void Complete(GtidSet mark, string cluster, string node)
     {

@@ -19,6 +19,7 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
 {
     private LogCursor? _cursor;
     private RelayLogWriter? _writer;
+    private (long Epoch, long Number) _added;
     private bool _isSecondTry;
 
     /// <summary>Why the newest object is unusable; null: it is not. Only a later one shows whether it had transactions.</summary>
@@ -28,6 +29,7 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
     /// <param name="thorough">Null is returned only if the archive had nothing more when the call began.</param>
     public async Task<ArchiveBatch?> NextAsync(bool thorough, CancellationToken cancellation)
     {
+        _cursor = thorough && Damage is not null ? null : _cursor; // a missing key may have been added since
         while (true)
         {
             try
@@ -47,7 +49,7 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
             {
                 var isFirst = Damage is null;
                 Damage ??= e.Message;
-                await (isFirst ? ArchiveSurvey.SuspectAsync(vault(), e.Name, cancellation) : Task.CompletedTask);
+                await (isFirst ? SuspectAsync(e.Name, cancellation) : Task.CompletedTask);
             }
         }
     }
@@ -85,10 +87,23 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
                 _cursor = null;
                 return false;
             default:
-                // The primary then surveys its backups, and makes a base copy if none covers the gap.
-                await ArchiveSurvey.SuspectAsync(vault(), name, cancellation);
+                await SuspectAsync(name, cancellation);
                 var missing = head.Before.Minus(position.Transactions);
-                throw new ArchiveBrokenException(Damage ?? $"the primary's archived log lacks {missing.Count} transactions before '{name}'");
+                throw new ArchiveBrokenException(
+                    Damage ?? $"the primary's archived log lacks {missing.Count} transactions before '{name}'");
+        }
+    }
+
+    /// <summary>The primary then surveys its backups, and makes a base copy if one is needed.</summary>
+    private async Task SuspectAsync(string name, CancellationToken cancellation)
+    {
+        try
+        {
+            await ArchiveSurvey.SuspectAsync(vault(), name, cancellation);
+        }
+        catch (Exception e) when (e is BackupStorageException or BackupConflictException)
+        {
+            // Its regular surveys find the fault too, only later.
         }
     }
 
@@ -97,7 +112,9 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
     {
         var head = log.Head;
         var wanted = head.Holds.Union(GtidSet.Parse(head.Part ?? "")).Minus(position.Transactions);
-        if (_writer is null || head.PartAt == 0)
+        var continuesPart = head.PartAt > 0 && _added == (head.Epoch, head.Number - 1);
+        _added = (head.Epoch, head.Number);
+        if (_writer is null || !continuesPart)
         {
             Dispose();
             SecretFile.CreateDirectory(folder);

@@ -26,11 +26,13 @@ public sealed class PrimaryCopy(IBackupNode node, BackupVault primary, string di
     {
         await RequireFileSettingsAsync(plan.Copy.Copy, cancellation);
         var run = new RestoreRun(archive, node.Mysqld.Command, directory) { InBackground = InBackground, ForStandby = statements };
+        var view = node.View!;
+        var failsOnPrimaryToo = MysqlVersions.CompareSeries(view.Member(view.Self)?.MysqlVersion, plan.Copy.Copy.Server) == 0;
         try
         {
             _ = await run.RunAsync(plan, progress, cancellation);
         }
-        catch (RestoreFailedException e) when (!e.Missing.IsEmpty && !cancellation.IsCancellationRequested)
+        catch (RestoreFailedException e) when (!e.Missing.IsEmpty && failsOnPrimaryToo && !cancellation.IsCancellationRequested)
         {
             await ApplierStop.WriteAsync(primary, plan.Transactions.Minus(e.Missing), cancellation);
             throw;

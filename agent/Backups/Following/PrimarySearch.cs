@@ -26,6 +26,7 @@ public static class PrimarySearch
                 throw WrongKey(unusable.Why);
             }
 
+            await RequireExclusiveWritesAsync(storage, root, cancellation);
             return AgainstServer(archive.Log.LastOrDefault()?.Head.Server, server) is { } why
                 ? throw new RestoreRefusedException(why)
                 : root.Cluster;
@@ -36,14 +37,16 @@ public static class PrimarySearch
         }
         catch (Exception e) when (e is BackupStorageException or BackupKeyException)
         {
-            throw new RestoreRefusedException($"the primary's backups cannot be read: {e.Message}");
+            throw new RestoreRefusedException(
+                $"the primary's backups cannot be read: {e.Message.TrimEnd('.')}. A node that joins a cluster needs no 'standby-of'");
         }
     }
 
     /// <summary>The id of the cluster that takes the writes of this one's data now. That may be this one.</summary>
     public static async Task<string> PrimaryOfAsync(BackupVault cluster, CancellationToken cancellation)
     {
-        var root = cluster.Of(await RootOfAsync(cluster, cancellation));
+        var note = await new NoteBoard().ReadAsync(cluster, cancellation);
+        var root = cluster.Of(note?.Root ?? cluster.Cluster);
         return (await TurnLog.NewestAsync(root, null, cancellation)).Primary;
     }
 
@@ -52,8 +55,18 @@ public static class PrimarySearch
         ? $"the primary has MySQL {primary}, and this standby the older {standby}; give the standby MySQL {MysqlVersions.Series(primary)}"
         : null;
 
-    private static async Task<string> RootOfAsync(BackupVault cluster, CancellationToken cancellation) =>
-        (await new NoteBoard().ReadAsync(cluster, cancellation))?.Root ?? cluster.Cluster;
+    /// <summary>Otherwise two clusters could write the same turn.</summary>
+    private static async Task RequireExclusiveWritesAsync(IBackupStorage storage, BackupVault root, CancellationToken cancellation)
+    {
+        var probe = $"probe-{Guid.NewGuid():N}";
+        await root.WriteAsync(probe, default, cancellation);
+        await root.DeleteAsync(probe, cancellation);
+        if (storage.IgnoresConditions)
+        {
+            throw new RestoreRefusedException(
+                $"{storage.Place} has no conditional writes (If-None-Match), so two clusters could be promoted; use a storage that has them");
+        }
+    }
 
     private static async Task<BackupVault> ChooseAsync(
         IBackupStorage storage, BackupKeys keys, string wanted, CancellationToken cancellation)
@@ -61,15 +74,25 @@ public static class PrimarySearch
         var all = await BackedUpClusters.ListAsync(storage, cancellation);
         var here = all.Where(place => place.Length > 0 && !place.Contains('/', StringComparison.Ordinal));
         var roots = new SortedSet<string>(StringComparer.Ordinal);
+        string? unreadable = null;
         foreach (var cluster in here.Where(id => wanted == Auto || id.StartsWith(wanted, StringComparison.OrdinalIgnoreCase)))
         {
-            _ = roots.Add(await RootOfAsync(new BackupVault(storage, keys, cluster), cancellation));
+            var reading = new NoteBoard().ReadAsync(new BackupVault(storage, keys, cluster), cancellation);
+            try
+            {
+                _ = roots.Add((await reading)?.Root ?? cluster);
+            }
+            catch (BackupDamagedException e)
+            {
+                unreadable = e.Message; // another team's cluster may have another key
+            }
         }
 
         var which = wanted == Auto ? "a cluster" : $"the cluster {Quoted.Of(wanted)}";
         return roots.Count switch
         {
             1 => new BackupVault(storage, keys, roots.Min!),
+            0 when unreadable is not null => throw WrongKey(unreadable),
             0 => throw new RestoreRefusedException(
                 $"{storage.Place} has no backups of {which}; name the place that the primary has as its 'backup.to'"),
             _ => throw new RestoreRefusedException(

@@ -20,6 +20,25 @@ public static class TurnLog
             : known ?? Turn.First(root.Cluster);
     }
 
+    /// <summary>
+    /// For when the newest turn cannot be opened. Returns the logged turn if none is later, or an earlier promotion that can be opened.
+    /// Null: it is not known which cluster is the primary.
+    /// </summary>
+    public static async Task<Turn?> DespiteDamageAsync(BackupVault root, Turn logged, CancellationToken cancellation)
+    {
+        var later = await root.ListAsync(ObjectNames.Turns, ObjectNames.Turn(logged.Number), cancellation).ToListAsync(cancellation);
+        foreach (var found in later)
+        {
+            var turn = await BackupDamagedException.OrNullAsync(root.ReadJsonAsync(found.Name, BackupJson.Default.Turn, cancellation));
+            if (turn?.Generation > logged.Generation)
+            {
+                return turn;
+            }
+        }
+
+        return later.Count == 0 ? logged with { Key = null } : null; // the primary then writes it again
+    }
+
     /// <summary>Returns the turn that has this one's number afterwards. Another cluster may have been faster.</summary>
     public static async Task<Turn> AppendAsync(BackupVault root, Turn turn, CancellationToken cancellation)
     {

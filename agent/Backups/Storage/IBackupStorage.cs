@@ -10,6 +10,9 @@ public interface IBackupStorage : IAsyncDisposable
     /// <summary>The storage's place, for messages: 's3://BUCKET/PREFIX', or the path of a folder. It contains no secrets.</summary>
     string Place { get; }
 
+    /// <summary>A write has shown that two simultaneous ones of the same name could both succeed.</summary>
+    bool IgnoresConditions => false;
+
     /// <summary>
     /// Writes an object. Returns false if there is one with this name, which is not changed. An earlier attempt of this call may have
     /// written it, if the response to that attempt was lost.

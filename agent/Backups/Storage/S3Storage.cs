@@ -46,6 +46,8 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
 
     public string Place => $"s3://{bucket}{(prefix.Length == 0 ? "" : "/")}{prefix}";
 
+    public bool IgnoresConditions => _knowsConditions is false;
+
     public async Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
     {
         if (_knowsConditions is not true && await FindAsync(name, cancellation) is not null)

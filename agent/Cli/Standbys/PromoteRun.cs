@@ -103,7 +103,11 @@ internal sealed class PromoteRun(
 
         if (standby.Phase == StandbyPhase.Primary && view.LeaderWritable)
         {
-            return new OperatorAnswer(OperatorOutcome.Done, new Reason("standby", "this cluster is the primary now"));
+            var data = standby.Promotion is { Planned: false, Until: { } until }
+                ? $", with the commits up to {StandbyView.TextOf(until)}"
+                : "";
+            var done = new Reason("standby", $"this cluster is the primary now{data}");
+            return new OperatorAnswer(OperatorOutcome.Done, done) { Promotion = standby.Promotion };
         }
 
         var former = before.Standby!.Primary;

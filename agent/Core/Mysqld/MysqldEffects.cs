@@ -135,7 +135,7 @@ internal sealed class MysqldEffects(NodeContext node)
                 break;
             case PromoteServer promote when result.Ok:
                 _began = (promote.Epoch, result.Set);
-                node.Out.Event("promoted", $"this node's mysqld is writable in epoch {promote.Epoch}", epoch: promote.Epoch);
+                Announce(promote);
                 break;
             case StartMysqld:
                 node.Settings.Started(result);
@@ -188,6 +188,16 @@ internal sealed class MysqldEffects(NodeContext node)
                 // It is unknown whether the effect took place. A dead mysqld neither receives nor writes.
                 _ = node.Mysql.Kill(result.Failure!);
                 break;
+        }
+    }
+
+    /// <summary>Hooks may send clients here, so a leader that another cluster keeps read-only is announced when it opens.</summary>
+    private void Announce(PromoteServer promote)
+    {
+        var hasOtherCluster = node.State.Standby is not null || node.Turns.Seen?.Generation > 0;
+        if (!(promote.ReadOnly && hasOtherCluster))
+        {
+            node.Out.Event("promoted", $"this node's mysqld is writable in epoch {promote.Epoch}", epoch: promote.Epoch);
         }
     }
 

@@ -30,8 +30,10 @@ internal sealed class StandbyDriver(NodeContext node)
 
             var isCurrent = _progress?.Epoch == node.CurrentEpoch && _progress?.Phase == record.Phase;
             var last = isCurrent ? _progress?.Result : null;
-            var cutOff = $"the leader cannot read which cluster is the primary: {node.Turns.Failure}";
-            return node.Turns.IsCutOff ? (last ?? new StandbyProgress()) with { Problem = cutOff } : last;
+            var hasNoBackups = node.Options.BackupsConfigured == false;
+            var cause = hasNoBackups ? "its agent.yaml has no 'backup'; add it again" : node.Turns.Failure;
+            var cutOff = $"the leader cannot read which cluster is the primary: {cause}";
+            return node.Turns.KeepsFailing || hasNoBackups ? (last ?? new StandbyProgress()) with { Problem = cutOff } : last;
         }
     }
 
@@ -51,7 +53,8 @@ internal sealed class StandbyDriver(NodeContext node)
             }
 
             return node.Turns.Seen?.Number > 0 && _leader.Leads && _leader.MembersWithout(MemberReport.Standbys) is [_, ..] older
-                ? $"a standby waits for members that are not heard or have an older agent: {string.Join(", ", older)}; start or upgrade them"
+                ? $"a standby waits for members that are not heard or have an older agent: {string.Join(", ", older)};"
+                    + " start or upgrade them"
                 : null;
         }
     }
@@ -174,6 +177,7 @@ internal sealed class StandbyDriver(NodeContext node)
             OwnsRecord = record.Epoch == node.CurrentEpoch && record.Life == node.Local.Life,
             Executed = node.Mysqld.Status!.Executed,
             HasBaseCopy = _call is not null && node.Reports.All.Values.Any(r => r.Report.SeenOfBackups?.Copied is not null),
+            WallClock = DateTimeOffset.FromUnixTimeMilliseconds(node.WallClock),
             Call = _call,
             Rules = node.Options.StandbyRules,
         };
@@ -223,8 +227,9 @@ internal sealed class StandbyDriver(NodeContext node)
         var isOver = !_leader.Leads || node.Now - since > LongestCall;
         if (isOver || (_answer is not null && !isOpening))
         {
-            var why = new Reason("standby", "the leader is changing, lacks followers or waits for the backups; see 'mysqlha standby status'");
-            var answer = _answer ?? new OperatorAnswer(OperatorOutcome.Unknown, why);
+            var why = new Reason(
+                "standby", "the leader is changing, lacks followers or waits for the backups; see 'mysqlha standby status'");
+            var answer = _answer is not null && !isOpening ? _answer : new OperatorAnswer(OperatorOutcome.Unknown, why);
             _caller = null;
             _call = null;
             _answer = null;

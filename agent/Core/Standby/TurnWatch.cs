@@ -6,17 +6,21 @@ namespace MySqlHa.Core;
 /// <summary>R25: reads the newest turn from the backups. Followers do that too, so that a failover need not wait for it.</summary>
 internal sealed class TurnWatch(NodeContext node)
 {
-    /// <summary>After this many failures in a row the node is cut off from the backups.</summary>
-    private const int CutOff = 2;
+    /// <summary>A node is cut off from the backups if all attempts fail that it begins within this time.</summary>
+    private static readonly TimeSpan CutOff = TimeSpan.FromSeconds(2);
+
+    /// <summary>The same after a start, when names and credentials may be late.</summary>
+    private static readonly TimeSpan CutOffAtStart = TimeSpan.FromSeconds(15);
 
     /// <summary>It is shorter than the silence after which a standby takes the turn.</summary>
     private static readonly TimeSpan Valid = TimeSpan.FromSeconds(5);
 
     private ReadTurn? _reading;
     private Instant? _begun;
-    private bool _hadMajority;
+    private Instant _majorityAt = Instant.Zero;
+    private Instant _isolatedAt = Instant.Zero;
     private Instant _checkedUntil = Instant.Zero;
-    private int _failures;
+    private Instant? _failingSince;
 
     /// <summary>Null: none was read yet.</summary>
     public Turn? Seen { get; private set; }
@@ -26,16 +30,15 @@ internal sealed class TurnWatch(NodeContext node)
     /// <summary>Why the last attempt has failed; null: it has not.</summary>
     public string? Failure { get; private set; }
 
-    public bool IsCutOff => _failures >= CutOff;
+    /// <summary>That has lasted for more than a moment.</summary>
+    public bool KeepsFailing { get; private set; }
 
     /// <summary>The turn has just been read, or cannot be read.</summary>
-    public bool IsChecked => node.Now < _checkedUntil;
+    public bool IsChecked => node.Now < _checkedUntil || node.Options.BackupsConfigured == false;
 
     public Instant NextDeadline => IsIdle && Due > node.Now ? Due : Instant.Never;
 
     private bool IsIdle => node.Options.BackupsConfigured == true && node.State.Current is not null && _reading is null;
-
-    private bool HasMajority => node.Raft?.Leader is not null;
 
     private Instant Due => _begun is { } begun ? begun + Interval : Instant.Zero;
 
@@ -58,13 +61,7 @@ internal sealed class TurnWatch(NodeContext node)
 
     public void Advance()
     {
-        // A failure while the node was cut off from its own cluster says nothing about the time after that.
-        if (_failures > 0 && !HasMajority)
-        {
-            _failures = 0;
-            _checkedUntil = Instant.Zero;
-        }
-
+        WatchIsolation();
         if (!IsIdle || node.Now < Due)
         {
             return;
@@ -74,7 +71,6 @@ internal sealed class TurnWatch(NodeContext node)
         var known = Seen?.Number >= record.Turn.Number ? Seen : null;
         _reading = new ReadTurn(node.Mysqld.NextId(), record.Root, known);
         _begun = node.Now;
-        _hadMajority = HasMajority;
         node.Out.Begin(_reading);
     }
 
@@ -100,17 +96,37 @@ internal sealed class TurnWatch(NodeContext node)
         if (done.Result.Standby?.Turn is { } turn)
         {
             Saw(turn);
-            _failures = 0;
+            _failingSince = null;
+            KeepsFailing = false;
             _checkedUntil = _begun!.Value + Valid;
             return true;
         }
 
-        _failures += _hadMajority ? 1 : 0;
-        if (IsCutOff)
+        var begun = _begun!.Value;
+        _failingSince ??= begun >= _isolatedAt ? begun : null;
+        KeepsFailing = _failingSince is { } since && begun - since >= (Seen is null ? CutOffAtStart : CutOff);
+        if (done.Result.Standby is { IsUnreadable: true })
         {
-            _checkedUntil = _begun!.Value + (ReadTurn.Timeout * 2) + Valid;
+            _checkedUntil = Instant.Zero;
+        }
+        else if (KeepsFailing)
+        {
+            _checkedUntil = begun + (ReadTurn.Timeout * 2) + Valid;
         }
 
         return true;
+    }
+
+    /// <summary>A failure while the node was frozen, or cut off from its own cluster, says nothing about the time after that.</summary>
+    private void WatchIsolation()
+    {
+        if (node.Now - _majorityAt > Valid)
+        {
+            _isolatedAt = node.Now;
+            _checkedUntil = _failingSince is null ? _checkedUntil : Instant.Zero;
+            _failingSince = null;
+        }
+
+        _majorityAt = node.Raft?.Leader is null ? _majorityAt : node.Now;
     }
 }

@@ -55,7 +55,7 @@ internal static class FollowingPolicy
 
     public static StandbyMove Follow(StandbyInput input)
     {
-        var isReleased = input.Seen.Stage == TurnStage.Released && input.Seen.Next == input.Self;
+        var isReleased = input.Newest.Stage == TurnStage.Released && input.Newest.Next == input.Self;
         return ChangesPrimary(input) || isReleased
             ? Run(StandbyStep.Drain)
             : KeepTurn(input) ?? Repeat(StandbyStep.Follow);

@@ -32,8 +32,8 @@ internal static class PromotionPolicy
             StandbyPhase.Promoting => null,
             StandbyPhase.Primary when record.Turn.Generation > call.Generation => Report(input),
             StandbyPhase.Primary => Refuse("this cluster is the primary already; run the command on its standby"),
-            StandbyPhase.Replacing => StandbyPolicy.NotNow(record),
-            StandbyPhase.Closing when !call.Request.Force => StandbyPolicy.NotNow(record),
+            StandbyPhase.Replacing => Later(StandbyView.SummaryOf(record)),
+            StandbyPhase.Closing when !call.Request.Force => Later(StandbyView.SummaryOf(record)),
             _ => Obstacle(input, call) ?? (call.Request.Force ? Run(StandbyStep.Drain) : Ask(input, call)),
         };
     }
@@ -45,9 +45,11 @@ internal static class PromotionPolicy
             return refusal;
         }
 
-        if (!input.HasBaseCopy && !input.Call!.Request.AcceptDataLoss)
+        // Only the loss of the primary is worth commits that cannot be restored.
+        var primaryArchives = input.WallClock - result.Applied!.Until < Silence;
+        if (!input.HasBaseCopy && primaryArchives)
         {
-            return Refuse(new Reason("standby-behind", "this cluster has no base copy of its own yet; wait for it, or add --yes"));
+            return Later("this cluster has no base copy of its own yet");
         }
 
         var asked = input.Newest.Successor() with { Stage = TurnStage.Asked, Next = input.Self };
@@ -73,7 +75,7 @@ internal static class PromotionPolicy
             return NotAtEnd(result)!;
         }
 
-        if (!isPlanned && !isForced && AgainstLoss(input.Call!, result) is { } against)
+        if (!isPlanned && !isForced && AgainstLoss(input, input.Call!, result) is { } against)
         {
             return against;
         }
@@ -87,7 +89,8 @@ internal static class PromotionPolicy
             Promotion = new Promotion(turn.Primary, isPlanned, own) { Applied = applied, IsExact = isExact },
         };
         var claim = new Claim(next, input.Record.Phase, isForced);
-        return Log(input.Record with { Phase = StandbyPhase.Promoting, Position = applied, Claim = claim });
+        var login = result.Login ?? input.Record.Login;
+        return Log(input.Record with { Phase = StandbyPhase.Promoting, Position = applied, Claim = claim, Login = login });
     }
 
     public static StandbyMove TakeTurn(StandbyInput input)
@@ -154,11 +157,11 @@ internal static class PromotionPolicy
 
         return turn is { Refusal: { } why } && turn.Number > call.Asked
             ? Refuse($"the primary keeps the writes: {why}")
-            : Refuse(new Reason("standby-behind", "another cluster has changed the turn meanwhile; try again"));
+            : Later("another cluster has changed the turn meanwhile");
     }
 
     /// <summary>Null: the primary is lost, and the operator accepts that.</summary>
-    private static StandbyMove? AgainstLoss(StandbyCall call, StandbyResult result)
+    private static StandbyMove? AgainstLoss(StandbyInput input, StandbyCall call, StandbyResult result)
     {
         if (NotAtEnd(result) is { } refusal)
         {
@@ -170,9 +173,16 @@ internal static class PromotionPolicy
             return Refuse($"the primary still archives, but does not answer; check its status and its agents' version, {OrForce}");
         }
 
+        // A primary with older agents neither answers nor confirms often that it is idle.
+        var hasNeverAnswered = input.Record is { Login: null, Turn.Generation: 0 };
+        if (hasNeverAnswered && input.WallClock - result.Applied.Until < StandbyStatus.Late)
+        {
+            return Later("the primary has never answered, and may be idle with agents that are too old");
+        }
+
         var why = new Reason(
             "primary-silent", $"the primary does not answer. {Holdings(result.Applied)}; to give up later ones, add --yes");
-        return call.Request.AcceptDataLoss ? null : Refuse(why, ViewOf(result.Applied, planned: false));
+        return call.Request.AcceptDataLoss ? null : Refuse(why, PromotionView.Of(result.Applied, planned: false));
     }
 
     /// <summary>Null: the step has applied the primary's whole archive.</summary>
@@ -180,15 +190,17 @@ internal static class PromotionPolicy
     {
         if (result.IsBehind)
         {
-            return Refuse(new Reason("standby-behind", "this standby still applies the primary's archived log; try again"));
+            return Later("this standby still applies the primary's archived log");
         }
 
         return (result.Break ?? result.Problem) is { } why ? Incomplete(why, result.Applied) : null;
     }
 
+    private static StandbyMove Later(string why) => Refuse(new Reason("standby-behind", $"{why}; try again"));
+
     private static StandbyMove Incomplete(string why, ArchivePosition? applied) => Refuse(
         new Reason("standby-incomplete", $"{why.TrimEnd('.')}. {Holdings(applied)}; wait until it follows again, {OrForce}"),
-        ViewOf(applied, planned: false));
+        PromotionView.Of(applied, planned: false));
 
     private static StandbyMove Report(StandbyInput input)
     {
@@ -203,12 +215,10 @@ internal static class PromotionPolicy
             ? $"this cluster is the primary now, and {former} becomes its standby; nothing is lost"
             : $"this cluster has replaced {former} as the primary. {Holdings(promotion.Applied)}";
         var unprotected = input.HasBaseCopy ? "" : ". Its commits can be restored only from its first base copy on";
-        return Done(text + unprotected, ViewOf(promotion.Applied, promotion.Planned));
+        return Done(text + unprotected, PromotionView.Of(promotion.Applied, promotion.Planned));
     }
 
     private static string Holdings(ArchivePosition? applied) => applied is null
         ? "It is not known which of the primary's commits this cluster has"
         : $"This cluster has the commits up to {StandbyView.TextOf(applied.Until)}";
-
-    private static PromotionView ViewOf(ArchivePosition? applied, bool planned) => new(planned, applied?.Until, applied?.Transactions);
 }

@@ -34,6 +34,8 @@ public sealed record StandbyInput(ClusterState State, StandbyRecord Record, Turn
     /// <summary>The cluster's own backups have a base copy.</summary>
     public bool HasBaseCopy { get; init; }
 
+    public DateTimeOffset WallClock { get; init; }
+
     public StandbyCall? Call { get; init; }
 
     public StandbyRules Rules { get; init; } = StandbyRules.All;

@@ -37,4 +37,7 @@ public sealed record StandbyRequest(
 /// <param name="Planned">The former primary closed first, so nothing is lost.</param>
 /// <param name="Until">It has the former primary's commits up to this moment, and no later ones; null: not known.</param>
 /// <param name="Transactions">These commits; null: not known.</param>
-public sealed record PromotionView(bool Planned, DateTimeOffset? Until = null, GtidSet? Transactions = null);
+public sealed record PromotionView(bool Planned, DateTimeOffset? Until = null, GtidSet? Transactions = null)
+{
+    public static PromotionView Of(ArchivePosition? applied, bool planned) => new(planned, applied?.Until, applied?.Transactions);
+}

@@ -45,6 +45,9 @@ public sealed record StandbyResult
 
     public Turn? Turn { get; init; }
 
+    /// <summary>The backups answer, but the newest turn cannot be opened. It may name another primary.</summary>
+    public bool IsUnreadable { get; init; }
+
     /// <summary>The newest turn is sealed with a key that may be removed soon.</summary>
     public bool HasOldKey { get; init; }
 

@@ -49,6 +49,9 @@ public sealed record StandbyView(StandbyPhase Phase, string Primary, bool ReadOn
     /// <summary>What this cluster has committed as the primary, and its successor never got; null: it was not replaced.</summary>
     public LostWrites? Lost { get; init; }
 
+    /// <summary>The data with which the primary was promoted; null: it is the first one.</summary>
+    public PromotionView? Promotion { get; init; }
+
     /// <summary>The first fault, with what to do about it; null: none.</summary>
     public string? Problem { get; init; }
 
@@ -69,6 +72,7 @@ public sealed record StandbyView(StandbyPhase Phase, string Primary, bool ReadOn
             HasPassword = cluster == record.Root || record.Login is not null,
             Standbys = seen?.Standbys ?? [],
             Lost = record.Lost,
+            Promotion = record.Turn.Promotion is { } last ? PromotionView.Of(last.Applied, last.Planned) : null,
             Problem = ProblemOf(record, seen),
         };
     }

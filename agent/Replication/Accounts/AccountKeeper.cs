@@ -10,7 +10,11 @@ namespace MySqlHa.Replication;
 /// <param name="NewPassword">Creates a long random password.</param>
 /// <param name="SaltedPassword">Derives the application's password from the salt of a rotation.</param>
 public sealed record AccountOrder(
-    ClusterAccounts Accounts, bool OwnsRoot, bool TrustsCreators, Func<string> NewPassword, Func<string, string> SaltedPassword);
+    ClusterAccounts Accounts, bool OwnsRoot, bool TrustsCreators, Func<string> NewPassword, Func<string, string> SaltedPassword)
+{
+    /// <summary>Another cluster takes the writes, so corrections stay out of the binary log.</summary>
+    public bool IsStandby { get; init; }
+}
 
 /// <summary>
 /// Keeps the accounts on a leader as the cluster needs them: each has the rights of this version, no account of a user locks followers out,
@@ -43,7 +47,7 @@ internal sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) 
         }
 
         // The count of acknowledging followers included such readers.
-        var acknowledged = !await _session.UseAsync(readers.EndAsync, cancellation) && seen.Flag("acknowledged");
+        var acknowledged = !await _session.UseAsync(readers.EndAsync, cancellation) && seen.Flag("acknowledged") && !order.IsStandby;
         var notices = seen.Number("rights") >= Rights.Version
             ? await _session.UseAsync(connection => CorrectAsync(connection, order, acknowledged), cancellation)
             : acknowledged ? await UpgradeRightsAsync(order, cancellation) : [];

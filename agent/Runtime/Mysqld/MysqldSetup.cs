@@ -61,7 +61,10 @@ internal sealed class MysqldSetup(
         OwnsRoot: !loop.BeganWithData(),
         TrustsCreators: WithCluster().Settings.Keys.All(k => Configuration.MysqldSettings.Bare(k) != TrustsCreators),
         () => Passwords.Derive(RandomNumberGenerator.GetBytes(32), "account"),
-        Accounts.SaltedPassword);
+        Accounts.SaltedPassword)
+    {
+        IsStandby = loop.Standby?.KeepsReadOnly() == true,
+    };
 
     /// <summary>The values of settings that nobody has set.</summary>
     public ImmutableSortedDictionary<string, string> Defaults => local().Collation is { } collation
