@@ -22,6 +22,7 @@ internal sealed class ArchiveChannel(
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan UrgentPatience = TimeSpan.FromSeconds(0.5);
 
+    private readonly Stopwatch _age = Stopwatch.StartNew();
     private readonly Stopwatch _sinceStart = new();
     private readonly Stopwatch _sinceAdvance = Stopwatch.StartNew();
     private readonly Stopwatch _withoutProgress = new();
@@ -37,6 +38,9 @@ internal sealed class ArchiveChannel(
     public ArchivePosition Applied { get; private set; } = start;
 
     public bool IsIdle => _feed?.IsIdle == true;
+
+    /// <summary>Its position is still the logged one, or that of a copy, which says nothing about the lag.</summary>
+    public bool IsStarting => _age.Elapsed < Retry * 2;
 
     public bool HasBacklog => _feed is { IsAllApplied: false } || _sinceAdvance.Elapsed < Retry;
 

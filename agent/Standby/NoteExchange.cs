@@ -22,6 +22,7 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
     private Task _running = Task.CompletedTask;
     private long _begun;
     private (SharedLogin Login, string Key)? _posted;
+    private long _postedAt;
     private string? _failure;
     private int _failures;
 
@@ -93,10 +94,12 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
 
         // A standby whose primary was gone from the start does not know the first password.
         var isKnown = record.Root == Self || record.Login is not null || password.Salt.Length > 0;
-        if (isKnown && _posted != (login, key))
+        var isDue = _posted != (login, key) || Stopwatch.GetElapsedTime(_postedAt) > NoteBoard.Renewal;
+        if (isKnown && isDue)
         {
             await PostAsync(new ClusterNote(record.Root, DateTimeOffset.UtcNow, Login: login), cancellation);
             _posted = (login, key);
+            _postedAt = Stopwatch.GetTimestamp();
         }
     }
 

@@ -175,7 +175,7 @@ internal sealed class StandbySteps : IAsyncDisposable
         var until = result.Applied?.Until;
         var age = DateTimeOffset.UtcNow - until;
         var proof = view.Backups?.Proof?.Primary == record.Turn.Primary && _copy is null ? view.Backups.Proof : null;
-        var late = age > StandbyStatus.Late ? Lateness(until!.Value) : null;
+        var late = age > StandbyStatus.Late && _channel is { IsStarting: false } ? Lateness(until!.Value) : null;
         var unequal = proof is { Holds: false } ? "the comparison with the primary's backups has failed; see 'mysqlha backup list'" : null;
         var status = new StandbyStatus(view.ClusterId)
         {

@@ -16,17 +16,25 @@ public sealed record SharedLogin(string User, string Salt, string Password)
     public override string ToString() => User;
 }
 
-/// <summary>The newest note of one cluster, 'note/NUMBER' in its backups. Objects cannot change, so each note replaces the last.</summary>
+/// <summary>The newest note of one cluster, 'note/SECONDS' in its backups. Objects cannot change, so each note replaces the last.</summary>
 public sealed class NoteBoard
 {
+    /// <summary>A cluster that runs posts a note at least this often.</summary>
+    public static readonly TimeSpan Renewal = TimeSpan.FromMinutes(5);
+
     /// <summary>A versioned bucket lists slowly across deleted objects, so a list begins after this name.</summary>
-    private string _after = "";
+    private string? _after;
     private ClusterNote? _newest;
 
     /// <summary>Null: there is none.</summary>
     public async Task<ClusterNote?> ReadAsync(BackupVault vault, CancellationToken cancellation)
     {
-        var last = await vault.ListAsync(ObjectNames.Notes, _after, cancellation).LastOrDefaultAsync(cancellation);
+        var last = await ListRecentAsync(vault, cancellation).LastOrDefaultAsync(cancellation);
+        if (last is null && _newest is null)
+        {
+            last = await vault.ListAsync(ObjectNames.Notes, "", cancellation).LastOrDefaultAsync(cancellation);
+        }
+
         if (last is not null && await vault.ReadJsonAsync(last.Name, BackupJson.Default.ClusterNote, cancellation) is { } note)
         {
             _after = last.Name;
@@ -39,14 +47,20 @@ public sealed class NoteBoard
     /// <summary>The previous note stays for a reader that has just listed it.</summary>
     public async Task PostAsync(BackupVault vault, ClusterNote note, CancellationToken cancellation)
     {
-        var earlier = await vault.ListAsync(ObjectNames.Notes, _after, cancellation).ToListAsync(cancellation);
+        var earlier = await ListRecentAsync(vault, cancellation).ToListAsync(cancellation);
         var number = earlier is [.., var last] ? long.Parse(last.Name[ObjectNames.Notes.Length..], CultureInfo.InvariantCulture) : 0;
         var content = JsonSerializer.SerializeToUtf8Bytes(note, BackupJson.Default.ClusterNote);
-        await vault.WriteAsync(ObjectNames.Note(number + 1), content, cancellation);
+        await vault.WriteAsync(ObjectNames.Note(Math.Max(number + 1, DateTimeOffset.UtcNow.ToUnixTimeSeconds())), content, cancellation);
         foreach (var old in earlier.SkipLast(1))
         {
             await vault.DeleteAsync(old.Name, cancellation);
             _after = old.Name;
         }
+    }
+
+    private IAsyncEnumerable<StoredObject> ListRecentAsync(BackupVault vault, CancellationToken cancellation)
+    {
+        var recent = DateTimeOffset.UtcNow - (Renewal * 12);
+        return vault.ListAsync(ObjectNames.Notes, _after ?? ObjectNames.Note(recent.ToUnixTimeSeconds()), cancellation);
     }
 }

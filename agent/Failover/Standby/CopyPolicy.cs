@@ -36,7 +36,10 @@ internal static class CopyPolicy
 
         if (!LeaderSelection.CanLeadWithLoss(holder, closed))
         {
-            return ControllerDecision.Wait(new Reason("standby", $"{input.NameOf(copy.Node)} starts with the new copy"));
+            // R10: a holder that has crashed in a later epoch stays down until its successor is known.
+            var awaitsSuccessor = closed.Number > input.State.Standby.Epoch && holder.Mysqld != MysqldState.Running;
+            var why = new Reason("standby", $"{input.NameOf(copy.Node)} starts with the new copy");
+            return awaitsSuccessor ? null : ControllerDecision.Wait(why);
         }
 
         var next = ControllerPolicy.NewEpoch(input, closed.Number + 1, holder, "a new copy of the primary's data is complete");

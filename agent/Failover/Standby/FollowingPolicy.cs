@@ -80,7 +80,7 @@ internal static class FollowingPolicy
 
     public static StandbyMove Drained(StandbyInput input, StandbyResult result)
     {
-        if (result is not { Own: not null, Problem: null })
+        if (result is { Own: null } or { Problem: not null, Break: null })
         {
             return None;
         }

@@ -74,6 +74,8 @@ internal static class PrimaryPolicy
             return None;
         }
 
+        // The mark of a copy is in no log, and is no write.
+        lost = lost with { Transactions = lost.Transactions.Minus(input.Record.Mark ?? GtidSet.Empty) };
         var fenced = input.Record with { Phase = StandbyPhase.Fenced, Turn = input.Newest, Lost = lost };
         var wasHandedOver = fenced.Turn.Promotion is { Planned: true } promotion && promotion.From == input.Self;
         return wasHandedOver && lost.Transactions.IsEmpty
