@@ -14,7 +14,7 @@ public sealed partial class StagedData(string dataDirectory)
     private const uint Exchange = 2;
     private readonly Lock _gate = new();
 
-    public string Folder { get; } = dataDirectory + ".copy";
+    public string Folder { get; } = Path.Combine(Path.GetDirectoryName(dataDirectory)!, "standby-copy");
 
     /// <summary>Throws <see cref="IOException"/> if the node's data is not a plain folder beside <see cref="Folder"/>.</summary>
     public void RequireExchangeable()

@@ -64,7 +64,7 @@ public static class PrimarySearch
         if (storage.IgnoresConditions)
         {
             throw new RestoreRefusedException(
-                $"{storage.Place} has no conditional writes (If-None-Match), so two clusters could be promoted; use a storage that has them");
+                $"{storage.Place} has no conditional writes (If-None-Match), so two clusters could be promoted; use another storage");
         }
     }
 

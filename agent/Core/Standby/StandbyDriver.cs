@@ -176,11 +176,18 @@ internal sealed class StandbyDriver(NodeContext node)
             ReachesBackups = turns is { Seen: not null, Failure: null },
             OwnsRecord = record.Epoch == node.CurrentEpoch && record.Life == node.Local.Life,
             Executed = node.Mysqld.Status!.Executed,
-            HasBaseCopy = _call is not null && node.Reports.All.Values.Any(r => r.Report.SeenOfBackups?.Copied is not null),
+            HasBaseCopy = _call is not null && HasBaseCopy(),
             WallClock = DateTimeOffset.FromUnixTimeMilliseconds(node.WallClock),
             Call = _call,
             Rules = node.Options.StandbyRules,
         };
+    }
+
+    /// <summary>After a new copy of the primary's data, the cluster's own archive has a gap until its next base copy.</summary>
+    private bool HasBaseCopy()
+    {
+        var hasGap = node.Reports.Fresh.Values.Any(report => report.Problems.Any(problem => problem.Code == "backup-gap"));
+        return !hasGap && node.Reports.All.Values.Any(r => r.Report.SeenOfBackups?.Copied is not null);
     }
 
     private void Make(StandbyMove move, StandbyInput input)

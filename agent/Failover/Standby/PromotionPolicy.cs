@@ -214,7 +214,7 @@ internal static class PromotionPolicy
         var text = promotion.Planned
             ? $"this cluster is the primary now, and {former} becomes its standby; nothing is lost"
             : $"this cluster has replaced {former} as the primary. {Holdings(promotion.Applied)}";
-        var unprotected = input.HasBaseCopy ? "" : ". Its commits can be restored only from its first base copy on";
+        var unprotected = input.HasBaseCopy ? "" : ". Its commits can be restored only from its next base copy on";
         return Done(text + unprotected, PromotionView.Of(promotion.Applied, promotion.Planned));
     }
 

@@ -70,6 +70,13 @@ internal static class AgentYamlFacts
         proxy: {threads: 2}
         """;
 
+    /// <summary>Its key cannot be combined with <c>adopt</c>.</summary>
+    private const string Standby = $$"""
+        {{Minimal}}
+        backup: {to: /srv/backups, key: /etc/mysqlha/backup.key}
+        standby-of: auto
+        """;
+
     /// <summary>Omits derived properties.</summary>
     public static JsonSerializerOptions Plain { get; } =
         new() { IgnoreReadOnlyProperties = true, Converters = { new JsonStringEnumConverter() } };
@@ -77,13 +84,15 @@ internal static class AgentYamlFacts
     /// <summary>Current keys that are missing from <see cref="Everything"/>. Add them before sampling a release.</summary>
     public static IEnumerable<string> Missing() =>
         from key in ConfigurationTable.Keys.Select(k => k.Key)
-        where key.Replace("[]", "", StringComparison.Ordinal).Split('.').Any(p => !Everything.Contains($"{p}:", StringComparison.Ordinal))
+        let all = Everything + Standby
+        where key.Replace("[]", "", StringComparison.Ordinal).Split('.').Any(p => !all.Contains($"{p}:", StringComparison.Ordinal))
         select key;
 
     public static IEnumerable<string> Of(Release release) =>
     [
         .. Read("every key", System.IO.File.ReadAllText(release.PathOf(File))),
         .. Read("by default", Minimal),
+        .. Read("standby", Standby),
         .. ConfigurationTable.Keys.Select(k => Facts.Of($"key {k.Key}", "known")),
     ];
 

@@ -81,8 +81,10 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
 
     public async Task RejoinAsync()
     {
+        var needsCopy = (await Standby.ViewAsync()).Standby?.Lost?.Transactions.IsEmpty == false;
+        var copiedAfter = needsCopy ? DateTimeOffset.UtcNow : default;
         _ = await Standby.RunAsync("standby", "rejoin", "--yes");
-        await UntilReadyAsync(Standby);
+        await UntilReadyAsync(Standby, copiedAfter);
     }
 
     /// <summary>Promotes the standby, and exchanges the two names. Returns what the command says about the promotion.</summary>
@@ -156,13 +158,13 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
         _home.Dispose();
     }
 
-    private static async Task UntilReadyAsync(Region standby)
+    private static async Task UntilReadyAsync(Region standby, DateTimeOffset copiedAfter = default)
     {
         await standby.UntilViewAsync(
             "it follows", view => view.Standby is { Phase: StandbyPhase.Following, HasPassword: true }, seconds: 400);
         await standby.UntilWholeAsync();
         await standby.UntilRowAsync("SELECT COUNT(*) FROM shop.totals", $"{Shop.Chains}");
-        _ = await standby.RunAsync("backup", "now", "--queue");
+        await standby.UntilViewAsync("it has backed itself up", view => view.Backups?.Copied > copiedAfter);
     }
 
     private async Task DownAsync() =>

@@ -44,9 +44,14 @@ internal sealed class PrimaryLog
         {
             var bytes = File.ReadAllBytes(file);
             using var log = BinlogReader.Open(file)!;
+            Assert.True(log.Next());
+            var format = bytes[(int)log.Start..(int)log.End];
             while (BinlogTransaction.Next(log) is { } one)
             {
-                Assert.Equal(EventsOf(one.Number, batch.Head.Epoch), bytes[(int)one.Start..(int)one.End]);
+                // A format description follows where the numbers of the leader's log begin again.
+                var events = bytes.AsSpan((int)one.Start..(int)one.End);
+                var own = events.EndsWith(format) ? events[..^format.Length] : events;
+                Assert.Equal(EventsOf(one.Number, batch.Head.Epoch), own.ToArray());
                 numbers.Add(one.Number);
             }
         }
