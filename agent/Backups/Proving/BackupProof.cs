@@ -60,6 +60,9 @@ internal sealed class BackupProof
         var begun = DateTimeOffset.UtcNow;
         await RequireSpaceAsync(cancellation);
         await using var follower = new TableReader(_order.Agent, cancellation);
+
+        // The first statements of a new session would wait for the pause, and all commits with them.
+        _ = await SummedTables.RequireAsync(() => follower.RunAsync("DO 0"), cancellation);
         var taking = _order.Pausing is { } account
             ? CommitPause.TakeAsync(_order.Agent, account, () => follower.BeginSnapshotAsync(), CatalogAsync, cancellation)
             : ApplierPause.TakeAsync(_order.Agent, async control =>

@@ -13,7 +13,8 @@ public static class CommitPause
 
     /// <summary>The lock would wait for such a statement, and later statements on its tables would wait too.</summary>
     private const string LongStatements =
-        "SELECT ID FROM information_schema.PROCESSLIST WHERE INFO IS NOT NULL AND TIME > 1 AND STATE NOT IN ('User sleep', 'User lock')";
+        "SELECT ID FROM information_schema.PROCESSLIST WHERE INFO IS NOT NULL AND TIME > 1 AND STATE NOT IN ('User sleep', 'User lock')"
+        + " AND INFO NOT IN ('BEGIN', 'COMMIT')"; // the time of a standby's applier counts from the primary's statement
 
     /// <param name="cloning">An account that may block DDL.</param>
     /// <param name="begin">Runs while commits wait.</param>

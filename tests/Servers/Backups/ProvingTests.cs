@@ -206,7 +206,8 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
         var proof = BackupProof.RunAsync(order, alone.Vault(), new Reports(), TestNode.Within(600));
         while (!proof.IsCompleted)
         {
-            _ = await alone.DoAsync([.. Enumerable.Repeat("UPDATE shop.orders SET text = UUID() WHERE id % 50 = 1", 200)]);
+            var updates = Enumerable.Repeat("UPDATE shop.orders SET text = UUID() WHERE id % 50 = 1", 200);
+            _ = await alone.DoAsync(["SET SESSION lock_wait_timeout = 20", .. updates]); // the pause must not hold commits for long
         }
 
         Assert.True(await proof is { Holds: true, Compared: 1, Percent: 100 }, $"{await proof}");
