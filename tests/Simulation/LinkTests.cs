@@ -40,7 +40,7 @@ public sealed class LinkTests(ITestOutputHelper output)
     [InlineData(true)]
     [InlineData(false)]
     public void Transactions_of_the_source_come_again_after_a_rewind(bool hasGtids) =>
-        Check([("a rewind", verbose => Rewind(hasGtids).Play(1, verbose: verbose))]);
+        output.Check([("a rewind", verbose => Rewind(hasGtids).Play(1, verbose: verbose))]);
 
     private static Scenario Rewind(bool hasGtids) => new("a rewind", 3, s =>
     {
@@ -69,35 +69,15 @@ public sealed class LinkTests(ITestOutputHelper output)
         writer.Stopped = true;
     });
 
-    private void KillAt(IEnumerable<string> points, int nodes) => Check(
+    private void KillAt(IEnumerable<string> points, int nodes) => output.Check(
         from point in points
         from victim in Enum.GetValues<LinkVictim>()
         let move = Move(nodes, (world, link) => link.Once(point, leader => LinkRun.Kill(world, leader, victim)))
         select ($"{victim} at {point}", (Func<bool, World>)(verbose => move.Play(1, verbose: verbose))),
         "agents killed", "mysqlds killed", "sources killed");
 
-    private void Play(int first, int last, params string[] reached) => Check(
+    private void Play(int first, int last, params string[] reached) => output.Check(
         from seed in Enumerable.Range(first, last - first + 1)
         select ($"seed {seed}", (Func<bool, World>)(verbose => LinkRun.Run(seed, verbose))),
         reached);
-
-    /// <summary>Plays all runs, and prints the transcripts of the first few that fail.</summary>
-    private void Check(IEnumerable<(string Name, Func<bool, World> Play)> runs, params string[] reached)
-    {
-        var (tally, failures) = (new Tally(), new List<string>());
-        foreach (var (name, play) in runs.TakeWhile(_ => failures.Count < 8))
-        {
-            var world = play(false);
-            tally.Add(world.Tally);
-            if (world.Checkers.Violation is { } violation)
-            {
-                failures.Add($"{name}: {violation}");
-                output.WriteLine($"==== {name}\n{play(true).Transcript}");
-            }
-        }
-
-        output.WriteLine(string.Join('\n', tally.Lines()));
-        Repository.None(failures);
-        Assert.All(reached, what => Assert.NotEqual(0, tally[what]));
-    }
 }

@@ -95,6 +95,9 @@ internal sealed class Course
             DiscardData e => (35, $"{e.Keep}"),
             RunLinkStep e => (36, $"{e.Epoch} {(int)e.Step}"),
             CloseData e => (37, $"{e.Next.Number}"),
+            ReadTurn => (38, ""),
+            RunStandbyStep e => (39, $"{e.Epoch} {(int)e.Step}"),
+            InstallCopy e => (40, $"{e.Mark} {e.Lost}"),
             _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);

@@ -111,7 +111,7 @@ internal sealed class FaultPlan(World world)
         node.KillMysqld("killed");
     }
 
-    private static void CrashHost(World world, SimNode node)
+    public static void CrashHost(World world, SimNode node)
     {
         world.Fault(node, "hosts crashed", "power lost");
         node.LosePower();

@@ -12,6 +12,7 @@ internal sealed record Mutation
     public MysqldRules Mysqld { get; init; } = MysqldRules.All;
     public ControllerRules Controller { get; init; } = ControllerRules.All;
     public NodeRules Core { get; init; } = NodeRules.All;
+    public StandbyRules Standby { get; init; } = StandbyRules.All;
     public EffectFaults Effects { get; init; } = EffectFaults.None;
     public ArchiveFaults Archive { get; init; } = ArchiveFaults.None;
     public OutcomeRule Outcome { get; init; } = OutcomeRule.Rules;

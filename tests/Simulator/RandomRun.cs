@@ -41,6 +41,12 @@ internal static class RandomRun
     /// <summary>Heals, lets clients write a while longer, and demands that all nodes end equal with nothing lost.</summary>
     public static void Settle(World world)
     {
+        if (world.Region is { } region)
+        {
+            StandbyRun.Settle(region.Bucket, Healing);
+            return;
+        }
+
         world.Heal();
         if (world.Link is { } link)
         {

@@ -122,7 +122,10 @@ internal sealed class SimNode
             Timing = Timing,
             BootId = $"boot-{Number}-{Boots}",
             Run = (Number * 1_000_000) + AgentLife,
-            NewClusterId = $"cluster-{Number}",
+            NewClusterId = $"{_world.Region?.Name ?? "cluster"}-{Number}",
+            BackupsConfigured = _world.Region is null ? null : true,
+            StandbyOf = _world.Region?.StandbyOf,
+            StandbyRules = _world.Mutation.Standby,
             NewClusterSecret = "c2VjcmV0",
             SnapshotEvery = SnapshotEvery,
             Adopts = Mysqld.RowToAdopt != 0,
@@ -251,6 +254,7 @@ internal sealed class SimNode
         ArmGuard(output.FenceAt);
         _world.Checkers.Kept(this, core);
         _world.Link?.Checkers.Observe(core.State.Link);
+        _world.Region?.Observe(core.State, output);
         if (_world.Checkers.Violation is not null)
         {
             return; // the run is over
@@ -275,7 +279,10 @@ internal sealed class SimNode
         foreach (var effect in output.Effects)
         {
             LastProbe = effect as ProbeMysqld ?? LastProbe;
-            SimEffects.Run(_world, this, effect);
+            if (_world.Region?.TryRun(this, effect) != true)
+            {
+                SimEffects.Run(_world, this, effect);
+            }
         }
 
         foreach (var reply in output.Replies)

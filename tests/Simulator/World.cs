@@ -15,22 +15,20 @@ internal sealed class World
     /// <summary>The caller of simulated operator requests.</summary>
     public static readonly Caller Operator = new("anna", Caller.Admin, "10.9.9.9");
 
-    private readonly PriorityQueue<Action, (long At, long Order)> _queue = new();
-    private readonly List<string> _log = [];
+    private readonly Timeline _time;
     private readonly List<SimNode> _nodes;
     private readonly Dictionary<(int From, int To), SimStream> _streams = [];
-    private readonly bool _verbose;
-    private long _order;
-    private long _content;
     private bool _healed;
 
-    public World(int seed, Weights? weights = null, Mutation? mutation = null, bool verbose = false, GroupPlace? place = null)
+    /// <param name="beside">Another cluster. Both have one clock and one transcript, and running either runs both.</param>
+    public World(
+        int seed, Weights? weights = null, Mutation? mutation = null, bool verbose = false, GroupPlace? place = null, World? beside = null)
     {
         Place = place ?? GroupPlace.Alone;
         Random = new Random(seed);
         Weights = weights ?? Weights.Draw(seed);
         Mutation = mutation ?? Mutation.None;
-        _verbose = verbose;
+        _time = beside?._time ?? new Timeline(verbose);
         Checkers = new Checkers(this);
         Archive = new SimArchive(this);
         _nodes = [.. Enumerable.Range(0, Weights.Nodes).Select(n => new SimNode(this, n))];
@@ -85,12 +83,15 @@ internal sealed class World
 
     /// <summary>Null: this run has no server outside of the cluster.</summary>
     public SimLink? Link { get; set; }
+
+    /// <summary>Null: this run has no standbys.</summary>
+    public SimRegion? Region { get; set; }
     public IReadOnlyList<SimNode> Nodes => _nodes;
     public IReadOnlyList<SimWriter> Writers { get; }
-    public Instant Now { get; private set; } = Instant.Zero;
+    public Instant Now { get => _time.Now; private set => _time.Now = value; }
     public long WallClock => Now.Micros / 1000;
     public bool Healed => _healed;
-    public string Transcript => string.Join('\n', _log);
+    public string Transcript => string.Join('\n', _time.Log);
 
     public SimNode Node(NodeId id) => Nodes.Single(n => n.Id == id);
 
@@ -111,14 +112,14 @@ internal sealed class World
         }
     }
 
-    public long NextContent() => ++_content;
+    public long NextContent() => ++_time.Content;
 
     /// <summary>The content number that the next commit will get.</summary>
-    public long UpcomingContent => _content + 1;
+    public long UpcomingContent => _time.Content + 1;
 
     public void After(int micros, Action action) => At(Now + TimeSpan.FromMicroseconds(micros), action);
 
-    public void At(Instant at, Action action) => _queue.Enqueue(action, (Math.Max(at.Micros, Now.Micros), _order++));
+    public void At(Instant at, Action action) => _time.Queue.Enqueue(action, (Math.Max(at.Micros, Now.Micros), _time.Order++));
 
     public int DataDelay() => Random.Next(50, Math.Max(400, Weights.DelayMicros / 4));
 
@@ -194,10 +195,10 @@ internal sealed class World
     public bool Run(Instant until, Func<bool>? condition = null)
     {
         var nextCheck = Now;
-        while (_queue.TryPeek(out _, out var key) && key.At <= until.Micros && Checkers.Violation is null)
+        while (_time.Queue.TryPeek(out _, out var key) && key.At <= until.Micros && Checkers.Violation is null)
         {
             Now = new Instant(key.At);
-            _queue.Dequeue()();
+            _time.Queue.Dequeue()();
             if (condition is not null && Now >= nextCheck)
             {
                 nextCheck = Now + TimeSpan.FromMilliseconds(20);
@@ -235,7 +236,7 @@ internal sealed class World
     {
         if (Nodes.FirstOrDefault(n => n.Core is { IsController: true, State.Paused: true }) is { } at)
         {
-            at.StepWhenAwake(new OperatorCalled(_order + 2_000_000, new PauseRequest(0, Paused: false)));
+            at.StepWhenAwake(new OperatorCalled(_time.Order + 2_000_000, new PauseRequest(0, Paused: false)));
         }
 
         After(500_000, Resume);
@@ -250,11 +251,11 @@ internal sealed class World
 
     public void Log(SimNode? node, string text)
     {
-        if (_verbose)
+        if (_time.IsVerbose)
         {
             var indent = new string(' ', (node?.Number ?? 0) * 4);
-            _log.Add(string.Create(CultureInfo.InvariantCulture,
-                $"{Now.Micros / 1e6,10:0.000000} {indent}{(node is null ? "*" : "n" + node.Number)} {text}"));
+            _time.Log.Add(string.Create(CultureInfo.InvariantCulture,
+                $"{Now.Micros / 1e6,10:0.000000} {Region?.Name}{indent}{(node is null ? "*" : "n" + node.Number)} {text}"));
         }
     }
 
@@ -320,5 +321,15 @@ internal sealed class World
         }
 
         return stream.Carry(Now, loss) - Now;
+    }
+
+    private sealed class Timeline(bool verbose)
+    {
+        public PriorityQueue<Action, (long At, long Order)> Queue { get; } = new();
+        public List<string> Log { get; } = [];
+        public bool IsVerbose => verbose;
+        public Instant Now { get; set; } = Instant.Zero;
+        public long Order { get; set; }
+        public long Content { get; set; }
     }
 }

@@ -9,7 +9,7 @@ internal static partial class RuleTable
 {
     public static readonly IReadOnlyList<RuleRow> Rows =
     [
-        .. RepairRows, .. SessionRows, .. LinkRows, .. UpgradeRows, .. RebootRows, .. OneFlushRules.Rows,
+        .. RepairRows, .. SessionRows, .. LinkRows, .. UpgradeRows, .. RebootRows, .. OneFlushRules.Rows, .. StandbyRows.All,
         new("R1", PromiseScenarios.KeptPromise, "promises are not kept on disk",
             new() { Core = new NodeRules { KeepPromises = false } }, "NothingLost"),
         new("R1", PromiseScenarios.FencedFirst, "a leader promises unfenced",

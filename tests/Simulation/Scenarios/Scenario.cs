@@ -8,10 +8,18 @@ internal sealed record Scenario(string Name, int Nodes, Action<Script> Steps)
     /// <summary>The largest share by which a node's clock runs too fast or too slow.</summary>
     public double Drift { get; init; }
 
+    /// <summary>The cluster has a client and a bucket, so that the steps can add standbys.</summary>
+    public bool HasBucket { get; init; }
+
     /// <summary>Runs the scenario and checks that the cluster converges. The seed only varies the timing slightly.</summary>
     public World Play(int seed, Mutation? mutation = null, bool verbose = false)
     {
         var script = new Script(Nodes, seed, mutation, verbose, Drift);
+        if (HasBucket)
+        {
+            _ = SimBucket.Start(script.World);
+        }
+
         try
         {
             script.Found();

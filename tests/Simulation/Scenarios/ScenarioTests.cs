@@ -137,6 +137,7 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
         from part in new object[]
         {
             mutation, mutation.Mysqld, mutation.Controller, mutation.Core, mutation.Effects, mutation.Outcome, mutation.LostCommand,
+            mutation.Standby,
         }
         from property in part.GetType().GetProperties()
         where property.PropertyType == typeof(bool)

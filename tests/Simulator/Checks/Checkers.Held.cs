@@ -56,7 +56,8 @@ internal sealed partial class Checkers
 
     private void ForgetAcceptedLoss(SimNode leader)
     {
-        foreach (var row in leader == LossAcceptedOn ? _acknowledged.Keys.Union(_readable.Keys).Except(leader.Mysqld.Rows).ToList() : [])
+        var mayLackRows = world.Region?.Copies.NoteLeader(leader) == true || leader == LossAcceptedOn;
+        foreach (var row in mayLackRows ? _acknowledged.Keys.Union(_readable.Keys).Except(leader.Mysqld.Rows).ToList() : [])
         {
             _ = _acknowledged.Remove(row);
             _ = _readable.Remove(row);

@@ -36,6 +36,7 @@ internal sealed partial class Checkers(World world)
         "VoterIsReady", "KeepsWhatItHolds", "EndsHold", "RoutesToTheOpen", "NothingWhilePaused", "OwnGroupOnly", "TheHealthyLive",
         "ArchivedAsCommitted", "NothingLeftBehind", "AnswersAreTrue", "NothingRunsTwice", "NoSessionInterrupted",
         "OneSide", "EventsOnOneSide", "LinkIsFiltered", "RowsMatchLog",
+        "OnePrimary", "NoWriteWhenReplaced", "PlannedLosesNothing", "PromotedAsNamed", "LostAreListed", "StandbyIsEqual",
 
         // Assertions of scenarios.
         "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Applicable", "Rewound", "Copied",
@@ -62,6 +63,7 @@ internal sealed partial class Checkers(World world)
         {
             (Checker, Violation) = (checker, $"{checker} at {world.Now.Micros / 1e6:0.000000} s: {text}");
             world.Log(null, Violation);
+            world.Region?.Bucket.Regions.ForEach(region => region.World.Checkers.Fail(checker, text));
         }
     }
 
@@ -367,7 +369,7 @@ internal sealed partial class Checkers(World world)
         return (WhyRoutesAreWrong(core.State, leader, current) ?? WhyPreferencesAreUnmet(core.State, current)
                 ?? WhySettingsAreNotFollowed(core.State)) is { } unkept ? unkept
             : leader.Mysqld.WaitingSessions > 0 ? "a commit still waits"
-            : !leader.Mysqld.RunsEvents ? $"n{leader.Number} leads and runs no events"
+            : !leader.Mysqld.RunsEvents && world.Region?.HasTurn != false ? $"n{leader.Number} leads and runs no events"
             : leader.Mysqld.Source is { } source ? $"n{leader.Number} leads and still has n{source.Number} for a source"
             : null;
     }

@@ -27,6 +27,13 @@ internal sealed class SimChannel(World world, SimMysqld mysqld)
         Pull(_run, start, (int)start.Offset);
     }
 
+    /// <summary>On a standby: applies what its agent puts into this relay log.</summary>
+    public void Start(Queue<Transaction> relay)
+    {
+        (Exists, _run, _runsIn) = (true, relay, mysqld.Life);
+        Apply(relay);
+    }
+
     /// <summary>STOP and RESET REPLICA ALL. False: a commit still waits, so it is only stopping.</summary>
     public bool Remove()
     {
@@ -51,6 +58,25 @@ internal sealed class SimChannel(World world, SimMysqld mysqld)
         Source.HasGtids ? SimSource.Uuid : start.Uuid,
         Source.HasGtids ? SimSource.FirstNumber + offset : start.Counted + offset - start.Offset + 1, Source.Log[offset].Row, ServerId)
     { OriginalCommit = Source.Log[offset].At };
+
+    private void Apply(Queue<Transaction> relay) => world.After(world.Random.Next(1_000, 20_000), () =>
+    {
+        if (relay != _run || !Runs)
+        {
+            return;
+        }
+
+        while (_committing < Workers && !mysqld.Node.Frozen(SimProcess.Mysqld) && relay.TryDequeue(out var transaction))
+        {
+            if (!mysqld.IsCommitted(transaction))
+            {
+                _committing++;
+                mysqld.Submit(transaction with { ServerId = ServerId }, _ => _committing--);
+            }
+        }
+
+        Apply(relay);
+    });
 
     private void Pull(object run, LinkPosition start, int next) => world.After(world.Random.Next(1_000, 20_000), () =>
     {

@@ -95,6 +95,12 @@ internal sealed record EffectFaults
     /// <summary>R21: a step does not check its lease after it got the source's named lock.</summary>
     public bool ChangesSourceWithoutLease { get; init; }
 
+    /// <summary>R25: a former primary lists its markers as lost writes.</summary>
+    public bool CountsMarkersAsLost { get; init; }
+
+    /// <summary>R26: a standby applies each log object, whether or not it continues its data.</summary>
+    public bool AppliesAnyObject { get; init; }
+
     /// <summary>R24: a server starts without a replay.</summary>
     public bool SkipsReplay { get; init; }
 

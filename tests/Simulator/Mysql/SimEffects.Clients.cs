@@ -97,6 +97,7 @@ internal static partial class SimEffects
         }
 
         world.Link?.Cancel(node);
+        world.Region?.Cancel(node);
         if (world.Mutation.Effects.DemotesWithLinkChannel || mysqld.Channel.Remove())
         {
             // The variable reads 1 from here on, though the statement returns only when no commit waits any more, and no client writes.

@@ -37,6 +37,14 @@ internal sealed partial class SimMysqld
         RowToAdopt = 0;
     }
 
+    /// <summary>Takes restored data, which has no binary logs.</summary>
+    public void Install(GtidSet transactions, IEnumerable<long> rows)
+    {
+        Wipe();
+        Executed = Purged = transactions;
+        Rows = [.. rows];
+    }
+
     private void Wipe()
     {
         world.Checkers.AllowLoss(node);

@@ -100,7 +100,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         public bool Gone { get; set; }
     }
 
-    private string NewUuid() => $"{node.Number:x8}-0000-0000-0000-{++_uuidNumber:x12}";
+    private string NewUuid() => $"{node.Number:x8}-{world.Region?.Number ?? 0:x4}-0000-0000-{++_uuidNumber:x12}";
 
     public void Start()
     {

@@ -15,6 +15,8 @@ internal sealed class Script
     public Script(int nodes, int seed, Mutation? mutation, bool verbose, double drift = 0) =>
         World = new World(seed, Weights.Quiet(nodes) with { Drift = drift }, mutation, verbose);
 
+    public Script(World world) => World = world;
+
     public World World { get; }
 
     public SimNode this[int number] => World.Nodes[number];
