@@ -68,7 +68,8 @@ internal static class EpochClosing
         return leader switch
         {
             { Demoted: true } => "the leader was already read-only when the switchover was dropped",
-            _ when input.State.Standby?.Staged?.Node == open.Leader => "the leader takes a new copy of the primary's data",
+            _ when input.State.Standby is { Staged: not null } standby && standby.Epoch == open.Number =>
+                "the leader takes a new copy of the primary's data",
             { DiskFull: true } => "the leader's disk is full",
             { Unguarded: true } => "the leader's guard is missing",
             _ when leader.Drilled == open.Number => "a drill killed the leader's mysqld",

@@ -80,14 +80,15 @@ internal static class FollowingPolicy
 
     public static StandbyMove Drained(StandbyInput input, StandbyResult result)
     {
-        if (result is { Own: null } or { Problem: not null, Break: null })
+        var waitsForBackups = result is { Problem: not null, Break: null } && !input.ReachesBackups;
+        if (result.Own is null || waitsForBackups)
         {
             return None;
         }
 
         var holdsTheSame = input.Seen.Promotion is { IsExact: true, Applied: { } theirs } promotion
             && promotion.From == input.Record.Turn.Primary
-            && result is { Break: null, Applied: { } ours }
+            && result is { Break: null, Problem: null, Applied: { } ours }
             && ours.Transactions.Equals(theirs.Transactions);
         return Log(OfNewPrimary(input, input.Record, input.Seen, holdsTheSame));
     }
