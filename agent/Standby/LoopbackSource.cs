@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
@@ -18,11 +19,11 @@ internal sealed class LoopbackSource : IDisposable
     /// <summary>A heartbeat has 32 bits for the position, so the next log begins after this many bytes.</summary>
     private const long LongestLog = 1 << 30;
 
-    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(20);
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly string _password = RandomNumberGenerator.GetHexString(32);
-    private readonly X509Certificate2 _certificate = NewCertificate();
+    private readonly SslStreamCertificateContext _certificate = SslStreamCertificateContext.Create(NewCertificate(), null, offline: true);
     private Wire? _wire;
     private int _log = 1;
     private long _position;
@@ -36,7 +37,7 @@ internal sealed class LoopbackSource : IDisposable
     public string Listen(string folder)
     {
         var authority = Path.Combine(folder, "standby-ca.pem");
-        File.WriteAllText(authority, _certificate.ExportCertificatePem());
+        File.WriteAllText(authority, _certificate.TargetCertificate.ExportCertificatePem());
         _listener.Start();
         return FormattableString.Invariant(
             $"""
@@ -109,7 +110,7 @@ internal sealed class LoopbackSource : IDisposable
     {
         _listener.Dispose();
         _wire?.Dispose();
-        _certificate.Dispose();
+        _certificate.TargetCertificate.Dispose();
     }
 
     private static X509Certificate2 NewCertificate()

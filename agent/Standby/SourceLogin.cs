@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using MySqlHa.Packets;
 
@@ -19,7 +18,7 @@ internal sealed class SourceLogin(Wire wire, string version)
     private Capabilities _client;
 
     /// <summary>Returns when the replica has asked for the log. Throws <see cref="InvalidDataException"/> for any other client.</summary>
-    public async Task RunAsync(X509Certificate2 certificate, string password)
+    public async Task RunAsync(SslStreamCertificateContext certificate, string password)
     {
         await AuthenticateAsync(certificate, password);
         while (await wire.ReadAsync(LongestPacket) is var command && command is not [BinlogDump, ..])
@@ -52,7 +51,7 @@ internal sealed class SourceLogin(Wire wire, string version)
         _ => null,
     };
 
-    private async Task AuthenticateAsync(X509Certificate2 certificate, string password)
+    private async Task AuthenticateAsync(SslStreamCertificateContext certificate, string password)
     {
         var nonce = Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(Greeting.NonceLength));
         new Greeting(Encoding.ASCII.GetBytes(version), 1, nonce, Utf8, ServerStatus.Autocommit).Write(wire.Output);
@@ -62,8 +61,7 @@ internal sealed class SourceLogin(Wire wire, string version)
             throw new InvalidDataException("the client uses no TLS");
         }
 
-        var context = SslStreamCertificateContext.Create(certificate, null, offline: true);
-        var options = new SslServerAuthenticationOptions { ServerCertificateContext = context };
+        var options = new SslServerAuthenticationOptions { ServerCertificateContext = certificate };
         await wire.StartTlsAsync(tls => tls.AuthenticateAsServerAsync(options));
         var login = LoginRequest.Read(await wire.ReadAsync(LongestPacket));
         var expected = PasswordProof.Of(Greeting.Plugin, nonce, Encoding.ASCII.GetBytes(password));

@@ -34,7 +34,7 @@ internal static class Plan
     {
         _ when test.Class.EndsWith(".TailReplayTests", StringComparison.Ordinal) => true,
         null or Tier.Full when isSoak => test.Project is "Servers" or "Clusters",
-        null or Tier.Full => test.Class.Split('.')[^1] is "MainJobTests" or "CascadeTests",
+        null or Tier.Full => test.Class.Split('.')[^1] is "MainJobTests" or "CascadeTests" or "StandbyStoryTests",
         Tier.Nightly => test.Name.Contains("PowerCutTests.Repeated_cuts", StringComparison.Ordinal),
         _ => false,
     };
