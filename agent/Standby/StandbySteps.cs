@@ -183,6 +183,7 @@ internal sealed class StandbySteps : IAsyncDisposable
             Idle = _channel is { IsIdle: true } && age < IdleFor,
             EqualAt = proof is { Holds: true } ? proof.Begun : null,
             Copying = _copy?.Doing,
+            CopyRuns = _copy is { Problem: null },
             Problem = result.Problem ?? late ?? unequal ?? _notes.Problem,
         };
         var login = _notes.Report(record, status);

@@ -64,7 +64,8 @@ internal static class StandbyCommand
             return new WorkState(standby.Summary, IsDone: true);
         }
 
-        if (standby.Problem is { } problem)
+        // Old data is a problem for as long as its copy takes.
+        if (standby is { Problem: { } problem, Standbys: not [{ CopyRuns: true }] })
         {
             return new WorkState(problem);
         }

@@ -21,6 +21,9 @@ public sealed record StandbyStatus(string Cluster)
     /// <summary>What the copy does that is under way; null: none is.</summary>
     public string? Copying { get; init; }
 
+    /// <summary>That copy is at work. False: its last attempt has failed, as the problem says.</summary>
+    public bool CopyRuns { get; init; }
+
     public string? Problem { get; init; }
 }
 

@@ -220,6 +220,17 @@ public sealed class StandbyCommandTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true, "the standby's copy: fetching")]
+    [InlineData(false, "it has old data")]
+    public void A_new_copy_is_waited_for_as_long_as_it_runs(bool runs, string shown)
+    {
+        var status = new StandbyStatus(Self) { Copying = "fetching", CopyRuns = runs, Problem = "it has old data" };
+        var copying = Following with { Phase = StandbyPhase.Copying, Standbys = [status], Problem = status.Problem };
+
+        Assert.Equal(new WorkState(shown, IsAdvancing: runs), StandbyCommand.StateOf(ViewOf(copying)));
+    }
+
+    [Theory]
     [InlineData("/v1/standby", """{"action":"promote","acceptDataLoss":true,"force":true}""", "standby promote, accepting a loss, forced")]
     [InlineData("/v1/standby", """{"action":"forget","cluster":"c0ffee00"}""", "standby forget c0ffee00")]
     [InlineData("/v1/standby", """{"action":"forget","cluster":""}""", null)]
