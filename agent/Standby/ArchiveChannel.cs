@@ -12,6 +12,7 @@ namespace MySqlHa.Standby;
 /// <param name="leads">Cancelled before a demotion begins, and when the server ends.</param>
 internal sealed class ArchiveChannel(
     IStandbyNode node, LocalServer server, Func<BackupVault> primary, ArchivePosition start, CancellationToken leads)
+    : IAsyncDisposable
 {
     /// <summary>An applier that fails this often at one place will not pass it.</summary>
     private const int Attempts = 3;
@@ -90,6 +91,8 @@ internal sealed class ArchiveChannel(
             ? Result with { IsBehind = true }
             : Result with { Problem = Result.Problem ?? "the primary's backups do not answer; check the bucket" };
     }
+
+    public async ValueTask DisposeAsync() => await EndFeedAsync();
 
     public async Task EndFeedAsync()
     {

@@ -59,7 +59,7 @@ internal sealed class StandbySteps : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _leads.CancelAsync();
-        await (_channel?.EndFeedAsync() ?? Task.CompletedTask);
+        await (_channel?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_copy?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _session.DisposeAsync();
         _leads.Dispose();
