@@ -36,7 +36,7 @@ internal static class LogObjectFormat
     {
         var head = ReadHead(name, content, out var events);
         using var packed = new BrotliStream(new MemoryStream(content, events, content.Length - events), CompressionMode.Decompress);
-        using var all = new MemoryStream();
+        using var all = new MemoryStream(content.Length);
         var part = new byte[1 << 16];
         try
         {
