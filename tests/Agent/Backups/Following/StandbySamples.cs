@@ -10,7 +10,8 @@ internal static class StandbySamples
         """;
 
     public const string Note = $$"""
-        {"status":{"cluster":"b","until":"{{Moment}}","idle":true,"equalAt":"{{Moment}}","copying":"fetching","problem":"late"},
+        {"status":{"cluster":"b","until":"{{Moment}}","idle":true,"equalAt":"{{Moment}}",
+        "copying":"fetching","copyRuns":true,"problem":"late"},
         "login":{"user":"app","salt":"salt","password":"sample-password"},"root":"a","at":"{{Moment}}"}
         """;
 
