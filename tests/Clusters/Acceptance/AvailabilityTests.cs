@@ -131,7 +131,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
             leader, "CREATE EVENT clock.tick ON SCHEDULE EVERY 1 SECOND DO INSERT INTO clock.ticks (server) VALUES (@@server_id)");
         await WaitForTicksAsync(leader);
         await SandboxCluster.RunAsync("kill", Text(leader), "--mysqld");
-        var next = (await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber;
+        var next = (await cluster.OtherServingLeaderAsync(leader, within: 40)).LeaderNumber;
         await WaitForTicksAsync(next);
         _ = await cluster.HealthyAsync(within: 40);
         Assert.Equal([0], await cluster.ReadAsync(leader, "SELECT COUNT(*) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"));

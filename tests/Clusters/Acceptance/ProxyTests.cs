@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Text;
+using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -45,6 +47,13 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
         var followers = SandboxCluster.Numbers.Where(n => n != leader).ToList();
         foreach (var node in SandboxCluster.Numbers)
         {
+            // Each node routes by the reports that it has received, and the status shows those of only one node.
+            await Eventually.HoldsAsync($"node {node} sees only healthy members", async () =>
+            {
+                var json = await cluster.ViewAsync(node);
+                var view = ViewReader.View(Encoding.UTF8.GetBytes(json.GetRawText()));
+                return view.Members.All(member => member.Health == MemberHealth.Ok);
+            });
             await using var writer = await cluster.ConnectThroughAsync(node, ReadWrite, within: 5);
             Assert.Equal(leader, await SandboxCluster.NodeOfAsync(writer));
             await using var first = await cluster.ConnectThroughAsync(node, ReadOnly, within: 5);

@@ -47,7 +47,7 @@ public sealed class CascadeTests(SandboxCluster cluster)
         var former = (await cluster.ReadyAsync()).LeaderNumber;
         _ = await cluster.DoAsync(former, $"{RelatedTables.Drop}; {RelatedTables.Create}", Patience);
         _ = await SandboxCluster.RunAsync("kill", $"{former}", "--machine");
-        var leader = (await cluster.OtherLeaderAsync(former, Patience)).LeaderNumber;
+        var leader = (await cluster.OtherServingLeaderAsync(former, Patience)).LeaderNumber;
 
         await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
         var began = DateTime.UtcNow;

@@ -45,6 +45,9 @@ public sealed class ChangedWhileDownTests(ITestOutputHelper output) : IAsyncLife
         // With much data a pass comes days later. Here it never comes.
         await File.AppendAllTextAsync(Path.Combine(FolderOf(changed), "agent.yaml"), "\ncheck-percent: 0\n");
         await ChangeAsync(changed);
+
+        // The other nodes may still show its report from before the kill.
+        await _cluster.UntilAsync("it lets clients in", changed, view => view.Members[changed - 1].Readable);
         _ = await _cluster.HealthyAsync(Patience);
         Assert.NotEqual(contents, await _cluster.ContentsAsync(changed, "shop"));
         var own = await ProveAsync(changed);

@@ -108,6 +108,7 @@ public sealed class StandbyStoryTests
         var promotion = await pair.PromoteAsync("--yes");
         Assert.False((bool)promotion["planned"]!);
         await pair.Primary.DoAsync(Shop.Note("promoted"));
+        await pair.Primary.UntilRowAsync(Shop.CountOf("promoted"), "1"); // what a follower lacks would count as lost
 
         pair.Connect(lost);
         await lost.StartAsync();

@@ -159,6 +159,12 @@ public class SandboxCluster : IAsyncLifetime
     internal Task<SandboxStatus> OtherLeaderAsync(int than, double within) =>
         ExpectAsync($"a leader other than node {than}", within, s => s.LeaderNumber > 0 && s.LeaderNumber != than);
 
+    /// <summary>Waits until another leader lets clients in. The status names a leader before its promotion.</summary>
+    internal Task<SandboxStatus> OtherServingLeaderAsync(int than, double within) => ExpectAsync(
+        $"a healthy leader other than node {than}",
+        within,
+        s => s.LeaderNumber > 0 && s.LeaderNumber != than && s.Nodes[s.LeaderNumber - 1] is { Role: "leader", Health: "ok" });
+
     /// <summary>Seconds after which nodes that are dead are started once more.</summary>
     private const double Timeout = 40;
 
