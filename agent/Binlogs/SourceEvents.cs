@@ -4,7 +4,7 @@ using System.Text;
 
 namespace MySqlHa.Binlogs;
 
-/// <summary>Events that a source sends to its replica, and that are in no log. They have checksums.</summary>
+/// <summary>Builds the events that a replica expects from its source, and that no log provides.</summary>
 public static class SourceEvents
 {
     private const int HeaderLength = 19;
@@ -18,9 +18,11 @@ public static class SourceEvents
     /// <param name="position">A replica stops if this is before the end of what it has received.</param>
     public static byte[] Heartbeat(string log, uint position) => Event(BinlogEvent.Heartbeat, position, 0, Encoding.ASCII.GetBytes(log));
 
-    private static byte[] Event(BinlogEvent type, uint position, ushort flags, ReadOnlySpan<byte> body)
+    internal static int LengthOf(int body, bool hasChecksum) => HeaderLength + body + (hasChecksum ? ChecksumLength : 0);
+
+    internal static byte[] Event(BinlogEvent type, uint position, ushort flags, ReadOnlySpan<byte> body, bool hasChecksum = true)
     {
-        var bytes = new byte[HeaderLength + body.Length + ChecksumLength];
+        var bytes = new byte[LengthOf(body.Length, hasChecksum)];
         // time 4, type 1, server 4, length 4 (with the header), next position 4, flags 2
         bytes[4] = (byte)type;
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(5), 1);
@@ -28,7 +30,11 @@ public static class SourceEvents
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(13), position);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(BinlogReader.FlagsAt), flags);
         body.CopyTo(bytes.AsSpan(HeaderLength));
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(^ChecksumLength), Crc32.HashToUInt32(bytes.AsSpan(..^ChecksumLength)));
+        if (hasChecksum)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(^ChecksumLength), Crc32.HashToUInt32(bytes.AsSpan(..^ChecksumLength)));
+        }
+
         return bytes;
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using MySqlHa.Backups;
+using MySqlHa.Model;
 
 namespace MySqlHa.Configuration;
 
@@ -10,7 +11,7 @@ public static class StandbyKey
     private const string Allowed = "auto, or the id of the primary cluster, of which the first 8 digits are enough";
 
     /// <summary>Whether the text is a cluster's id, or enough of its beginning.</summary>
-    public static bool IsClusterId(string text) => text.Length is >= 8 and <= 32 && text.All(char.IsAsciiHexDigit);
+    public static bool IsClusterId(string text) => text.Length >= 8 && ClusterIdPrefix.IsValid(text);
 
     /// <summary>Null: the key is missing, or its value is invalid.</summary>
     internal static string? Read(OptionsReader read, bool adopts)

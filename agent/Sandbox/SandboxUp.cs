@@ -135,7 +135,9 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             // The node's own id is used, because a replaced member at its address may still look healthy.
             var view = SandboxCensus.Best(answers);
             var member = own.View is null ? null : view?.Member(own.View.Self);
-            var serves = member is { Role: not MemberRole.None, Health: MemberHealth.Ok or MemberHealth.Warning, Readable: true };
+
+            // Another node may still have a report from before the restart.
+            var serves = Serves(member) && Serves(own.View!.Member(own.View.Self));
             if (serves && view is { LeaderServes: true } && member!.Epoch == view.Epoch)
             {
                 return;
@@ -143,6 +145,9 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
 
             await PauseAsync([node], view, cancellation);
         }
+
+        static bool Serves(MemberView? member) =>
+            member is { Role: not MemberRole.None, Health: MemberHealth.Ok or MemberHealth.Warning, Readable: true };
     }
 
     /// <summary>

@@ -66,6 +66,7 @@ internal static class PublicView
         Received = member.Received,
         Epoch = member.Epoch,
         Writable = member.Writable,
+        Readable = member.Readable,
         ReceiverRunning = member.ReceiverRunning,
         ApplierRunning = member.ApplierRunning,
         Acker = member.Acker,

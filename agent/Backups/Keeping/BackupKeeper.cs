@@ -225,13 +225,13 @@ public sealed class BackupKeeper : IAsyncDisposable
             .Reverse().ToImmutableArray();
         var (periods, ends) = (survey.Periods(), survey.Archive.Log.LastOrDefault()?.Head.Until);
         var from = periods.LastOrDefault()?.From ?? views.FirstOrDefault()?.Ended;
-        var view = new BackupsView(vault.Place, _backups!.Key, from, periods.LastOrDefault()?.Until ?? (ends > from ? from : ends), views)
+        var view = new BackupsView(vault.Place, vault.Key, from, periods.LastOrDefault()?.Until ?? (ends > from ? from : ends), views)
         {
             Periods = periods,
             Notes = [.. survey.Faults.Take(20), .. survey.IsComplete ? [] : (string[])[ArchiveSurvey.Partly]],
             Doing = doing,
             CopyError = _copies!.Error,
-            Question = await KeptKey.QuestionAsync(vault, _backups.Key, cancellation) is { } question
+            Question = await KeptKey.QuestionAsync(vault, vault.Key, cancellation) is { } question
                 ? new KeyQuestion(question.Name, Convert.ToBase64String(question.Sealed))
                 : null,
             Proof = await ProofRecords.NewestAsync(vault, cancellation) is { } proof ? BackupProving.View(proof) : null,
@@ -242,9 +242,9 @@ public sealed class BackupKeeper : IAsyncDisposable
         };
     }
 
-    private async Task<OperatorAnswer> KeepAsync(BackupVault vault, string answer, CancellationToken cancellation) =>
-        await KeptKey.ConfirmAsync(vault, _backups!.Key, answer, DateTimeOffset.UtcNow, cancellation)
+    private static async Task<OperatorAnswer> KeepAsync(BackupVault vault, string answer, CancellationToken cancellation) =>
+        await KeptKey.ConfirmAsync(vault, vault.Key, answer, DateTimeOffset.UtcNow, cancellation)
             ? new OperatorAnswer(
-                OperatorOutcome.Done, new Reason("key-kept", $"your copy of the backup key {_backups.Key} opens the backups"))
-            : Refused("wrong-key", $"the answer does not match the backup key {_backups.Key}; check your copy of the key");
+                OperatorOutcome.Done, new Reason("key-kept", $"your copy of the backup key {vault.Key} opens the backups"))
+            : Refused("wrong-key", $"the answer does not match the backup key {vault.Key}; check your copy of the key");
 }

@@ -122,7 +122,7 @@ internal sealed class LogArchiving(
                 CopyMark = node.Standby?.Mark,
             };
             (_vault, _epoch, _since) = (vault, epoch, DateTimeOffset.UtcNow);
-            BackupLog.Archiving(logger, vault.Place, backups.Key);
+            BackupLog.Archiving(logger, vault.Place, vault.Key);
         }
 
         var read = DateTimeOffset.UtcNow;

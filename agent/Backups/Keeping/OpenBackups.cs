@@ -8,9 +8,6 @@ internal sealed class OpenBackups(BackupSettings settings, IBackupNode node) : I
     private BackupVault? _vault;
     private DateTime _keysOf;
 
-    /// <summary>The id of the present key; empty: not read yet.</summary>
-    public string Key { get; private set; } = "";
-
     /// <summary>
     /// Null: this node is in no cluster yet. Throws <see cref="BackupKeyException"/> and <see cref="BackupStorageException"/>.
     /// </summary>
@@ -30,7 +27,8 @@ internal sealed class OpenBackups(BackupSettings settings, IBackupNode node) : I
                 {
                     var keys = BackupKeyFile.Read(settings.Key);
                     _storage ??= settings.Open();
-                    (_vault, _keysOf, Key) = (new BackupVault(_storage, keys, cluster), written, keys.First.Id);
+                    _vault = new BackupVault(_storage, keys, cluster);
+                    _keysOf = written;
                 }
 
                 return _vault;

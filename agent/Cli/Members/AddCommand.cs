@@ -112,8 +112,7 @@ internal static class AddCommand
     internal static string? WaitReason(ClusterView view, MemberView member, OperatorRequest request)
     {
         var votes = request switch { AddRequest add => add.Votes, VotingRequest vote => vote.Votes, _ => null };
-        var follows = member is { Mysqld: MysqldState.Running, Role: MemberRole.Follower, ReceiverRunning: true, ApplierRunning: true }
-            && member.Epoch == view.Epoch && member.Health is MemberHealth.Ok or MemberHealth.Warning;
+        var follows = WaitCommand.Follows(view, member);
         var leads = view.Leader == member.Id && view.LeaderServes;
         return votes == false && member.Standing != MemberStanding.Learner ? $"{member.Name} still votes{Reasons(view)}"
             : member.Activity.Length > 0 ? $"{member.Name}: {member.Activity}"

@@ -80,6 +80,12 @@ internal static class WaitCommand
         return [.. view.Leader == view.Self ? [] : FollowerWaitReasons(view, me), .. obstacles, .. zones];
     }
 
+    /// <summary>The member replicates from the current leader, and admits clients.</summary>
+    internal static bool Follows(ClusterView view, MemberView member) =>
+        member is { Role: MemberRole.Follower, Mysqld: MysqldState.Running, ReceiverRunning: true, ApplierRunning: true }
+        && member is { Readable: true, Health: MemberHealth.Ok or MemberHealth.Warning }
+        && member.Epoch == view.Epoch;
+
     /// <summary>A single node needs only the data, so that the nodes of a fenced or copying cluster can be updated in turn.</summary>
     private static string? StandbyWaitReason(ClusterView view, bool selfOnly)
     {
@@ -93,13 +99,14 @@ internal static class WaitCommand
             return StandbyCommand.StateOf(view).Text;
         }
 
-        return standby.HasPassword ? null : "the primary has not sent the application's password yet";
+        return standby.HasPassword
+            ? null
+            : "the primary has not sent the application's password yet; if it is lost, run 'mysqlha promote' and 'mysqlha user rotate'";
     }
 
     private static IEnumerable<Reason> FollowerWaitReasons(ClusterView view, MemberView me)
     {
-        if (me is { Role: MemberRole.Follower, Mysqld: MysqldState.Running, ReceiverRunning: true, ApplierRunning: true }
-            && me.Epoch == view.Epoch && me.Health is MemberHealth.Ok or MemberHealth.Warning)
+        if (Follows(view, me))
         {
             foreach (var doubt in view.Explanation?.Members.FirstOrDefault(m => m.Id == me.Id)?.Reasons.Where(r => r.Code == "in-doubt")
                 ?? [])

@@ -156,7 +156,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
         { Mysqld: MysqldState.Running } when member.Problems.Any(p => p.Code is "configuration-refused" or "damaged" or "slow-disk") =>
             MemberHealth.Warning,
         { Role: MemberRole.Leader } when member.Writable || ServesReadOnly(member) => MemberHealth.Ok,
-        { Role: MemberRole.Follower, ApplierRunning: true, LagSeconds: null or <= 10 } => MemberHealth.Ok,
+        { Role: MemberRole.Follower, Readable: true, ApplierRunning: true, LagSeconds: null or <= 10 } => MemberHealth.Ok,
         { Role: MemberRole.Follower } => MemberHealth.Warning,
         { Mysqld: MysqldState.Running or MysqldState.Starting or MysqldState.Cloning or MysqldState.Initialising } => MemberHealth.Warning,
         _ => MemberHealth.Critical,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MySqlHa.Api;
 using MySqlHa.Backups;
 using MySqlHa.Cli;
 using MySqlHa.Model;
@@ -66,6 +67,18 @@ public sealed class CheckRulesTests
         var differs = equal with { Comparison = equal.Comparison with { Differences = [new DifferenceView("t", "is missing")] } };
         OperatorAnswer[][] results = [[equal, equal], [refused, differs], [refused, refused], [equal, refused], [equal, part]];
         Assert.Equal([0, 1, 4, 5, 5], results.Select(CompareCommand.ExitCodeOf));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_follower_is_ready_only_if_it_admits_clients_also_for_a_caller_without_a_token(bool admits)
+    {
+        var view = SampleCluster.SeenByLeader;
+        var follower = view.Members.First(m => m.Role == MemberRole.Follower);
+        view = view with { Members = view.Members.Replace(follower, follower with { Readable = admits }) };
+
+        Assert.All([view, PublicView.Of(view)], shown => Assert.Equal(admits, WaitCommand.Follows(shown, shown.Member(follower.Id)!)));
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
             await UntilAsync("explain names the blocking session", async () =>
                 (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
             await SandboxCluster.RunAsync("kill", $"{leader}");
-            var next = (await cluster.OtherLeaderAsync(than: leader, within: 25)).LeaderNumber;
+            var next = (await cluster.OtherServingLeaderAsync(than: leader, within: 25)).LeaderNumber;
             Assert.Equal([1], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM information_schema.columns"
                 + " WHERE table_schema = 'forgotten' AND column_name = 'note'"));
         }
@@ -74,7 +74,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
             await UntilAsync("explain names the blocking session", async () =>
                 (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
             await SandboxCluster.RunAsync("kill", $"{leader}");
-            var next = (await cluster.OtherLeaderAsync(than: leader, within: 25)).LeaderNumber;
+            var next = (await cluster.OtherServingLeaderAsync(than: leader, within: 25)).LeaderNumber;
             Assert.Equal([2], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM dumped.orders"));
 
             // The dump on the new leader is incomplete, and its exit code must show that.
@@ -162,7 +162,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         _ = await cluster.HealthyAsync(within: 40);
         await AssertOutputAsync(0, "leads epoch", "switchover", "--wait", "1s", "--force");
 
-        var next = (await cluster.OtherLeaderAsync(than: leader, within: 25)).LeaderNumber;
+        var next = (await cluster.OtherServingLeaderAsync(than: leader, within: 25)).LeaderNumber;
         _ = await cluster.DoAsync(next, "XA COMMIT 't1'", within: 20);
         Assert.Equal([2], await cluster.ReadAsync(next, "SELECT n FROM branches.orders"));
     }

@@ -43,7 +43,6 @@ public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFix
         Assert.Equal(["1", "2"], await Container.ReadAsync(port, user, password, "SELECT id FROM t.kept ORDER BY id"));
         Assert.Equal(["0"], await Container.ReadAsync(6450, user, password, "SELECT @@read_only"));
         Assert.Equal(["1"], await Container.ReadAsync(6447, user, password, "SELECT @@read_only"));
-        Assert.Equal(["0"], await Container.ReadAsync(6450, user, password, "SELECT @@read_only"));
         using var http = new HttpClient();
         http.DefaultRequestHeaders.Accept.ParseAdd("text/html");
         Assert.Contains("<html", await http.GetStringAsync(new Uri($"http://{Container.Host}:9631/")), StringComparison.Ordinal);

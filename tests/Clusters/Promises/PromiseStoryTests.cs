@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Text.Json;
 using MySqlHa.Backups;
 using MySqlHa.Replication;
@@ -91,7 +92,14 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
         await MainJob.UntilAsync("the row is repaired", async () =>
         {
             _ = await SandboxCluster.TryAsync("compare", $"{Site}.wp_users");
-            return await CountPlantedAsync() == 0;
+            try
+            {
+                return await CountPlantedAsync() == 0;
+            }
+            catch (DbException)
+            {
+                return false; // a follower disconnects and refuses clients while it is repaired
+            }
         });
         Assert.Equal(server, RepairCluster.Processes(follower).MysqldPid);
 
@@ -103,7 +111,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
     {
         var follower = await FollowerAsync();
         var server = RepairCluster.Processes(follower).MysqldPid;
-        _ = await _job.RunAsync("reinit", $"{follower}");
+        _ = await _job.RunAsync("reinit", $"{follower}", "--wait");
         _ = await Cluster.ExpectAsync("the clone follows", 300, status => status.Whole && status.Nodes[follower - 1].MysqldPid != server);
         Assert.Equal([1], await Cluster.ReadAsync(follower, "SELECT STATE = 'Completed' FROM performance_schema.clone_status"));
     }

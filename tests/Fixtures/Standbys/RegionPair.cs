@@ -34,11 +34,11 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
 
     public string Folder => _home.File("backups");
 
+    public string Key => _home.File("backup.key");
+
     private Region[] All => [Primary, Standby, Third];
 
     private string Bucket => $"s3://{S3Server.Bucket}/{_prefix}";
-
-    private string Key => _home.File("backup.key");
 
     private string Credentials => _home.File("credentials");
 
@@ -77,6 +77,15 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
     {
         await CreateAsync(region, nodes, isStandby: true);
         await UntilReadyAsync(region);
+    }
+
+    /// <summary>Creates a single node with <c>up --standby-of</c> and the bucket's options. It cannot be cut off.</summary>
+    public async Task StartStandbyByCommandAsync()
+    {
+        _ = await Standby.RunAsync(
+            "up", "--nodes", "1", "--timing", Region.Timing,
+            "--standby-of", Bucket, "--key", Key, "--endpoint", $"{store!.Address}", "--credentials", Credentials);
+        await UntilReadyAsync(Standby);
     }
 
     public async Task RejoinAsync()

@@ -36,6 +36,19 @@ public sealed class CatchingUpTests
         script.Until("n1 is healthy again", () => ViewOfN1(script) is { Health: MemberHealth.Ok, LagSeconds: 0 }, seconds: 5);
     }
 
+    [Fact]
+    public void A_follower_that_refuses_clients_is_not_healthy()
+    {
+        var script = new Script(3, seed: 1, mutation: null, verbose: false);
+        script.Found();
+        script.Until("n1 is healthy", () => ViewOfN1(script).Health == MemberHealth.Ok, seconds: 5);
+
+        script[1].Mysqld.SetOffline(true);
+        script.Until("n1 has reported that", () => !ViewOfN1(script).Readable, seconds: 5);
+
+        Assert.Equal(MemberHealth.Warning, ViewOfN1(script).Health);
+    }
+
     /// <summary>n1 as n0 sees it.</summary>
     private static MemberView ViewOfN1(Script script) => script[0].Core!.View(script[0].LocalNow).Member(script[1].Id)!;
 }
