@@ -73,6 +73,14 @@ public sealed class FaultCluster : SandboxCluster
 
     internal LoopDisk Disk(int node) => _disks[node];
 
+    internal void DelayEachSyncOfSlowDisks()
+    {
+        foreach (var disk in _disks.Values)
+        {
+            disk.DelayEachSyncIfSlow();
+        }
+    }
+
     internal override async Task HealAsync()
     {
         _holds.ForEach(h => Abandon(h));

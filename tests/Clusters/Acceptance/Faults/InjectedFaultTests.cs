@@ -94,6 +94,7 @@ public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper o
         probe.Slow(TimeSpan.FromMilliseconds(40));
         if (faults is [var only])
         {
+            cluster.DelayEachSyncOfSlowDisks();
             await only.Alarm.CheckAsync();
         }
 

@@ -108,6 +108,15 @@ internal sealed partial class LoopDisk : IDisposable
         _slow = true;
     }
 
+    /// <summary>If the disk is slow, lowers its limit until even a single sync waits. A light load may not reach a higher limit.</summary>
+    public void DelayEachSyncIfSlow()
+    {
+        if (_slow)
+        {
+            Slow(writes: 20);
+        }
+    }
+
     /// <summary>Undoes all but <see cref="Break"/>.</summary>
     public void ClearFaults()
     {

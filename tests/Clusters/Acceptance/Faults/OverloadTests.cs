@@ -14,10 +14,6 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 public sealed class OverloadTests(FaultCluster cluster)
 {
     private const double Within = 240;
-    private const string SlowDisk = "a follower's disk is slow";
-
-    /// <summary>Writes per second at which even a single sync waits. An overloaded cluster may not reach the fault's usual limit.</summary>
-    private const int SlowDiskWrites = 20;
 
     private static readonly string[] UnhealthyLeader =
         ["the leader's mysqld is frozen", "the leader's disk is full", "the leader's disk is read-only", "the leader's disk stands still"];
@@ -26,7 +22,7 @@ public sealed class OverloadTests(FaultCluster cluster)
     [
         "the leader's mysqld is killed", "the leader's node is killed", "a follower's agent is frozen", "the agent of the leader restarts",
         "a switchover", "the leader is cut off", "no mysqld hears the leader's", "a follower's links flap",
-        "a fifth of all packets between nodes is lost for six seconds", SlowDisk,
+        "a fifth of all packets between nodes is lost for six seconds", "a follower's disk is slow",
         "the leader's clock jumps an hour ahead", "the leader is killed when a follower is 30 s behind",
     ];
 
@@ -44,10 +40,7 @@ public sealed class OverloadTests(FaultCluster cluster)
         await using var probe = await WritersProbe.StartAsync(
             cluster.ConnectAsync, SandboxCluster.Numbers, leader, pause: TimeSpan.FromMilliseconds(40), timeout: 5);
         await fault.Inject(cluster, leader, followers);
-        if (name == SlowDisk)
-        {
-            cluster.Disk(followers[0]).Slow(SlowDiskWrites);
-        }
+        cluster.DelayEachSyncOfSlowDisks();
 
         // A frozen or silent leader keeps its lease for some seconds.
         await probe.ProgressAsync(Stopwatch.GetTimestamp() + (4 * Stopwatch.Frequency), Within);
