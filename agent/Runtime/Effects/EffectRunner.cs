@@ -170,10 +170,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         {
             // A leader's mysqld is just being killed. A follower's runs on, and its files are left alone.
             _ = await Task.WhenAny(Running?.Exited ?? _host.Gone, Task.Delay(PurgeTimeout, stopping));
-            if (await DeleteLogsAsync(had) is > 0 and var freed)
-            {
-                NodeLog.Purged(_logger, freed >> 20);
-            }
+            _ = await DeleteLogsAsync(had);
         }
         catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException)
         {
@@ -299,7 +296,13 @@ internal sealed class EffectRunner : IAsyncDisposable
         var needless = await Backups.ArchivedOfAsync(had, ServerCalls.Within(PurgeTimeout, _host.AgentEnded));
         lock (_deleting) // a purge that the loop began may still run when the loop has ended
         {
-            return needless.IsEmpty ? 0 : BinlogPurge.Run(_options.MysqldDirectory, needless);
+            var freed = needless.IsEmpty ? 0 : BinlogPurge.Run(_options.MysqldDirectory, needless);
+            if (freed > 0)
+            {
+                NodeLog.Purged(_logger, freed >> 20); // the loop may end before it can report the result
+            }
+
+            return freed;
         }
     }
 
