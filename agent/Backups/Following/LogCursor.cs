@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 
@@ -23,7 +22,6 @@ internal sealed class LogCursor(Func<BackupVault> vault, long epoch, long number
     private readonly Queue<(StoredObject Found, Task<byte[]?> Content)> _reading = [];
     private long _listedAt;
     private long _movedAt;
-    private long _unpacked;
     private int _guessed = Backlog;
 
     /// <summary>
@@ -86,7 +84,7 @@ internal sealed class LogCursor(Func<BackupVault> vault, long epoch, long number
             }
 
             MoveTo(name);
-            return Unpack(name, content);
+            return LogEvents.Read(name, content);
         }
         catch (BackupDamagedException)
         {
@@ -99,20 +97,6 @@ internal sealed class LogCursor(Func<BackupVault> vault, long epoch, long number
             _reading.Clear();
             throw;
         }
-    }
-
-    /// <summary>By itself, the collector would leave hundreds of megabytes of a backlog's buffers in memory.</summary>
-    private LogObject Unpack(string name, byte[]? content)
-    {
-        if (_unpacked >= LogObjectFormat.MaxBytes)
-        {
-            _unpacked = 0;
-            Heap.Trim();
-        }
-
-        var log = LogEvents.Read(name, content);
-        _unpacked += log.Events.Length;
-        return log;
     }
 
     private void MoveTo(string name)

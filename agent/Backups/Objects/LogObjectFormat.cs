@@ -16,9 +16,9 @@ internal static class LogObjectFormat
 
     public static byte[] Write(LogObject log)
     {
-        using var all = new MemoryStream();
         var head = JsonSerializer.SerializeToUtf8Bytes(log.Head, BackupJson.Default.LogHead);
         Span<byte> length = stackalloc byte[4];
+        using var all = new MemoryStream(length.Length + head.Length + BrotliEncoder.GetMaxCompressedLength(log.Events.Length));
         BinaryPrimitives.WriteInt32LittleEndian(length, head.Length);
         all.Write(length);
         all.Write(head);
