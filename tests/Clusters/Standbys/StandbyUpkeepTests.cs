@@ -1,4 +1,5 @@
 using MySqlHa.Backups;
+using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.Standbys;
@@ -52,7 +53,7 @@ public sealed class StandbyUpkeepTests(MinioServer server) : IClassFixture<Minio
 
         _ = await pair.Primary.RunAsync("standby", "forget", deleted);
 
-        await pair.Primary.UntilViewAsync("the alarm ends", view => view.Standby is { Problem: null, Standbys: [] });
+        await pair.Primary.UntilViewAsync("the alarm ends", view => view.Standby is null && !view.Verdict.Has(Alarm.Standby));
         await pair.Primary.DoAsync(Shop.Note("alone"));
     }
 }
