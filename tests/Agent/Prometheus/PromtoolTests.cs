@@ -35,6 +35,7 @@ public sealed partial class PromtoolTests
     /// <summary>Mutates every alert to fire always, then never. Each alert's tests must fail.</summary>
     [Fact(Skip = "needs prometheus", SkipUnless = nameof(Has.Prometheus), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
+    [Trait(Lane.Name, Lane.Alone)]
     public async Task Breaking_any_rule_fails_a_test()
     {
         var folder = Directory.CreateTempSubdirectory("mysqlha-rules-");
