@@ -27,41 +27,51 @@ internal sealed class StandbyCosts(RegionPair pair)
         await server.InitializeAsync();
         await using var regions = new RegionPair(server);
         var costs = new StandbyCosts(regions);
+        await costs.StartAsync();
         await costs.CommitsAsync();
         await costs.PlannedPauseAsync();
         await costs.PlannedPauseAsync();
         await costs.LagAsync();
         await costs.MemoryAsync(megabytes: 100);
         await costs.MemoryAsync(megabytes: 500);
+        await costs.MemoryAsync(megabytes: 2000);
         await costs.FirstWriteAsync();
         return costs._numbers;
     }
 
     private void Add(string of, double value) => _numbers.Add((Id, Part, of, value));
 
-    /// <summary>Each side makes its daily proof first, so that none begins during a measurement.</summary>
-    private async Task CommitsAsync()
+    /// <summary>Each cluster makes its daily proof first, so that none begins during a measurement.</summary>
+    private async Task StartAsync()
     {
-        await pair.StartPrimaryAsync(nodes: 1);
-        _ = await pair.Primary.RunAsync("backup", "verify", "--wait", "--queue");
-        await CommitAsync("commit alone");
-
-        await pair.StartStandbyAsync(pair.Standby, nodes: 1);
-        _ = await pair.Standby.RunAsync("backup", "verify", "--wait", "--queue");
-        await CommitAsync("commit followed");
-
-        _ = await pair.Standby.RunAsync("kill-node", "1", "--freeze");
-        await CommitAsync("commit frozen");
-        await pair.Standby.StartAsync();
-        await pair.UntilEqualAsync();
+        await pair.StartAsync();
+        await pair.StartUnfollowedAsync();
+        foreach (var region in (Region[])[pair.Primary, pair.Standby, pair.Third])
+        {
+            _ = await region.RunAsync("backup", "verify", "--wait", "--queue");
+        }
     }
 
-    private async Task CommitAsync(string name)
+    /// <summary>Both primaries write at the same time, so the machine's noise and the standby's use of the cores affect both.</summary>
+    private async Task CommitsAsync()
     {
-        const int WarmUp = 400;
-        await using var writers = new ShopWriters(pair.Primary, Shop.Chains);
-        await writers.UntilMoreAsync(WarmUp + 2000);
-        Add(name, new Sample(writers.Acknowledged.Skip(WarmUp).Select(entry => (entry.Ended - entry.Begun).TotalMilliseconds)).Median);
+        const int Rounds = 7;
+        const int WarmUp = 300;
+        const int PerRound = WarmUp + 1000;
+        for (var round = 0; round < Rounds; round++)
+        {
+            await using var alone = new ShopWriters(pair.Third, Shop.Chains);
+            await using var followed = new ShopWriters(pair.Primary, Shop.Chains);
+            await Task.WhenAll(alone.UntilMoreAsync(PerRound), followed.UntilMoreAsync(PerRound));
+            Add("commit alone", MedianOf(alone));
+            Add("commit followed", MedianOf(followed));
+        }
+
+        _ = await pair.Third.RunAsync("down");
+        await pair.UntilEqualAsync();
+
+        static double MedianOf(ShopWriters writers) =>
+            new Sample(writers.Acknowledged.Skip(WarmUp).Select(entry => (entry.Ended - entry.Begun).TotalMilliseconds)).Median;
     }
 
     private async Task PlannedPauseAsync()

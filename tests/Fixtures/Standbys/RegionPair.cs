@@ -29,7 +29,7 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
 
     public Region Standby { get; private set; } = new("127.0.6.21");
 
-    /// <summary>For a second standby, or a restore.</summary>
+    /// <summary>For a second standby, a second primary, or a restore.</summary>
     public Region Third { get; } = new("127.0.6.31");
 
     public string Folder => _home.File("backups");
@@ -66,10 +66,14 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
     {
         await PrepareAsync();
         await CreateAsync(Primary, nodes, isStandby: false);
-        await Primary.UntilWholeAsync();
-        await Primary.UntilRowAsync("SELECT 1", "1");
-        await Primary.DoAsync(Shop.Tables);
-        _ = await Primary.RunAsync("backup", "now", "--queue");
+        await OpenShopAsync(Primary);
+    }
+
+    /// <summary>Starts <see cref="Third"/> like a primary of one node, at a place in the bucket that no standby follows.</summary>
+    public async Task StartUnfollowedAsync()
+    {
+        await CreateAtAsync($"{Bucket}-unfollowed", Third, nodes: 1, isStandby: false);
+        await OpenShopAsync(Third);
     }
 
     /// <summary>Returns when the standby can be promoted.</summary>
@@ -167,6 +171,14 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
         _home.Dispose();
     }
 
+    private static async Task OpenShopAsync(Region primary)
+    {
+        await primary.UntilWholeAsync();
+        await primary.UntilRowAsync("SELECT 1", "1");
+        await primary.DoAsync(Shop.Tables);
+        _ = await primary.RunAsync("backup", "now", "--queue");
+    }
+
     private static async Task UntilReadyAsync(Region standby, DateTimeOffset copiedAfter = default)
     {
         await standby.UntilViewAsync(
@@ -191,13 +203,18 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
             return;
         }
 
-        var proxy = await S3Proxy.StartAsync(store.Address);
+        await CreateAtAsync(Bucket, region, nodes, isStandby);
+    }
+
+    private async Task CreateAtAsync(string bucket, Region region, int nodes, bool isStandby)
+    {
+        var proxy = await S3Proxy.StartAsync(store!.Address);
         proxy.Latency = Latency;
         _proxies.Add(region, proxy);
         region.Configure(
             nodes,
             isStandby ? "standby-of: auto" : "",
-            "backup:", $"  to: {Bucket}", $"  key: {Key}", $"  endpoint: {proxy.Address}", $"  credentials: {Credentials}", "  rate: 200");
+            "backup:", $"  to: {bucket}", $"  key: {Key}", $"  endpoint: {proxy.Address}", $"  credentials: {Credentials}", "  rate: 200");
         await region.StartAsync();
     }
 }
