@@ -267,6 +267,9 @@ public sealed record ClusterView
     /// <summary>The proxy's ports on the node that answers; null: it has none, or its agent is older.</summary>
     public ProxyView? Proxy { get; init; }
 
+    /// <summary>The session proxy of the agent that answers does not have its port yet. An older proxy may still serve it.</summary>
+    public bool SessionsStarting { get; init; }
+
     /// <summary>The settings that the whole cluster has; null: an older agent answers.</summary>
     public ConfigurationView? Configuration { get; init; }
 

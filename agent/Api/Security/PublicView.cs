@@ -24,6 +24,7 @@ internal static class PublicView
         Leader = view.Leader,
         LeaderWritable = view.LeaderWritable,
         LeaderServes = view.LeaderServes,
+        SessionsStarting = view.SessionsStarting,
         Standby = view.Standby is { } standby ? Of(standby) : null,
         Ackers = view.Ackers,
         AcksNeeded = view.AcksNeeded,

@@ -77,7 +77,8 @@ internal static class WaitCommand
         var zones = view.Members.Where(m => m.Id == me.Id || (!selfOnly && m is { Role: MemberRole.Follower, Health: MemberHealth.Ok }))
             .Where(m => m.Readable && ServerNotes.AwaitsTimeZones(view, m))
             .Select(m => new Reason("busy", $"{m.Name} does not have the named time zones yet"));
-        return [.. view.Leader == view.Self ? [] : FollowerWaitReasons(view, me), .. obstacles, .. zones];
+        Reason[] proxy = view.SessionsStarting ? [new("busy", "its session proxy is starting")] : [];
+        return [.. view.Leader == view.Self ? [] : FollowerWaitReasons(view, me), .. obstacles, .. zones, .. proxy];
     }
 
     /// <summary>The member replicates from the current leader, and admits clients.</summary>

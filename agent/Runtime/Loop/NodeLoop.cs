@@ -326,7 +326,12 @@ internal sealed class NodeLoop : IRingReceiver
 
         _viewWanted = false;
         var now = BootClock.Now;
-        var view = _core.View(now) with { Counters = Counters(), Proxy = Proxies!.AddTo(Proxy?.View()) };
+        var view = _core.View(now) with
+        {
+            Counters = Counters(),
+            Proxy = Proxies!.AddTo(Proxy?.View()),
+            SessionsStarting = Proxies.IsStarting,
+        };
         lock (_viewGate)
         {
             (_view, _viewAt) = (view, now);

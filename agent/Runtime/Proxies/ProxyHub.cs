@@ -29,6 +29,9 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
     /// <summary>How often it was told so.</summary>
     public int Closings { get; private set; }
 
+    /// <summary>See <see cref="ClusterView.SessionsStarting"/>.</summary>
+    public bool IsStarting { get; set; } = true;
+
     public List<ProxyReport> OfThisNode() => Reports().FindAll(r => r.Node == self.Hex);
 
     /// <summary>Called by the loop after each step.</summary>

@@ -16,6 +16,8 @@ internal sealed class ProxyKeeper(
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(30);
+    private readonly Instant _startDeadline = BootClock.Now + LongestStart;
     private readonly ProxyControl _control = NodeProxy.ControlOf(options.Data);
     private readonly SessionPortWatch _port = new(options, view);
     private readonly string _log = Path.Combine(options.Data, "proxy.log");
@@ -36,6 +38,11 @@ internal sealed class ProxyKeeper(
 
     private void Check()
     {
+        if (hub.IsStarting)
+        {
+            hub.IsStarting = IsStillStarting();
+        }
+
         var path = NodeProxy.FileIn(options.Data);
         if (options.Proxy is not { Sessions: { } port } settings)
         {
@@ -71,6 +78,15 @@ internal sealed class ProxyKeeper(
         {
             Supervise(file.Identity);
         }
+    }
+
+    /// <summary>A proxy that cannot start is a problem of the node, and must not stop a rollout that may repair it.</summary>
+    private bool IsStillStarting()
+    {
+        var isWanted = options.Proxy is { Sessions: not null } && !hub.Reboots;
+        var hasFailed = _problem.Length > 0 || BootClock.Now >= _startDeadline;
+        var hasPort = _written.Content is { } file && _control.Identify() == file.Identity;
+        return isWanted && !hasFailed && !hasPort;
     }
 
     /// <summary>A proxy that closes for a reboot accepts no client again. If the reboot is called off, a new one runs beside it.</summary>

@@ -81,6 +81,16 @@ public sealed class CheckRulesTests
         Assert.All([view, PublicView.Of(view)], shown => Assert.Equal(admits, WaitCommand.Follows(shown, shown.Member(follower.Id)!)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Wait_needs_the_session_proxy_of_this_agent(bool isStarting)
+    {
+        var view = SampleCluster.SeenByLeader with { SessionsStarting = isStarting };
+
+        Assert.All([view, PublicView.Of(view)], shown => Assert.Equal(isStarting, WaitCommand.WaitReasons(shown, selfOnly: true).Any()));
+    }
+
     [Fact]
     public void Wait_needs_a_known_lag_and_a_possible_failover()
     {

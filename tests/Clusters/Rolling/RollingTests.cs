@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MySqlHa.Replication;
+using MySqlHa.Sessions;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
@@ -169,7 +170,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         Note($"three nodes of {release} are a cluster");
     }
 
-    /// <summary>Runs the documented commands, which must neither restart mysqld nor change the epoch.</summary>
+    /// <summary>Runs the documented commands, which must replace the session proxy, but neither mysqld nor the epoch.</summary>
     private async Task UpgradeAsync(InstalledNode node, string version)
     {
         var (mysqld, epoch) = (await node.MysqldAsync(), await EpochAsync());
@@ -177,6 +178,12 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         {
             _ = await node.TypeAsync(DocumentedVersion().Replace(line, $"versions/{version}")
                 .Replace("10.0.0.11", node.Agent.Host, StringComparison.Ordinal));
+        }
+
+        if (version == Today)
+        {
+            var proxy = NodeProxy.ControlOf(node.Agent.Data).Identify();
+            Assert.StartsWith($"{await node.VersionOfAsync(Today)} ", proxy, StringComparison.Ordinal);
         }
 
         Assert.True(mysqld == await node.MysqldAsync(), $"{node.Agent.Host}: mysqld was restarted\n{node.Agent.Printed}");
