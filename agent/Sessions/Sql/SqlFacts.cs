@@ -41,6 +41,9 @@ internal sealed class SqlFacts(SqlEffects effects)
 
     public bool GetsDiagnostics { get; private set; }
 
+    /// <summary>Its last statement keeps the warnings of an earlier one, and its answer does not count them.</summary>
+    public bool EndsWithDiagnostics { get; private set; }
+
     public SqlEffects Effects => effects;
 
     /// <summary>The names before an equals sign in a SET statement.</summary>
@@ -220,6 +223,7 @@ internal sealed class SqlFacts(SqlEffects effects)
             UnlocksTables = false;
         }
 
+        EndsWithDiagnostics = lexer.Is("GET") || (lexer.Is("SHOW") && NamesWarnings(lexer.Peek()));
         Kind = ReadBeginning(lexer, schema, isFirst);
         ReadEffects(ref lexer, isFirst);
     }

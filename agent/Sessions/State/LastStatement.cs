@@ -16,6 +16,7 @@ internal sealed class LastStatement
     private bool _clientAsks;
     private bool _endedRows;
     private bool _warned;
+    private bool _anyResultWarned;
     private long _rowCount;
     private long? _foundRows = 0;
     private SqlTraits _replaced;
@@ -41,6 +42,7 @@ internal sealed class LastStatement
     {
         _rowCount = rowCount;
         _warned = warns;
+        _anyResultWarned |= warns;
         _endedRows |= endsRows;
         Lost &= ~SqlTraits.ReadsRowCount;
     }
@@ -60,7 +62,8 @@ internal sealed class LastStatement
         var showsWarnings = command.Kind != CommandKind.Read
             && command.Has(SqlTraits.ReadsWarnings);
         var keepsWarnings = !command.RunsSql || showsWarnings;
-        _hasWarnings = _warned || (_hasWarnings && keepsWarnings);
+        var leavesWarnings = command.Facts.EndsWithDiagnostics ? _anyResultWarned : _warned;
+        _hasWarnings = leavesWarnings || (_hasWarnings && keepsWarnings);
         _clientAsks |= command.Has(SqlTraits.ReadsRowCount);
         if (command.RunsSql)
         {
@@ -77,8 +80,13 @@ internal sealed class LastStatement
             Lost &= selected ? SqlTraits.None : SqlTraits.ReadsFoundRows;
             CountingRead = !wrote && CanCountAgain(command) ? command.Keep() : null;
         }
+        else if (command.Facts.HasSeveralStatements)
+        {
+            CountingRead = null; // a later statement of the text may have replaced FOUND_ROWS()
+        }
 
         _warned = false;
+        _anyResultWarned = false;
         _endedRows = false;
     }
 
@@ -138,6 +146,7 @@ internal sealed class LastStatement
 
         _endedRows = false;
         _warned = false;
+        _anyResultWarned = false;
         _hasWarnings = false;
         _rowCount = Math.Min(_rowCount, 0);
     }
