@@ -205,10 +205,6 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
             clients.Add(await OpenAsync(from: one.Before.Contains("_lock", StringComparison.OrdinalIgnoreCase) ? $"127.9.0.{clients.Count}"
                 : "127.0.0.1"));
             await clients[^1].DoAsync(one.Before.Split(" | "));
-            if (clients[^1].Status.HasFlag(ServerStatus.MoreResults))
-            {
-                _ = await clients[^1].RestAsync();
-            }
         }
 
         await Admin.DoAsync("UPDATE changing SET n = 2", "DROP DATABASE sessions_gone");

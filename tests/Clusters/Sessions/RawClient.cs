@@ -76,7 +76,7 @@ internal sealed class RawClient(ServerLink link) : IDisposable
             .. value is null ? [] : new PacketWriter().Counted(Bytes(value)).Written.ToArray(),
         ]);
 
-    /// <summary>Runs statements with one result each. Returns the last one's cells, the number of the first error, or "closed".</summary>
+    /// <summary>Runs statements. Returns the cells of the last one's first result, the number of the first error, or "closed".</summary>
     public async Task<string> AskAsync(params string[] statements)
     {
         var answer = "";
@@ -88,6 +88,10 @@ internal sealed class RawClient(ServerLink link) : IDisposable
                     : link.Add(sql)).RunAsync().WaitAsync(Patience);
                 Status = OkPacket.Read(result.Ok).Status;
                 answer = string.Join(' ', result.Rows.SelectMany(row => row).Select(c => c is null ? "NULL" : Encoding.UTF8.GetString(c)));
+                if (Status.HasFlag(ServerStatus.MoreResults))
+                {
+                    await SkipOtherResultsAsync();
+                }
             }
 
             return answer;
@@ -141,6 +145,19 @@ internal sealed class RawClient(ServerLink link) : IDisposable
     public async Task<uint> PrepareAsync(string sql) => BitConverter.ToUInt32((await ExchangeAsync(Prepare(sql)))[0].Payload, 1);
 
     public void Dispose() => link.Dispose();
+
+    /// <summary>An unread result would be taken for the answer to the next statement.</summary>
+    private async Task SkipOtherResultsAsync()
+    {
+        var messages = await RestAsync();
+        var last = messages[^1].Payload;
+        if (last[0] == Packet.Error)
+        {
+            throw new RefusedException(new SqlError(last));
+        }
+
+        Status = OkPacket.Read(last).Status;
+    }
 
     private static async Task<ServerLink> ConnectAsync(string host, int port, string from)
     {
