@@ -77,6 +77,18 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
         }
     }
 
+    /// <summary>Copies the logs that the nodes have written on this machine.</summary>
+    public void CopyLogs(string folder)
+    {
+        var logs = Directory.Exists(Home) ? Directory.GetFiles(Home, "*.log", SearchOption.AllDirectories) : [];
+        foreach (var log in logs)
+        {
+            var copy = Path.Combine(folder, Path.GetRelativePath(Home, log));
+            _ = Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(log, copy, overwrite: true);
+        }
+    }
+
     /// <summary>Deletes the cluster's files, so that the next start recreates it.</summary>
     public virtual void DeleteData()
     {

@@ -154,8 +154,12 @@ public sealed class SideBySideBenchmark
             });
             if (!succeeded)
             {
-                // Recreate the cluster for the next measurement.
                 await cluster.EndAsync();
+                var logs = Path.Combine(Repository.Root, "TestResults", "benchmark", $"{run} {system} {kind} {of}".Replace(' ', '-'));
+                cluster.CopyLogs(logs);
+                BenchmarkPlan.Log($"The measurement failed. See the logs in {logs}");
+
+                // Recreate the cluster for the next measurement.
                 cluster.DeleteData();
                 started = false;
             }
