@@ -22,12 +22,15 @@ internal sealed class WarmLeader(AgentCluster cluster)
     private const double Window = 0.5;
     private const double Watched = 5;
 
+    /// <summary>A cached thread would pass the reads' priority on to the next session, for example an agent's.</summary>
+    private static readonly Dictionary<string, string> NoThreadCache = new() { ["thread_cache_size"] = "0" };
+
     private volatile bool _isAsked;
 
     public static IReadOnlyList<string> Kinds { get; } = [Kind, "before", "share", "pages"];
 
     public static AgentCluster Cluster(BenchmarkNetwork hosts, string home) =>
-        new(hosts, Path.Combine(home, Id), "balanced") { Memory = "3G", Pool = "512M" };
+        new(hosts, Path.Combine(home, Id), "balanced", NoThreadCache) { Memory = "3G", Pool = "512M" };
 
     /// <summary>No new leader has served the quarter of the table that it is measured with.</summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync(int run)
@@ -57,13 +60,18 @@ internal sealed class WarmLeader(AgentCluster cluster)
     private static long Count(DbConnection server, string name) =>
         server.QueryAll($"SHOW GLOBAL STATUS LIKE '{name}'")[0][0].Number("Value");
 
-    /// <summary>On a machine of its own, a leader shares no cores with a server that restarts. So the reads' threads come first.</summary>
+    /// <summary>
+    /// On a machine of its own, a leader shares no cores with a server that restarts. So the reads' two threads come first. They take
+    /// turns, which leaves one core free. No other work may inherit their priority, or the agents could not renew the lease.
+    /// </summary>
     private static void Prefer(DbConnection server)
     {
         const int Fifo = 1;
+        const int ResetOnFork = 0x40000000;
+        const int Policy = Fifo | ResetOnFork;
         var thread = server.QueryAll("SELECT THREAD_OS_ID AS id FROM performance_schema.threads WHERE PROCESSLIST_ID = CONNECTION_ID()");
         if (BenchmarkPlan.Machines.Count == 0
-            && (SetScheduler(0, Fifo, [1]) | SetScheduler((int)thread[0][0].Number("id"), Fifo, [1])) != 0)
+            && (SetScheduler(0, Policy, [1]) | SetScheduler((int)thread[0][0].Number("id"), Policy, [1])) != 0)
         {
             throw new NotSupportedException("threads cannot get a real-time priority; run the benchmark outside of a container");
         }
@@ -129,7 +137,8 @@ internal sealed class WarmLeader(AgentCluster cluster)
         var leader = await cluster.ReadyAsync(within: 300);
         await FillAsync(leader);
         _isAsked = false;
-        var reading = Task.Factory.StartNew(() => Read(quarter), TaskCreationOptions.LongRunning);
+        var reading = Task.Factory.StartNew(
+            () => Read(quarter), TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously);
         await Task.Delay(TimeSpan.FromSeconds(Watched + 1));
         _isAsked = true;
         await change(leader);
