@@ -149,7 +149,10 @@ public sealed class StorageFolderTests : IDisposable
         using var disk = new SmallDisk(_directory.File("disk"), 1);
         var storage = new FolderStorage(disk.Directory);
         Assert.True(await storage.PutAsync("c/1", new byte[1], default));
-        _ = await new ProgramCall("mount", "-o", "remount,ro", disk.Directory).RunAsync();
+
+        // A program that another test starts holds this process's open files until its exec, which keeps the disk busy.
+        var remount = new ProgramCall("mount", "-o", "remount,ro", disk.Directory);
+        await Eventually.HoldsAsync("the disk is remounted read-only", async () => (await remount.TryAsync()).Exit == 0, seconds: 10);
         var error = await Assert.ThrowsAsync<BackupStorageException>(() => storage.PutAsync("c/2", new byte[1], default));
         Assert.Equal(StorageProblem.Denied, error.Problem);
         Assert.Contains("is read-only", error.Message, StringComparison.Ordinal);
