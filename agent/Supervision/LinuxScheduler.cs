@@ -27,6 +27,19 @@ public static class LinuxScheduler
         return before.Any(first => WaitedMostly(first.Time, TimeIfRunnable(pid, first.Thread), elapsed));
     }
 
+    /// <summary>Whether a thread of the process is runnable or waits for a disk now.</summary>
+    internal static bool IsBusy(int pid)
+    {
+        try
+        {
+            return LinuxThreads.Of(pid).Any(thread => LinuxThreads.Stat(pid, thread) is ["R" or "D", ..]);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Compares two samples of a thread's processor time; a sample is null if the thread was not runnable.</summary>
     internal static bool WaitedMostly(TimeSpan? first, TimeSpan? last, TimeSpan between) => last - first < between / 2;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
@@ -21,11 +22,24 @@ public sealed record ProcessUsage(double CpuSeconds, long Memory, long? Read, lo
             return null;
         }
 
-        var io = LinuxProcess.Text($"/proc/{pid}/io").Split('\n').Select(line => line.Split(": ")).ToList();
-        long? Io(string name) => io.Find(line => line[0] == name) is [_, var value] ? Number(value) : null;
+        var io = IoCounters(pid);
         return new ProcessUsage(
             (Number(stat[UserTicks]) + Number(stat[SystemTicks])) / TicksPerSecond,
-            Number(stat[ResidentPages]) * Environment.SystemPageSize, Io("read_bytes"), Io("write_bytes"));
+            Number(stat[ResidentPages]) * Environment.SystemPageSize, io("read_bytes"), io("write_bytes"));
+    }
+
+    /// <summary>The first two counters include the page cache, and the last two include asynchronous requests.</summary>
+    public static ProcessWork WorkOf(int pid)
+    {
+        var io = IoCounters(pid);
+        var bytes = io("rchar") + io("wchar") + io("read_bytes") + io("write_bytes");
+        return new ProcessWork(bytes, LinuxScheduler.IsBusy(pid));
+    }
+
+    private static Func<string, long?> IoCounters(int pid)
+    {
+        var lines = LinuxProcess.Text($"/proc/{pid}/io").Split('\n').Select(line => line.Split(": ")).ToList();
+        return name => lines.Find(line => line[0] == name) is [_, var value] ? Number(value) : null;
     }
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);

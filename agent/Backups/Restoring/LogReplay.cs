@@ -24,9 +24,6 @@ internal sealed class LogReplay(
 
     private const string IndexName = "relay.index";
 
-    /// <summary>If the server shows no progress for this time, the replay fails. Large statements show progress while they run.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
-
     /// <summary>The current object belongs to the next batch.</summary>
     private bool _isPending;
 
@@ -109,10 +106,11 @@ internal sealed class LogReplay(
                 throw new RestoreFailedException(why) { Missing = missing };
             }
 
-            if (state.Stalled > Timeout)
+            if (state.HasStalled)
             {
                 throw new RestoreFailedException(
-                    $"MySQL has applied nothing of the archived log for {Timeout.TotalSeconds:0} s, and {Count(missing)} are missing")
+                    $"MySQL has applied nothing of the archived log for {host.Patience.TotalSeconds:0} s and does no other work,"
+                    + $" and {Count(missing)} are missing")
                 {
                     Missing = missing,
                 };

@@ -11,6 +11,9 @@ internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, M
 {
     private (RunningMysqld Mysqld, ReplayServer Server, ImmutableSortedDictionary<string, string> Settings)? _running;
 
+    /// <summary>How long the server may stand still before the replay fails. It may work for any time.</summary>
+    public required TimeSpan Patience { get; init; }
+
     public ServerAccess Access => new(PrivateMysqld.SocketOf(options), account.User, account.Password);
 
     /// <summary>Returns a server without relay logs.</summary>
@@ -34,7 +37,8 @@ internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, M
             Settings = options.Settings.SetItems(settings.Where(s => DataSettings.Has(s.Key))),
             StartStatements = [.. BootstrapSql.RestoringAccount(account)],
         };
-        _running = (await PrivateMysqld.StartAsync(own, replay, cancellation), new ReplayServer(Access), settings);
+        var mysqld = await PrivateMysqld.StartAsync(own, replay, cancellation);
+        _running = (mysqld, new ReplayServer(Access, () => ProcessUsage.WorkOf(mysqld.Pid), Patience), settings);
         _ = RestoreFailedException.Of(await ForeignKeys.LoadAsync(Access, cancellation));
         return await WithAsync(null, cancellation);
     }

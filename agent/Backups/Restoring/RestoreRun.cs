@@ -30,6 +30,9 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <summary>The size of a batch of relay logs, in bytes.</summary>
     internal long BatchLength { get; init; } = LogReplay.BatchBytes;
 
+    /// <inheritdoc cref="ReplayHost.Patience"/>
+    internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(60);
+
     /// <summary>True: the restore uses little memory and has a low priority, because production runs on this machine.</summary>
     public bool InBackground { get; init; }
 
@@ -146,7 +149,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         };
         SecretFile.CreateDirectory(folder.Relay);
         var (log, isVisited) = (MysqldErrorLog.FromNow(options.ErrorLog), false);
-        await using var host = new ReplayHost(options, replay, MakeAccount());
+        await using var host = new ReplayHost(options, replay, MakeAccount()) { Patience = Patience };
         try
         {
             var server = await host.WithAsync(plan.Copy.Copy.DataSettings, cancellation);

@@ -10,6 +10,7 @@ internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock)
     private string _step = "";
     private (long At, long Done) _began;
     private long _printedAt;
+    private long _printedDone;
 
     public void Report(RestoreProgress value)
     {
@@ -39,6 +40,7 @@ internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock)
             if (step != _step)
             {
                 (_step, _began, _printedAt) = (step, (now, done), now);
+                _printedDone = done;
                 output.WriteLine(total > 0 ? $"{step}: {counted(total)}" : step);
                 return;
             }
@@ -48,9 +50,14 @@ internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock)
                 return;
             }
 
+            // Within one long statement, an estimate would only grow.
+            var hasAdvanced = done > _printedDone;
             _printedAt = now;
+            _printedDone = done;
             var rate = (done - _began.Done) / clock.GetElapsedTime(_began.At, now).TotalSeconds;
-            var left = rate > 0 ? $", {counted((long)rate)}/s, {Rounded(TimeSpan.FromSeconds((total - done) / rate))} left" : "";
+            var left = hasAdvanced && rate > 0
+                ? $", {counted((long)rate)}/s, {Rounded(TimeSpan.FromSeconds((total - done) / rate))} left"
+                : "";
             output.WriteLine(total == 0 ? $"{step}: {counted(done)}, {counted((long)rate)}/s"
                 : FormattableString.Invariant($"{step}: {100 * done / total} %{left}"));
         }

@@ -7,8 +7,11 @@ namespace MySqlHa.Replication;
 /// <summary>
 /// A private server whose applier replays prepared relay logs. It has no binary log, so nothing that is done here uses a GTID.
 /// </summary>
+/// <param name="process">Reads the work of the server's process.</param>
+/// <param name="patience">How long the server may stand still.</param>
 /// <param name="channel">The only channel that is touched; null: the default one is used, and all are forgotten.</param>
-public sealed class ReplayServer(ServerAccess access, string? channel = null) : IAsyncDisposable
+public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process, TimeSpan patience, string? channel = null)
+    : IAsyncDisposable
 {
     private const int NoSuchChannel = 3074;
 
@@ -21,10 +24,13 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
         SELECT @@global.gtid_executed AS executed
         """;
 
+    /// <summary>After this time without an answer, the process is asked in place of the server.</summary>
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(3);
+
     private readonly MysqlSession _session = new(access);
     private readonly string _channel = channel is null ? "" : $" FOR CHANNEL {Sql.Quoted(channel)}";
-    private readonly Stopwatch _withoutProgress = new();
-    private string? _work;
+    private readonly Stopwatch _sinceObserved = new();
+    private WorkProgress _progress = new();
 
     public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) => LocalServer.RunAsync(
         _session, async connection => (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed"),
@@ -49,21 +55,17 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
         $"CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = {Sql.Quoted(firstFile)}, RELAY_LOG_POS = 4, SOURCE_HOST = 'restore.invalid'"
         + $"{_channel}; START REPLICA SQL_THREAD{_channel}", cancellation);
 
-    /// <summary>Returns when the whole set is applied, or after a second.</summary>
-    public Task<Outcome<ReplayState>> WaitAsync(
-        GtidSet set, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
+    /// <summary>
+    /// Returns when the whole set is applied, or after a second. The outcome is unknown if the server neither answers nor works.
+    /// </summary>
+    public async Task<Outcome<ReplayState>> WaitAsync(GtidSet set, CancellationToken cancellation)
     {
-        _ = await connection.QueryAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, 1) AS late");
-        var answers = await connection.QueryAllAsync($"SHOW REPLICA STATUS{_channel}; {State}");
-        var status = answers[0] is [var row, ..] ? row
-            : throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");
-        var work = string.Join(
-            ' ', answers[1].Select(r => r.Text("Value")).Append(status.Text("Relay_Log_File")).Append(status.Text("Relay_Log_Pos")));
-        var executed = answers[2][0].Gtids("executed");
-        return new ReplayState(
-            executed, status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), status.Number("Last_SQL_Errno"),
-            TimeWithoutProgress($"{work} {set} {executed}"));
-    }, cancellation);
+        var outcome = await ServerCalls.WhileBusyAsync(
+            AnswerTime, _ => Task.FromResult(!HasStalled(counters: null)), limit => ReadAsync(set, limit), cancellation);
+        return outcome is Outcome<ReplayState>.Done { Value: var state }
+            ? new Outcome<ReplayState>.Done(state with { HasStalled = HasStalled(state.Counters) })
+            : outcome;
+    }
 
     /// <summary>
     /// After the replay: removes what belonged to the former cluster, so that another one can use the data. Returns what operators should
@@ -85,15 +87,27 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
         return default(Nothing);
     }, cancellation);
 
-    private TimeSpan TimeWithoutProgress(string work)
+    private Task<Outcome<ReplayState>> ReadAsync(
+        GtidSet set, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
     {
-        if (work != _work)
+        _ = await connection.QueryAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, 1) AS late");
+        var answers = await connection.QueryAllAsync($"SHOW REPLICA STATUS{_channel}; {State}");
+        var status = answers[0] is [var row, ..] ? row
+            : throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");
+        var executed = answers[2][0].Gtids("executed");
+        var engine = string.Join(' ', answers[1].Select(r => r.Text("Value")));
+        return new ReplayState(
+            executed, status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), status.Number("Last_SQL_Errno"))
         {
-            _work = work;
-            _withoutProgress.Restart();
-        }
+            Counters = $"{engine} {status.Text("Relay_Log_File")} {status.Text("Relay_Log_Pos")} {set} {executed}",
+        };
+    }, cancellation);
 
-        return _withoutProgress.Elapsed;
+    private bool HasStalled(string? counters)
+    {
+        _progress = _progress.After(_sinceObserved.Elapsed, counters, process());
+        _sinceObserved.Restart();
+        return _progress.HasStalled(patience);
     }
 
     private Task<Outcome<List<string>>> ListAsync(string query, Func<Row, string> text, CancellationToken cancellation) =>
@@ -103,5 +117,10 @@ public sealed class ReplayServer(ServerAccess access, string? channel = null) : 
 /// <param name="Executed">All transactions of the server.</param>
 /// <param name="Runs">The applier has not ended.</param>
 /// <param name="Error">Why the applier ended; empty: no error was reported.</param>
-/// <param name="Stalled">For how long the server has shown no progress.</param>
-public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, long ErrorNumber, TimeSpan Stalled);
+public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, long ErrorNumber)
+{
+    /// <summary>See <see cref="WorkProgress"/>.</summary>
+    public bool HasStalled { get; init; }
+
+    internal string Counters { get; init; } = "";
+}

@@ -15,7 +15,7 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
     private const string User = "mysqlha_replay";
     private const string DropUser = $"DROP USER IF EXISTS {User}@localhost";
 
-    /// <summary>Large statements show progress while they run.</summary>
+    /// <summary>How long the server may stand still. It may work for any time.</summary>
     private static readonly TimeSpan WithoutProgress = TimeSpan.FromMinutes(5);
 
     /// <summary>An interruption, a lack of disk space or memory, or a lock of a transaction that is being rolled back.</summary>
@@ -32,7 +32,8 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
         var mysqld = await PrivateMysqld.StartWithoutLogAsync(own, cancellation);
         try
         {
-            return await ReplayAsync(new ServerAccess(PrivateMysqld.SocketOf(options), account.User, account.Password));
+            var access = new ServerAccess(PrivateMysqld.SocketOf(options), account.User, account.Password);
+            return await ReplayAsync(access, mysqld.Pid);
         }
         catch (InvalidOperationException) when (cancellation.IsCancellationRequested)
         {
@@ -45,9 +46,9 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
         }
     }
 
-    private async Task<int> ReplayAsync(ServerAccess access)
+    private async Task<int> ReplayAsync(ServerAccess access, int pid)
     {
-        await using var server = new ReplayServer(access, ReplayInput.Channel);
+        await using var server = new ReplayServer(access, () => ProcessUsage.WorkOf(pid), WithoutProgress, ReplayInput.Channel);
         var inEngine = (await server.ExecutedAsync(cancellation)).OrThrow();
         var logs = ReplayLog.Needed(options.DataDirectory, inEngine);
         var plan = ReplayPlan.For(logs.SelectMany(log => log.Read()), inEngine);
@@ -133,7 +134,7 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
                 throw Stopped(state.ErrorNumber, $"before {awaited.Minus(state.Executed)}");
             }
 
-            if (state.Stalled > WithoutProgress)
+            if (state.HasStalled)
             {
                 DiskWatch.RequireRoom(options.DataDirectory); // mysqld waits on a full disk, which is no damage
                 throw ReplayLog.Failed($"MySQL has made no progress for {WithoutProgress.TotalMinutes} minutes");

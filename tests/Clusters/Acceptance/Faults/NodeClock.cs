@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// </summary>
 internal sealed class NodeClock : IDisposable
 {
-    private static readonly Lazy<string> Library = new(Compile);
+    private static readonly Lazy<string> Library = new(() => PreloadedLibrary.Compile("Clusters/Acceptance/Faults/node-clock.c"));
     private readonly string _file;
     private readonly FileStream _offset;
 
@@ -22,10 +22,7 @@ internal sealed class NodeClock : IDisposable
     }
 
     /// <summary>Why this machine cannot shift a node's clock, or null if it can.</summary>
-    public static string? SkipReason { get; } = Compiler is null ? "another wall clock needs a C compiler (cc)" : null;
-
-    private static string? Compiler =>
-        (System.Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Select(d => Path.Combine(d, "cc")).FirstOrDefault(File.Exists);
+    public static string? SkipReason { get; } = PreloadedLibrary.Compiler is null ? "another wall clock needs a C compiler (cc)" : null;
 
     /// <summary>The environment variables that make a process use this clock.</summary>
     public IReadOnlyList<string> Environment => [$"LD_PRELOAD={Library.Value}", $"NODE_CLOCK={_file}"];
@@ -40,12 +37,4 @@ internal sealed class NodeClock : IDisposable
     }
 
     public void Dispose() => _offset.Dispose();
-
-    private static string Compile()
-    {
-        var library = Path.Combine(AppContext.BaseDirectory, "node-clock.so");
-        var source = Path.Combine(Repository.Root, "tests", "Clusters", "Acceptance", "Faults", "node-clock.c");
-        _ = new ProgramCall(Compiler!, "-O2", "-shared", "-fPIC", "-o", library, source, "-ldl", "-pthread").Run();
-        return library;
-    }
 }
