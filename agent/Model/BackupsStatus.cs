@@ -19,6 +19,10 @@ public sealed record BackupsStatus
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ProofStatus? Proof { get; init; }
 
+    /// <summary>The newest attempt at a comparison that had no result. A member forgets its own after its next result.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FailedProof? FailedProof { get; init; }
+
     /// <summary>From the leader: transactions that it has to archive, and that only other members may still have in their logs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WantedLog? Wanted { get; init; }
@@ -37,6 +41,7 @@ public sealed record BackupsStatus
             Copied = all.Max(b => b.Copied),
             Wanted = all.Select(b => b.Wanted).OfType<WantedLog>().MaxBy(w => w.Epoch),
             Proof = all.Select(b => b.Proof).OfType<ProofStatus>().MaxBy(p => p.Begun),
+            FailedProof = all.Select(b => b.FailedProof).OfType<FailedProof>().MaxBy(p => p.At),
             Stored = all.Select(b => b.Stored).OfType<StoredStatus>().MaxBy(s => s.At),
         };
     }
@@ -56,6 +61,12 @@ public sealed record ProofStatus(DateTimeOffset Begun, long Seconds, bool Holds,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Primary { get; init; }
 }
+
+/// <summary>A proof that could not be made, which says nothing about the backups.</summary>
+/// <param name="Node">The member that tried it.</param>
+/// <param name="At">When it gave up.</param>
+/// <param name="Why">The reason, for people.</param>
+public sealed record FailedProof(string Node, DateTimeOffset At, string Why);
 
 /// <param name="Epoch">The epoch whose leader needs the transactions.</param>
 /// <param name="Transactions">The transactions that it lacks.</param>

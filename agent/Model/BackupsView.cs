@@ -19,6 +19,10 @@ public sealed record BackupsView(string Place, string Key, DateTimeOffset? From,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ProofView? Proof { get; init; }
 
+    /// <summary>The newest verification that could not be made since then; null: none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FailedProof? FailedProof { get; init; }
+
     /// <summary>The periods in which every moment can be restored, oldest first; null: an older agent answers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RestorablePeriod>? Periods { get; init; }

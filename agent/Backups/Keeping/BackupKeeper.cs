@@ -52,6 +52,9 @@ public sealed class BackupKeeper : IAsyncDisposable
     /// <summary>A base copy, a proof or a rehearsal is running.</summary>
     public bool IsBusy => _turn.Doing is not null;
 
+    /// <summary>Completes when no proof has paused the applier.</summary>
+    public Task ApplierPauseEnded => _proofs?.Pause.Ended ?? Task.CompletedTask;
+
     /// <summary>On the leader: the end of the cluster's archived log; null: not known.</summary>
     public ArchivePosition? Archived => _log?.End;
 
@@ -225,6 +228,7 @@ public sealed class BackupKeeper : IAsyncDisposable
             .Reverse().ToImmutableArray();
         var (periods, ends) = (survey.Periods(), survey.Archive.Log.LastOrDefault()?.Head.Until);
         var from = periods.LastOrDefault()?.From ?? views.FirstOrDefault()?.Ended;
+        var proof = await ProofRecords.NewestAsync(vault, cancellation);
         var view = new BackupsView(vault.Place, vault.Key, from, periods.LastOrDefault()?.Until ?? (ends > from ? from : ends), views)
         {
             Periods = periods,
@@ -234,7 +238,8 @@ public sealed class BackupKeeper : IAsyncDisposable
             Question = await KeptKey.QuestionAsync(vault, vault.Key, cancellation) is { } question
                 ? new KeyQuestion(question.Name, Convert.ToBase64String(question.Sealed))
                 : null,
-            Proof = await ProofRecords.NewestAsync(vault, cancellation) is { } proof ? BackupProving.View(proof) : null,
+            Proof = proof is null ? null : BackupProving.View(proof),
+            FailedProof = _proofs!.FailedSince(proof),
         };
         return new OperatorAnswer(OperatorOutcome.Done, new Reason("backups", $"{views.Length} base copies in {vault.Place}"))
         {

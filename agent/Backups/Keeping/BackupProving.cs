@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Model;
+using MySqlHa.Replication;
 
 namespace MySqlHa.Backups;
 
@@ -15,10 +16,14 @@ internal sealed class BackupProving(
 
     private DateTimeOffset _copyAsked;
     private DateTimeOffset _notBefore;
-    private string _notMade = "";
 
     /// <summary>The last proof lacked disk space or memory. This is reported at once, because an operator has to fix it.</summary>
     private bool _lacksRoom;
+
+    public ApplierPause Pause { get; } = new();
+
+    /// <summary>Null: this agent's last proof was made, or it has tried none.</summary>
+    public FailedProof? Failed { get; private set; }
 
     private StandbyRecord? Following => node.Standby is { Phase: StandbyPhase.Following } record ? record : null;
 
@@ -35,6 +40,15 @@ internal sealed class BackupProving(
         {
             await ProveAsync(cancellation);
         }
+    }
+
+    /// <summary>The newest attempt of any node that has failed since this proof; null: none.</summary>
+    public FailedProof? FailedSince(ProofRecord? proof)
+    {
+        // The view may not have this node's last report yet.
+        var others = node.View?.Backups?.FailedProof is { } reported && reported.Node != node.Name ? reported : null;
+        var newest = others is null || Failed?.At > others.At ? Failed : others;
+        return newest?.At < proof?.Ended ? null : newest;
     }
 
     /// <summary>Begins a proof on an operator's request.</summary>
@@ -108,7 +122,7 @@ internal sealed class BackupProving(
             : now - since > Overdue ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"no backup was restored and compared since {since.UtcDateTime:yyyy-MM-dd HH:mm} UTC"
-                + $"{(_notMade.Length > 0 ? $": {_notMade}" : "")}")
+                + $"{(Failed is { } failed ? $": {failed.Why}" : "")}")
             : "");
         return now >= _notBefore
             && (_lacksRoom || newest is null || now - newest.Begun > Every
@@ -135,7 +149,7 @@ internal sealed class BackupProving(
             _ = node.View is { Standalone: true } ? Task.CompletedTask : turn.EndWhenLeadingAsync(ends);
             var proof = await BackupProof.RunAsync(
                 Order(Following), vault, new Progress<ProofProgress>(p => turn.Report(Describe(p))), ends.Token);
-            _notMade = "";
+            SetFailed(null);
             ReportShortage("");
             Report(proof);
             if (!proof.Differences.IsEmpty)
@@ -220,7 +234,15 @@ internal sealed class BackupProving(
     private void RecordFailure(string why)
     {
         BackupLog.NotProved(logger, why);
-        (_notMade, _notBefore) = (why, DateTimeOffset.UtcNow + AfterFailure);
+        var now = DateTimeOffset.UtcNow;
+        _notBefore = now + AfterFailure;
+        SetFailed(new FailedProof(node.Name, now, why));
+    }
+
+    private void SetFailed(FailedProof? failed)
+    {
+        Failed = failed;
+        conditions.Update(known => known with { FailedProof = failed });
     }
 
     public void RemoveLeftovers()
@@ -244,7 +266,7 @@ internal sealed class BackupProving(
         Mysqld = node.Mysqld.Command,
         Agent = node.Agent,
         Scratch = Scratch,
-        Pausing = node.View is { Standalone: true } ? node.Cloning : null,
+        Applier = node.View is { Standalone: true } ? null : Pause,
         Rate = node.Backup?.Rate ?? BaseCopying.UsualRate,
         Longest = node.Backup?.Rate is null ? Every / 2 : null,
     };

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -63,15 +62,15 @@ internal sealed class BackupProof
 
         // The first statements of a new session would wait for the pause, and all commits with them.
         _ = await SummedTables.RequireAsync(() => follower.RunAsync("DO 0"), cancellation);
-        var taking = _order.Pausing is { } account
-            ? CommitPause.TakeAsync(_order.Agent, account, () => follower.BeginSnapshotAsync(), CatalogAsync, cancellation)
-            : ApplierPause.TakeAsync(_order.Agent, async control =>
-            {
-                await follower.BeginSnapshotAsync();
-                return await CatalogAsync(control);
-            }, cancellation);
-        var (transactions, (shapes, definitions)) = SummedTables.Value(await taking, cancellation);
+        var taking = _order.Applier is { } applier
+            ? applier.TakeAsync(_order.Agent, () => follower.BeginSnapshotAsync(), cancellation)
+            : CommitPause.TakeAsync(_order.Agent, () => follower.BeginSnapshotAsync(), cancellation);
+        var transactions = SummedTables.Value(await taking, cancellation);
         var at = DateTimeOffset.UtcNow;
+
+        // information_schema reads the snapshot too, so the catalog needs neither the pause nor a lock.
+        var shapes = await SummedTables.RequireAsync(() => follower.UseAsync(c => Catalog.ShapesAsync(c, null)), cancellation);
+        var definitions = await SummedTables.RequireAsync(() => follower.UseAsync(c => Catalog.DefinitionsAsync(c, null)), cancellation);
         var tables = await SummedTables.RequireAsync(() => SummedTables.ComputeAsync(
             follower, shapes, _order, before?.NotCompared ?? [], done =>
                 _progress.Report(new ProofProgress(ProofStep.Read, done, shapes.Length)),
@@ -103,13 +102,6 @@ internal sealed class BackupProof
         }
 
         return record with { Ended = DateTimeOffset.UtcNow };
-    }
-
-    private static async Task<(ImmutableArray<TableShape>, ImmutableDictionary<SchemaObject, DefinitionSums>)> CatalogAsync(
-        DbConnection control)
-    {
-        await control.ExecuteAsync(TableReader.Settings);
-        return (await Catalog.ShapesAsync(control, null), await Catalog.DefinitionsAsync(control, null));
     }
 
     /// <summary>Checks disk and memory before the proof causes any load.</summary>

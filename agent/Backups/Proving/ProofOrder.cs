@@ -15,8 +15,8 @@ internal sealed record ProofOrder
     /// <summary>Access to this node's own server.</summary>
     public required ServerAccess Agent { get; init; }
 
-    /// <summary>The cluster's account for cloning, if the server is the only one and takes writes; null: it is a follower.</summary>
-    public MysqlAccount? Pausing { get; init; }
+    /// <summary>Pauses the follower's applier; null: the server is the only one and takes writes, so its commits are paused.</summary>
+    public required ApplierPause? Applier { get; init; }
 
     /// <summary>Of a standby that follows: its tables are compared with the primary's backups. Null: with the cluster's own.</summary>
     public Model.StandbyRecord? Following { get; init; }

@@ -14,10 +14,10 @@ internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextW
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    public Task<OperatorAnswer> CopyAsync() => RunAsync(new BackupRequest(0, node.Id), "base copy", NewCopy, backups => backups.CopyError);
+    public Task<OperatorAnswer> CopyAsync() => RunAsync(new BackupRequest(0, node.Id), "base copy", NewCopy, (_, now) => now.CopyError);
 
     /// <summary>The answer's backups have the new proof, which may have failed.</summary>
-    public Task<OperatorAnswer> ProveAsync() => RunAsync(new VerifyBackupsRequest(0, node.Id), "proof", NewProof, _ => null);
+    public Task<OperatorAnswer> ProveAsync() => RunAsync(new VerifyBackupsRequest(0, node.Id), "proof", NewProof, NewFailure);
 
     private OperatorAnswer? NewCopy(OperatorAnswer begun, BackupsView before, BackupsView now)
     {
@@ -31,6 +31,9 @@ internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextW
         return isNew ? WithText(begun, $"the proof on {node.Name} has ended") with { Backups = now } : null;
     }
 
+    private string? NewFailure(BackupsView before, BackupsView now) =>
+        now.FailedProof is { } failed && failed.Node == node.Name && failed != before.FailedProof ? failed.Why : null;
+
     private static OperatorAnswer WithText(OperatorAnswer answer, string text) =>
         answer with { Reason = answer.Reason with { Text = text } };
 
@@ -38,7 +41,7 @@ internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextW
         OperatorRequest request,
         string what,
         Func<OperatorAnswer, BackupsView, BackupsView, OperatorAnswer?> resultOf,
-        Func<BackupsView, string?> errorOf)
+        Func<BackupsView, BackupsView, string?> errorOf)
     {
         var list = new ListBackupsRequest(0, node.Id);
         var listed = await client.AskAsync(list, cancellation);
@@ -67,7 +70,7 @@ internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextW
             // An older agent lists neither periods nor its work. Its activity is then the only sign of the work.
             var isWorking = now?.Doing is not null || (now?.Periods is null && hasActivity);
             idleRounds = isWorking ? 0 : idleRounds + 1;
-            var error = now is null || isWorking ? null : errorOf(now);
+            var error = now is null || isWorking ? null : errorOf(before, now);
             if (error is null && idleRounds <= Patience)
             {
                 continue;

@@ -127,6 +127,11 @@ internal static class BackupCommand
             Print(output, proof);
         }
 
+        if (backups.FailedProof is { } failed)
+        {
+            output.WriteLine($"NO PROOF could be made on {failed.Node} at {Time(failed.At)}: {PlainText.OneLine(failed.Why)}");
+        }
+
         if (backups.Copies.IsEmpty)
         {
             return;

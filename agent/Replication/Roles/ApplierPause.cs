@@ -4,15 +4,13 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>
-/// Pauses a follower's applier for a moment, so that whatever begins then sees one known set of transactions. The pause cannot be
-/// cancelled: the applier always runs again afterwards. If the agent ends in between, the next one finds the applier off and starts it.
+/// Pauses a follower's applier for a moment, so that a snapshot has one known set of transactions. A node has one of these, because its
+/// agent restarts a stopped applier and has to know of the pause. After a cancellation or the agent's end, that restart ends the pause.
 /// </summary>
-public static class ApplierPause
+public sealed class ApplierPause
 {
     private const int StillStopping = 1875; // after the two seconds of rpl_stop_replica_timeout
     private const int Attempts = 5;
-
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
     private const string State =
         """
@@ -20,13 +18,20 @@ public static class ApplierPause
           @@global.gtid_executed AS executed
         """;
 
-    public static async Task<Outcome<(GtidSet Transactions, T Read)>> TakeAsync<T>(
-        ServerAccess access, Func<DbConnection, Task<T>> begin, CancellationToken cancellation)
+    private volatile Task _ended = Task.CompletedTask;
+
+    /// <summary>Completes when no pause is under way.</summary>
+    public Task Ended => _ended;
+
+    /// <summary>Returns the transactions of the snapshot. Waits for the applier's current transaction, however long that takes.</summary>
+    /// <param name="begin">Begins the snapshot. Its time must not depend on the data.</param>
+    public async Task<Outcome<GtidSet>> TakeAsync(ServerAccess access, Func<Task> begin, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         await using var control = new MysqlSession(access);
-        using var limit = new CancellationTokenSource(Timeout);
-        var taken = await LocalServer.RunAsync(control, connection => TakeAsync(connection, begin), limit.Token);
+        var taking = LocalServer.RunAsync(control, connection => TakeAsync(connection, begin), cancellation);
+        _ended = taking;
+        var taken = await taking;
         cancellation.ThrowIfCancellationRequested();
         return taken;
     }
@@ -49,7 +54,7 @@ public static class ApplierPause
         return default;
     }
 
-    private static async Task<(GtidSet, T)> TakeAsync<T>(DbConnection connection, Func<DbConnection, Task<T>> begin)
+    private static async Task<GtidSet> TakeAsync(DbConnection connection, Func<Task> begin)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
@@ -62,11 +67,11 @@ public static class ApplierPause
             try
             {
                 var before = await ReadStateAsync(connection);
-                var tables = await begin(connection);
-                // The agent may have started it, because it restarts stopped appliers.
+                await begin();
+                // A change of role also starts the applier, and so may a person.
                 if (before.Applier == "OFF" && await ReadStateAsync(connection) == before)
                 {
-                    return (GtidSet.Parse(before.Executed), tables);
+                    return GtidSet.Parse(before.Executed);
                 }
             }
             finally

@@ -16,29 +16,24 @@ public static class CommitPause
         "SELECT ID FROM information_schema.PROCESSLIST WHERE INFO IS NOT NULL AND TIME > 1 AND STATE NOT IN ('User sleep', 'User lock')"
         + " AND INFO NOT IN ('BEGIN', 'COMMIT')"; // the time of a standby's applier counts from the primary's statement
 
-    /// <param name="cloning">An account that may block DDL.</param>
-    /// <param name="begin">Runs while commits wait.</param>
-    /// <param name="read">Runs afterwards, while only DDL waits.</param>
-    public static async Task<Outcome<(GtidSet Transactions, T Read)>> TakeAsync<T>(
-        ServerAccess access, MysqlAccount cloning, Func<Task> begin, Func<DbConnection, Task<T>> read, CancellationToken cancellation)
+    /// <summary>Returns the transactions of the snapshot.</summary>
+    /// <param name="begin">Begins the snapshot while commits wait.</param>
+    public static async Task<Outcome<GtidSet>> TakeAsync(ServerAccess access, Func<Task> begin, CancellationToken cancellation)
     {
-        // The ends of the sessions release their locks.
+        // The end of the session releases its lock.
         await using var control = new MysqlSession(access);
-        await using var guard = new MysqlSession(new ServerAccess(access.Socket, cloning.User, cloning.Password));
         return await LocalServer.RunAsync(control, async connection =>
         {
-            _ = await guard.UseAsync(c => c.QueryAllAsync("DO 0"), cancellation); // logs in before commits wait
             for (var attempt = 1; !await TryLockAsync(connection); attempt++)
             {
                 await (attempt < Attempts ? Task.Delay(TimeSpan.FromSeconds(5), cancellation)
                     : throw new RefusedException(RefusalReason.Busy, "Long statements ran during every attempt to pause commits."));
             }
 
-            _ = await guard.UseAsync(c => c.QueryAllAsync("SET SESSION lock_wait_timeout = 1; LOCK INSTANCE FOR BACKUP"), cancellation);
             await begin();
             var executed = (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
             await connection.ExecuteAsync("UNLOCK TABLES");
-            return (executed, await read(connection));
+            return executed;
         }, cancellation);
     }
 

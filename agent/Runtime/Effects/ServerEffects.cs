@@ -39,7 +39,7 @@ internal sealed class ServerEffects(
         PromoteServer promote => await PromoteAsync(server, promote, kept, life),
         DemoteServer demote => await DemoteAsync(server, demote, life),
         DropRelayLog => await WithStatusAsync(server, await PatientlyAsync(server, Lease * 5, server.DropRelayLogAsync, life), life),
-        StartApplier => await WithStatusAsync(server, await server.StartApplierAsync(Within(Lease * 5, life)), life),
+        StartApplier => await StartApplierAsync(server, life),
         RepairTables repair => await RepairAsync(server, repair, life),
         ProbeClients clients => await ClientsAsync(server, clients, life),
         FreeApplier free => await FreeAsync(server, free.Ends, life),
@@ -61,6 +61,13 @@ internal sealed class ServerEffects(
         CheckSettings check => await _settings.CheckAsync(server, check, life),
         _ => throw new InvalidOperationException($"no such effect: {effect.GetType().Name}"),
     };
+
+    /// <summary>A proof's pause takes a few statements. If it hangs, the applier goes first, and the proof notices that.</summary>
+    private async Task<EffectResult> StartApplierAsync(LocalServer server, CancellationToken life)
+    {
+        await backups.ApplierPauseEnded.WaitAsync(Lease, life).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await WithStatusAsync(server, await server.StartApplierAsync(Within(Lease * 5, life)), life);
+    }
 
     private async Task<EffectResult> ProbeAsync(LocalServer server, ProbeMysqld probe, CancellationToken life)
     {

@@ -76,6 +76,20 @@ public sealed class QueuedBackupTests
         Assert.Contains(text, run.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Verify_with_wait_gives_the_reason_of_its_own_attempt_and_not_of_an_earlier_one()
+    {
+        var earlier = new FailedProof("db2", DateTimeOffset.UnixEpoch, "the earlier reason");
+        var idle = Listed(doing: null).Backups! with { FailedProof = earlier };
+        var before = Begun with { Backups = idle };
+        var failed = Begun with { Backups = idle with { FailedProof = new FailedProof("db2", earlier.At.AddHours(1), "no room") } };
+
+        var run = await RunAsync("verify --wait", before, Begun, before, failed);
+
+        run.Expect(4);
+        Assert.Contains("no proof was made: no room", run.Error, StringComparison.Ordinal);
+    }
+
     private static OperatorAnswer Listed(string? doing, params string[] ids)
     {
         var copies = ids.Select(id => new BaseCopyView(id, "db2", default, default, 1, GtidSet.Empty));

@@ -202,7 +202,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     {
         await using var alone = await ArchivedServer.StartAsync(template, 88);
         _ = await alone.DoAsync("CREATE DATABASE shop", Orders, Rows(400));
-        var order = Order(alone.Node) with { Pausing = MysqldTemplate.Accounts.Cloning, Timeout = TimeSpan.FromMinutes(2) };
+        var order = Order(alone.Node) with { Applier = null, Timeout = TimeSpan.FromMinutes(2) };
         var proof = BackupProof.RunAsync(order, alone.Vault(), new Reports(), TestNode.Within(600));
         while (!proof.IsCompleted)
         {
@@ -233,7 +233,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     private ProofOrder Order(TestNode follower) => new()
     {
         Node = "db2", Mysqld = MysqldOnThisMachine.Mysqld, Agent = TestNode.Access(follower.Options), Scratch = Scratch,
-        Timeout = TimeSpan.Zero, FirstRows = 50,
+        Applier = new ApplierPause(), Timeout = TimeSpan.Zero, FirstRows = 50,
     };
 
     private Task<ProofRecord> ProveAsync(ArchivedServer leader, TestNode follower, Reports reports) =>
