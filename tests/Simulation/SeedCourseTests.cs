@@ -6,13 +6,11 @@ namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
 /// Each seed must produce its approved run hash; changes of wording or structure do not affect it. After an intended change of
-/// behaviour, approve the new hashes in a separate commit: <c>SIM_APPROVE=yes ./test SeedCourseTests</c>.
+/// behaviour, approve the new hashes in a separate commit: <c>SIM_APPROVE=yes ./test SeedCourseTests MutantTests is_caught</c>.
 /// </summary>
 public sealed class SeedCourseTests
 {
     private static readonly string Approved = Path.Combine(Repository.Root, "tests/Simulation/courses.txt");
-
-    private static bool IsApproving => Environment.GetEnvironmentVariable("SIM_APPROVE") == "yes";
 
     [Fact]
     public void Seeds_1_to_100_keep_the_invariants_and_their_courses() => Play(1, 100);
@@ -23,7 +21,7 @@ public sealed class SeedCourseTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public void Later_seeds_keep_the_invariants_and_their_courses() => Play(201, Scale.IsSoak || IsApproving ? 2000 : 1000);
+    public void Later_seeds_keep_the_invariants_and_their_courses() => Play(201, Scale.IsSoak || ApprovedSeeds.IsApproving ? 2000 : 1000);
 
     private static void Play(int first, int last)
     {
@@ -35,7 +33,7 @@ public sealed class SeedCourseTests
         };
         campaign.Run();
         campaign.AssertPassed();
-        if (IsApproving)
+        if (ApprovedSeeds.IsApproving)
         {
             File.WriteAllLines(Approved, courses);
         }

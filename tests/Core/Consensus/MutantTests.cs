@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Reflection;
 using MySqlHa.Consensus;
 using MySqlHa.Tests.Core.Consensus.Simulation;
@@ -10,15 +9,6 @@ namespace MySqlHa.Tests.Core.Consensus;
 public sealed class MutantTests
 {
     private const int Seeds = 1_500;
-
-    /// <summary>Seeds that are known to catch rare mutants. They are played first; if one misses, the search finds another.</summary>
-    private static readonly Dictionary<string, int> KnownSeeds = new()
-    {
-        [nameof(RaftRules.CommitWithinProof)] = 27,
-        [nameof(RaftRules.CountVotersOnly)] = 227,
-        [nameof(RaftRules.KeepNewerEntries)] = 475,
-        [nameof(RaftRules.OneChangeAtATime)] = 283,
-    };
 
     /// <summary>
     /// Too rare for random runs: they need figure 8 of the paper, or a vote lost between two candidates. Scripted tests in
@@ -34,16 +24,8 @@ public sealed class MutantTests
     {
         var rules = new RaftRules();
         Switches().Single(s => s.Name == mutant).SetValue(rules, false);
-        foreach (var seed in Enumerable.Range(1, Seeds).OrderBy(n => n != KnownSeeds.GetValueOrDefault(mutant)))
-        {
-            if (SeededRun.Play(seed, rules).Violation is { } violation)
-            {
-                Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{mutant}: seed {seed}: {violation.Split('\n')[0]}"));
-                return;
-            }
-        }
-
-        Assert.Fail($"{Seeds} seeds did not find {mutant}");
+        var seeds = Enumerable.Range(1, Seeds);
+        MutantSeeds.Approved.Catch($"Raft: {mutant}", seeds, seed => SeededRun.Play(seed, rules).Violation is not null);
     }
 
     private static IEnumerable<PropertyInfo> Switches() =>

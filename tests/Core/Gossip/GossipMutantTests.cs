@@ -52,7 +52,8 @@ public sealed class GossipMutantTests
 
     private static void AssertDetected(SwimFault fault, Func<int, SwimOptions, IReadOnlyList<string>> run, string checker)
     {
-        var found = Enumerable.Range(1, 200).SelectMany(seed => run(seed, GossipRuns.Lan with { Fault = fault }).Take(20));
-        Assert.Contains(found, breach => breach.StartsWith(checker, StringComparison.Ordinal));
+        var options = GossipRuns.Lan with { Fault = fault };
+        MutantSeeds.Approved.Catch($"Gossip: {fault}, {checker}", Enumerable.Range(1, 200), seed =>
+            run(seed, options).Take(20).Any(breach => breach.StartsWith(checker, StringComparison.Ordinal)));
     }
 }
