@@ -7,11 +7,13 @@ using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
 /// <summary>Tests which commits of a real leader are archived.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ArchivingTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private readonly MemoryStorage _storage = MemoryStorage.Make();

@@ -2,11 +2,13 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Account statements on a leader that has no follower.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const int Interrupted = 1317;

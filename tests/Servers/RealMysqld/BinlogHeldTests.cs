@@ -2,11 +2,13 @@ using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The transactions of a stopped server are read from its binary log, without starting it.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class BinlogHeldTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]

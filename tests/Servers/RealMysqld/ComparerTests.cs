@@ -73,6 +73,7 @@ public sealed class ComparerTests(MysqldTemplate template) : IClassFixture<Mysql
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task An_applier_that_stopped_at_tables_goes_on_after_their_repair()
     {
         await _nodes[0].ClientDoesAsync(

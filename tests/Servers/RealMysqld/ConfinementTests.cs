@@ -11,6 +11,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>SQL that names files, on confined servers. All files belong to the server's user, so only the confinement refuses.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ConfinementTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>, IDisposable
 {
     private const string Needs = "needs Landlock, and a mysqld that is no script";

@@ -1,11 +1,13 @@
 using System.Runtime.InteropServices;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The death of a mysqld is detected before its process has ended, and never while one of its threads can run.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class DeathTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const int Seize = 0x4206;

@@ -10,6 +10,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 /// <summary>
 /// Only the holder of the effects lock may open a mysqld. An agent gets the lock whether it started or adopted the server.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class EffectsLockTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>A restarted agent finds a mysqld that is still recovering: nothing listens on its socket yet.</summary>

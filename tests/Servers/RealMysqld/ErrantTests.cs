@@ -3,11 +3,13 @@ using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The writes that a read-only mysqld accepts, and how the resulting errant transactions are handled (R16).</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ErrantTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]

@@ -1,10 +1,12 @@
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Scheduled events across a change of leader.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class EventTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string States = "GROUP_CONCAT(EVENT_NAME, ' ', STATUS ORDER BY EVENT_NAME) FROM information_schema.EVENTS";

@@ -7,6 +7,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A source that dies while it sends a transaction larger than the socket buffers.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper output) : IClassFixture<MysqldTemplate>
 {
     private const int Length = 40_000_000;

@@ -3,11 +3,13 @@ using MySqlHa.Replication;
 using MySqlHa.Runtime;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A leader and a read-only follower purge only binary logs whose transactions the other nodes have.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]

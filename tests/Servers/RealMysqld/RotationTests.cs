@@ -7,6 +7,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A leader rotates its binary log while the acknowledgement of a commit is lost.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RotationTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]

@@ -2,11 +2,13 @@ using MySqlHa.Configuration;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A named default time zone on a server whose zone tables are still empty.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class TimeZoneTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]

@@ -1,11 +1,13 @@
 using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>What may and may not happen while a client's commit waits for an acknowledgement.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]

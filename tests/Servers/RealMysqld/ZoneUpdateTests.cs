@@ -11,6 +11,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class ZoneUpdateTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_server_keeps_a_used_zone_until_it_restarts_and_says_so_even_if_it_was_down_at_the_change()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
@@ -48,6 +49,7 @@ public sealed class ZoneUpdateTests(MysqldTemplate template) : IClassFixture<Mys
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Only_a_newer_release_replaces_a_zone_and_the_zone_is_never_missing()
     {
         await using var node = await LeaderAsync();
@@ -74,6 +76,7 @@ public sealed class ZoneUpdateTests(MysqldTemplate template) : IClassFixture<Mys
     [Theory]
     [InlineData(false, "2 3 7 9 1", "Edited")]
     [InlineData(true, "1 3 7 9 1", "Differs Edited")]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Zones_of_an_earlier_agent_are_updated_and_those_of_the_owner_stay(bool adopted, string hours, string kept)
     {
         await using var node = await LeaderAsync();
@@ -121,6 +124,7 @@ public sealed class ZoneUpdateTests(MysqldTemplate template) : IClassFixture<Mys
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Files_are_not_read_while_a_package_replaces_them()
     {
         using var folder = new TemporaryDirectory();
@@ -140,6 +144,7 @@ public sealed class ZoneUpdateTests(MysqldTemplate template) : IClassFixture<Mys
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Any_zones_are_parsed_with_digests_that_differ_exactly_if_their_rules_do()
     {
         var random = new Random(1);

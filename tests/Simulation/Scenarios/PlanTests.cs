@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
@@ -96,6 +97,7 @@ public sealed class PlanTests
     /// A paused cluster must end up with a leader whenever the cancellation arrives, although a released epoch cannot be resumed.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Cancelling_a_switchover_at_any_point_leaves_a_leader()
     {
         var cancelled = 0;

@@ -54,6 +54,7 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Mutants))]
+    [Trait(Tier.Name, Tier.Full)]
     public void Without_its_rule_the_checker_notices(string row)
     {
         var (_, scenario, _, mutation, checker) = RuleTable.Rows.Single(r => r.ToString() == row);

@@ -1,10 +1,12 @@
 using MySqlHa.Backups;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>The cluster is lost while its leader archives a backlog of several objects.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class BacklogTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]

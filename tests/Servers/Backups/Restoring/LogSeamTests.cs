@@ -1,9 +1,11 @@
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>A replay enters the next leader's binary log in its middle, at lower sequence numbers than those of the log before.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class LogSeamTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]

@@ -31,6 +31,7 @@ public sealed class RestoredSettingsTests(MysqldTemplate template) : IClassFixtu
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task The_transactions_of_a_damaged_last_object_are_archived_again()
     {
         await using var server = await ArchivedServer.StartAsync(template, 86);

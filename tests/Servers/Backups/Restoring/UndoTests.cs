@@ -47,6 +47,7 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
     ];
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Every_column_type_comes_back_exactly()
     {
         await using var server = await ArchivedServer.StartAsync(template, 81);
@@ -81,6 +82,7 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Rows_that_changed_since_are_named_and_kept()
     {
         await using var server = await ArchivedServer.StartAsync(template, 82);
@@ -108,6 +110,7 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Cascades_and_dropped_tables_that_met_no_row_are_no_obstacle()
     {
         await using var server = await ArchivedServer.StartAsync(template, 82);
@@ -124,6 +127,7 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task What_cannot_be_reversed_exactly_is_refused()
     {
         await using var server = await ArchivedServer.StartAsync(template, 83);
@@ -184,6 +188,7 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task With_json_the_script_the_result_and_each_refusal_are_one_document()
     {
         await using var server = await ArchivedServer.StartAsync(template, 81);
