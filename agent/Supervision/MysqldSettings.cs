@@ -257,6 +257,9 @@ public static partial class MysqldSettings
         // If a container's filter refuses native AIO, InnoDB logs an error and does without; here an error ends the initialisation.
         lines.AddRange(["partial_revokes = ON", "innodb_redo_log_capacity = 128M", "innodb_buffer_pool_size = 64M",
             "innodb_use_native_aio = OFF", "log_error_verbosity = 2", "mysqlx = OFF", NoFilePriv]);
+
+        // The run ends with a clean shutdown, which syncs everything. The directory of an interrupted run is deleted.
+        lines.AddRange(["innodb_doublewrite = OFF", "innodb_flush_log_at_trx_commit = 0", "innodb_log_writer_threads = OFF"]);
         var schema = new[] { "lower_case_table_names", "innodb_page_size", "innodb_data_file_path", "innodb_undo_tablespaces",
             "character_set_server", "collation_server" };
         lines.AddRange(options.Settings.Where(s => schema.Contains(Plain(s.Key))).Select(Line));
