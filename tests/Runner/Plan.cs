@@ -30,6 +30,9 @@ internal static class Plan
 
     public static bool IsStoryStep(TestCase test) => test.Project == "Machines";
 
+    /// <summary>Machines and builds are too large for memory.</summary>
+    public static bool NeedsDisk(TestCase test) => test.Trait(Lane.OnDisk) is not null || IsStoryStep(test) || LaneOf(test) == Lane.Host;
+
     private static bool RunsOnNewestMysql(TestCase test, bool isSoak) => test.Trait(Tier.Name) switch
     {
         _ when test.Class.EndsWith(".TailReplayTests", StringComparison.Ordinal) => true,

@@ -11,6 +11,7 @@ internal static class Program
     private static readonly Option<string> Results = new("--results") { Required = true };
     private static readonly Option<string> Commit = new("--commit") { Required = true };
     private static readonly Option<int> Lanes = new("--lanes") { Required = true };
+    private static readonly Option<string?> Memory = new("--memory");
     private static readonly Option<string[]> Words = new("--word");
     private static readonly Option<int> Part = new("--part") { DefaultValueFactory = _ => 1 };
     private static readonly Option<int> Parts = new("--parts") { DefaultValueFactory = _ => 1 };
@@ -20,7 +21,7 @@ internal static class Program
 
     private static Task<int> Main(string[] args)
     {
-        RootCommand command = [Projects, TierName, Results, Commit, Lanes, Words, Part, Parts, Resume, OnlyFailed, MaySkip];
+        RootCommand command = [Projects, TierName, Results, Commit, Lanes, Memory, Words, Part, Parts, Resume, OnlyFailed, MaySkip];
         command.SetAction(RunAsync);
         return command.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(30) });
     }
@@ -35,11 +36,20 @@ internal static class Program
         Console.WriteLine($"{due.Sum(job => job.Cases.Count)} cases in {due.Count} jobs; commit {ledger.Commit}, TEST_SEED={Scale.Seed}");
         Environment.SetEnvironmentVariable("TEST_SEED", $"{Scale.Seed}");
 
-        await Schedule.RunAsync(due, given.GetValue(Lanes), async job =>
+        var approvedTimes = Path.Combine(Repository.Root, "tests", "Runner", "times.tsv");
+        var times = new JobTimes(given.GetRequiredValue(TierName), approvedTimes, Path.Combine(results, "times.tsv"));
+        await new Schedule(given.GetValue(Lanes), times).RunAsync(due, async job =>
         {
-            if (!interrupted.IsCancellationRequested)
+            if (interrupted.IsCancellationRequested)
             {
-                await new JobRun(job, ledger, results, given.GetValue(MaySkip)).RunAsync(interrupted);
+                return;
+            }
+
+            var place = job.Cases.Any(Plan.NeedsDisk) ? null : given.GetValue(Memory);
+            var run = new JobRun(job, ledger, results, given.GetValue(MaySkip), place ?? Path.GetTempPath());
+            if (await run.RunAsync(interrupted) is { } time)
+            {
+                times.Add(job, time);
             }
         });
 

@@ -2,16 +2,21 @@ using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Runner;
 
-/// <summary>Runs jobs side by side, as far as their lanes allow.</summary>
-internal static class Schedule
+/// <summary>Runs jobs side by side, as far as their lanes allow. The longest ones begin first, so that the lanes end together.</summary>
+internal sealed class Schedule(int lanes, JobTimes times)
 {
-    public static async Task RunAsync(IEnumerable<Job> jobs, int lanes, Func<Job, Task> run)
+    /// <summary>
+    /// Jobs that mostly wait get one more lane, if all together use at most this share of the cores. The rest is for their peaks.
+    /// </summary>
+    private const double Load = 0.75;
+
+    public async Task RunAsync(IEnumerable<Job> jobs, Func<Job, Task> run)
     {
-        var waiting = jobs.OrderBy(Rank).ToList();
+        var waiting = jobs.OrderBy(Rank).ThenByDescending(times.ExpectedSeconds).ToList();
         var running = new Dictionary<Task, Job>();
         while (waiting.Count > 0 || running.Count > 0)
         {
-            if (waiting.Find(job => MayStart(job, running.Values, lanes)) is { } next)
+            if (waiting.Find(job => MayStart(job, running.Values)) is { } next)
             {
                 _ = waiting.Remove(next);
                 running.Add(Task.Run(() => run(next)), next);
@@ -24,11 +29,12 @@ internal static class Schedule
         }
     }
 
-    internal static bool MayStart(Job job, IReadOnlyCollection<Job> running, int lanes)
+    internal bool MayStart(Job job, IReadOnlyCollection<Job> running)
     {
         var isFirstOfItsLane = running.All(other => other.Lane != job.Lane);
         var timed = running.Where(other => other.Lane != Lane.Idle).ToList();
         var hasRoom = timed.Count < lanes;
+        var areAllLight = lanes > 1 && timed.Count == lanes && timed.Append(job).Sum(times.ExpectedCores) <= lanes * Load;
         var isOrdinaryPhase = timed.All(other => other.Lane is null or Lane.Host);
         return job.Lane switch
         {
@@ -36,7 +42,7 @@ internal static class Schedule
             Lane.Alone => running.Count == 0,
             Lane.Busy => hasRoom && running.All(other => other.Lane == Lane.Busy),
             Lane.Host => hasRoom && isOrdinaryPhase && isFirstOfItsLane,
-            _ => hasRoom && isOrdinaryPhase,
+            _ => (hasRoom || areAllLight) && isOrdinaryPhase,
         };
     }
 

@@ -23,6 +23,9 @@ internal static class Lane
     /// <summary>Another trait, of a test of machines: unlike the others, it does not get the host's network.</summary>
     public const string Offline = "Offline";
 
+    /// <summary>Another trait: the disk is the subject of the test, so its files are not kept in memory.</summary>
+    public const string OnDisk = "OnDisk";
+
     /// <summary>Another trait, of a collection: its classes run in one process, because they share a cluster.</summary>
     public const string SharedCluster = "SharedCluster";
 }

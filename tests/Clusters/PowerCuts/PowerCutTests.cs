@@ -12,6 +12,7 @@ namespace MySqlHa.Tests.Clusters.PowerCuts;
 
 /// <summary>R24: with one flush, a power cut loses no acknowledged commit and changes no row. Each test has its own cluster.</summary>
 [Collection(AgentCollection.Name)]
+[Trait(Lane.OnDisk, "yes")]
 public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Needs = "needs root, loop devices and a C compiler";

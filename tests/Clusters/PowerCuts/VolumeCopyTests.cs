@@ -12,6 +12,7 @@ namespace MySqlHa.Tests.Clusters.PowerCuts;
 /// <summary>R24: an operator switches one flush in the sandbox, and restores a copy of a volume by docs/operation/recovery.md.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
+[Trait(Lane.OnDisk, "yes")]
 public sealed class VolumeCopyTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Patience = JudgedCluster.Patience;

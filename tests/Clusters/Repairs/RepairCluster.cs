@@ -137,6 +137,7 @@ public sealed class RepairCluster : SandboxCluster
 [CollectionDefinition(Name, DisableParallelization = true)]
 [RecordsFailures]
 [Trait(Lane.SharedCluster, "repairs")]
+[Trait(Lane.OnDisk, "yes")]
 public sealed class RepairCollection : ICollectionFixture<RepairCluster>
 {
     public const string Name = "repairs";

@@ -22,7 +22,7 @@ public sealed partial class TierTests
         from method in type.GetMethods()
         where method.IsDefined(typeof(FactAttribute))
         let traits = method.GetCustomAttributes<TraitAttribute>().Concat(type.GetCustomAttributes<TraitAttribute>())
-        let tiers = traits.Where(trait => trait.Name is not (Lane.Name or Lane.Offline))
+        let tiers = traits.Where(trait => trait.Name is not (Lane.Name or Lane.Offline or Lane.OnDisk))
             .Select(trait => trait.Name == Tier.Name ? trait.Value : trait.Name)
         select ($"{type.FullName}.{method.Name}", tiers.ToArray());
 

@@ -78,7 +78,33 @@ public sealed class RunnerTests : IDisposable
     [InlineData(Lane.Busy, new[] { Lane.Busy }, true)]
     [InlineData(Lane.Busy, new[] { Lane.Host }, false)]
     public void A_job_starts_only_beside_those_that_its_lane_allows(string? lane, string?[] running, bool starts) =>
-        Assert.Equal(starts, Schedule.MayStart(new Job("", lane, []), [.. running.Select(other => new Job("", other, []))], lanes: 2));
+        Assert.Equal(starts, new Schedule(2, Times()).MayStart(new Job("", lane, []), [.. running.Select(kind => new Job("", kind, []))]));
+
+    [Theory]
+    [InlineData("light", 2, true)]
+    [InlineData("light", 3, false)]
+    [InlineData("heavy", 2, false)]
+    [InlineData("on the host", 2, false)]
+    [InlineData("new", 2, false)]
+    public void Only_jobs_that_are_known_to_be_light_get_one_more_lane(string name, int running, bool starts)
+    {
+        var times = Times("full\tlight\t1\t100\t30", "full\theavy\t1\t100\t95", "full\ton the host\t1\t100\t-");
+        var others = Enumerable.Repeat(new Job("light", null, []), running).ToList();
+        Assert.Equal(starts, new Schedule(2, times).MayStart(new Job(name, null, []), others));
+    }
+
+    [Fact]
+    public async Task The_longest_job_begins_first_by_the_newest_time_of_its_tier()
+    {
+        Job[] jobs = [new("many", null, [First, Second]), new("story", null, [First]), new("new", null, [First])];
+        string[] approved = ["full\tmany\t2\t20\t9", "full\tstory\t1\t5\t-", "nightly\tmany\t2\t9000\t9"];
+        Times(approved).Add(jobs[1], new JobTime(1, Wall: 600, Cpu: null));
+        var begun = new List<string>();
+
+        await new Schedule(1, Times(approved)).RunAsync(jobs, job => Task.Run(() => begun.Add(job.Name)));
+
+        Assert.Equal(["story", "new", "many"], begun);
+    }
 
     [Theory]
     [InlineData("""{"$type":"test-passed","TestCaseUniqueID":"a"}""", "Passed")]
@@ -119,6 +145,12 @@ public sealed class RunnerTests : IDisposable
         Assert.Equal(Outcome.Failed, Open("one").Current(Second, DateTimeOffset.MinValue)!.Outcome);
         Assert.Null(Open("one").Current(First, DateTimeOffset.MaxValue));
         Assert.Null(Open("two").Current(First, DateTimeOffset.MinValue));
+    }
+
+    private JobTimes Times(params string[] approved)
+    {
+        File.WriteAllLines(_folder.File("approved"), approved);
+        return new JobTimes(Tier.Full, _folder.File("approved"), _folder.File("own"));
     }
 
     private Ledger Open(string commit) => new(_folder.File("results"), commit);
