@@ -8,15 +8,20 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines;
 
+/// <summary>Keys that are added to one running stack and removed again. A link needs an empty cluster, so it comes first.</summary>
 [Collection("machines")]
+[TestMethodOrderer(typeof(StoryOrder))]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class LinkOnMachinesTests(StackFixture room) : IClassFixture<StackFixture>
+public sealed partial class AddedKeysOnMachinesTests(BackedUpStack stack) : IClassFixture<BackedUpStack>
 {
     private const string Link = "sudo /usr/local/bin/mysqlha link";
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(1)]
     public async Task LinkFrom_moves_a_server_in_and_is_ignored_afterwards()
     {
+        var room = stack.Room;
+
         // The old server listens on the machines' bridge, which the first run creates.
         _ = await UpAsync([]);
         await using var old = new OldServer { BindAddress = MachineNetwork.Gateway(room.Network).ToString() };
@@ -45,6 +50,7 @@ public sealed class LinkOnMachinesTests(StackFixture room) : IClassFixture<Stack
         File.Delete(room.Place.SettingsFile); // removes the keys
         _ = await UpAsync([]);
         Assert.Contains("already has tables", await UpAsync(keys), StringComparison.Ordinal);
+        File.Delete(room.Place.SettingsFile);
 
         async Task<bool> SwitchAsync()
         {
@@ -56,7 +62,7 @@ public sealed class LinkOnMachinesTests(StackFixture room) : IClassFixture<Stack
 
     private async Task<string> UpAsync(Dictionary<string, string> keys)
     {
-        var (good, told) = await room.UpAsync(keys);
+        var (good, told) = await stack.Room.UpAsync(new Dictionary<string, string>(keys) { ["timing"] = "wan" });
         Assert.True(good, told);
         return told;
     }

@@ -7,27 +7,25 @@ using Xunit;
 namespace MySqlHa.Tests.Machines;
 
 /// <summary>The stack's key <c>backup.scratchGb</c> with real disks and agents.</summary>
-[Collection("machines")]
-[Trait(Tier.Name, Tier.Nightly)]
-public sealed class ScratchOnMachinesTests(BackedUpStack stack) : IClassFixture<BackedUpStack>
+public sealed partial class AddedKeysOnMachinesTests
 {
     private const string Scratch = "/var/lib/mysqlha-scratch";
     private const string Data = "/var/lib/mysqlha";
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(2)]
     public async Task Missing_copy_space_is_reported_and_a_scratch_volume_is_added_grown_and_removed_online()
     {
         await stack.OpenAsync();
-        var (good, told) = await stack.Room.UpAsync(new Dictionary<string, string> { ["timing"] = "wan" });
-        Assert.True(good, told);
+        _ = await UpAsync([]);
         await stack.AdmitAsync();
         var boots = await OnAllAsync("cat /proc/sys/kernel/random/boot_id");
         _ = await OnAllAsync($"sudo fallocate -l $(($(df -k --output=avail {Data} | tail -n 1) - 1900000))K {Data}/ballast");
-        await UpAsync(null);
+        await SetScratchAsync(null);
         await UntilAsync("mysqlha status", "name another one in 'backup.scratch'");
 
         await using var writer = await RowWriter.StartAsync(stack.Room);
-        await UpAsync(10);
+        await SetScratchAsync(10);
         await UntilAsync("mysqlha backup list", "tables are equal");
 
         if (!OneMachineTests.MayGrowExt4())
@@ -36,7 +34,7 @@ public sealed class ScratchOnMachinesTests(BackedUpStack stack) : IClassFixture<
             _ = await OnAllAsync($"timeout 100 sh -c 'until sudo umount {Scratch}; do sleep 1; done'");
         }
 
-        await UpAsync(13);
+        await SetScratchAsync(13);
         Assert.All(
             await OnAllAsync($"df -k --output=size {Scratch} | tail -n 1"),
             size => Assert.InRange(long.Parse(size, CultureInfo.InvariantCulture), 12 << 20, 13 << 20));
@@ -45,20 +43,15 @@ public sealed class ScratchOnMachinesTests(BackedUpStack stack) : IClassFixture<
 
         // Remove the volume while a base copy is being written to it.
         await UntilAsync("mysqlha backup now --no-wait", "is making a base copy");
-        await UpAsync(null);
+        await SetScratchAsync(null);
         Assert.Equal(3, new Volumes(stack.Room.Place).All.Count);
         Assert.All(await OnAllAsync("cat /etc/fstab /proc/mounts"), all => Assert.DoesNotContain(Scratch, all, StringComparison.Ordinal));
         Assert.Equal(boots, await OnAllAsync("cat /proc/sys/kernel/random/boot_id"));
         await writer.NothingIsLostAsync(atLeast: 10);
     }
 
-    private async Task UpAsync(int? gib)
-    {
-        var backup = stack.Backup["backup"];
-        var (good, told) = await stack.Room.UpAsync(
-            new Dictionary<string, string> { ["backup"] = backup.Insert(1, $"\"scratchGb\": {gib ?? 0}, ") });
-        Assert.True(good, told);
-    }
+    private async Task SetScratchAsync(int? gib) =>
+        _ = await UpAsync(new() { ["backup"] = stack.Backup["backup"].Insert(1, $"\"scratchGb\": {gib ?? 0}, ") });
 
     private Task<string[]> OnAllAsync(string command) => Task.WhenAll(stack.Room.Machines.Select(m => stack.Room.ExecAsync(m, command)));
 
