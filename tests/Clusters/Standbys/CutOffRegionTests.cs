@@ -14,10 +14,19 @@ namespace MySqlHa.Tests.Clusters.Standbys;
 public sealed class CutOffRegionTests(MinioServer server) : IClassFixture<MinioServer>
 {
     [Fact(Skip = RegionPair.NeedsMinio, SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
-    public async Task An_idle_primary_raises_no_alarm_and_a_broken_archive_raises_one_on_both_sides()
+    public async Task A_cut_raises_alarms_a_replaced_primary_writes_until_it_ends_and_only_force_promotes_during_it()
     {
         await using var pair = new RegionPair(server);
         await pair.StartAsync();
+
+        await RaiseAlarmsAsync(pair);
+        await ReplaceCutOffPrimaryAsync(pair);
+        await PromoteWithoutBucketAsync(pair);
+    }
+
+    /// <summary>An idle primary raises no alarm, and a broken archive raises one on both sides.</summary>
+    private static async Task RaiseAlarmsAsync(RegionPair pair)
+    {
         Region[] both = [pair.Primary, pair.Standby];
         await UntilBothAsync("the primary is shown as idle", IsIdle);
         for (var end = DateTimeOffset.UtcNow + (StandbyStatus.Late * 1.3); DateTimeOffset.UtcNow < end; await Task.Delay(1000))
@@ -39,11 +48,8 @@ public sealed class CutOffRegionTests(MinioServer server) : IClassFixture<MinioS
             Task.WhenAll(both.Select(region => region.UntilViewAsync(what, condition)));
     }
 
-    [Fact(Skip = RegionPair.NeedsMinio, SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
-    public async Task A_replaced_primary_goes_on_writing_until_it_sees_the_bucket()
+    private static async Task ReplaceCutOffPrimaryAsync(RegionPair pair)
     {
-        await using var pair = new RegionPair(server);
-        await pair.StartAsync();
         var former = pair.Primary;
         await using var writers = new ShopWriters(former);
         await writers.UntilMoreAsync(40);
@@ -53,11 +59,8 @@ public sealed class CutOffRegionTests(MinioServer server) : IClassFixture<MinioS
         await AssertClosesOnConnectionAsync(pair, writers, cutOff: former);
     }
 
-    [Fact(Skip = RegionPair.NeedsMinio, SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
-    public async Task Only_a_forced_promotion_works_without_the_bucket()
+    private static async Task PromoteWithoutBucketAsync(RegionPair pair)
     {
-        await using var pair = new RegionPair(server);
-        await pair.StartAsync();
         await pair.UntilEqualAsync();
         var next = pair.Standby;
         pair.Cut(next, silently: true);
@@ -76,7 +79,7 @@ public sealed class CutOffRegionTests(MinioServer server) : IClassFixture<MinioS
     /// <param name="writers">The clients of the former primary.</param>
     private static async Task AssertClosesOnConnectionAsync(RegionPair pair, ShopWriters writers, Region cutOff)
     {
-        await pair.Primary.DoAsync(Shop.Note("promoted"));
+        await pair.Primary.DoAsync(Shop.Note($"promoted {Guid.NewGuid():N}"));
         await writers.UntilMoreAsync(40);
         Assert.All(writers.Attempts, entry => Assert.Equal(EntryOutcome.Acknowledged, entry.Outcome));
 

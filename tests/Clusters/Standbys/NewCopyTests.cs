@@ -14,14 +14,22 @@ namespace MySqlHa.Tests.Clusters.Standbys;
 [Collection(AgentCollection.Name)]
 public sealed class NewCopyTests(MinioServer server) : IClassFixture<MinioServer>
 {
-    [Theory(Skip = RegionPair.NeedsMinio, SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_deleted_or_damaged_object_leads_to_a_new_copy(bool isDamaged)
+    [Fact(Skip = RegionPair.NeedsMinio, SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
+    public async Task A_planted_difference_and_a_deleted_damaged_or_expired_object_each_lead_to_a_new_copy()
     {
         await using var pair = new RegionPair(server);
         await pair.StartAsync();
         await using var bucket = pair.OpenBucket();
+        await pair.Primary.DoAsync(Shop.Note("old"));
+
+        await PlantDifferenceAsync(pair);
+        await LoseObjectAsync(pair, bucket, isDamaged: false);
+        await LoseObjectAsync(pair, bucket, isDamaged: true);
+        await StayAwayBeyondRetentionAsync(pair, bucket);
+    }
+
+    private static async Task LoseObjectAsync(RegionPair pair, IBackupStorage bucket, bool isDamaged)
+    {
         var name = await MissObjectAsync(pair, bucket);
 
         var content = (await bucket.GetAsync(name, default))!;
@@ -35,12 +43,8 @@ public sealed class NewCopyTests(MinioServer server) : IClassFixture<MinioServer
         await AssertCopiesAgainAsync(pair);
     }
 
-    [Fact(Skip = RegionPair.NeedsMinio, SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
-    public async Task An_absence_beyond_the_retention_leads_to_a_new_copy()
+    private static async Task StayAwayBeyondRetentionAsync(RegionPair pair, IBackupStorage bucket)
     {
-        await using var pair = new RegionPair(server);
-        await pair.StartAsync();
-        await using var bucket = pair.OpenBucket();
         _ = await MissObjectAsync(pair, bucket);
         await pair.Standby.LoseAsync();
 
@@ -57,11 +61,8 @@ public sealed class NewCopyTests(MinioServer server) : IClassFixture<MinioServer
         await AssertCopiesAgainAsync(pair);
     }
 
-    [Fact(Skip = RegionPair.NeedsMinio, SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
-    public async Task A_planted_difference_is_found_and_a_new_copy_removes_it()
+    private static async Task PlantDifferenceAsync(RegionPair pair)
     {
-        await using var pair = new RegionPair(server);
-        await pair.StartAsync();
         var standby = pair.Standby;
         _ = await standby.RunAsync("backup", "verify", "--wait", "--queue");
         await PlantAsync(standby, Shop.Note("planted"));
@@ -97,7 +98,6 @@ public sealed class NewCopyTests(MinioServer server) : IClassFixture<MinioServer
     /// <summary>Cuts the standby off, and returns the name of a log object with rows that it lacks.</summary>
     private static async Task<string> MissObjectAsync(RegionPair pair, IBackupStorage bucket)
     {
-        await pair.Primary.DoAsync(Shop.Note("old"));
         await pair.UntilEqualAsync();
         pair.Cut(pair.Standby);
         var earlier = (await ListAsync(pair, bucket, "log")).Count;
@@ -115,7 +115,8 @@ public sealed class NewCopyTests(MinioServer server) : IClassFixture<MinioServer
     {
         var standby = pair.Standby;
         var origin = await standby.ReadAsync(Shop.Origin);
-        await pair.Primary.DoAsync(Shop.Note("after the gap"));
+        var afterGap = $"after the gap {Guid.NewGuid():N}";
+        await pair.Primary.DoAsync(Shop.Note(afterGap));
         pair.Connect(standby);
         await standby.UntilViewAsync("a new copy begins", view => view.Standby?.Phase == StandbyPhase.Copying);
 
@@ -126,7 +127,7 @@ public sealed class NewCopyTests(MinioServer server) : IClassFixture<MinioServer
             async () =>
             {
                 var failure = await Record.ExceptionAsync(async () => Assert.Equal(
-                    ["old"], await standby.ReadAsync("SELECT name FROM shop.notes WHERE name IN ('old', 'after the gap')")));
+                    ["old"], await standby.ReadAsync($"SELECT name FROM shop.notes WHERE name IN ('old', '{afterGap}')")));
                 if ((await standby.ViewAsync()).Standby?.Phase != StandbyPhase.Copying)
                 {
                     return true;
