@@ -60,6 +60,9 @@ public sealed class NodeCore
     /// <summary>The last status of this node's mysqld; null: there is none.</summary>
     public MysqldStatus? MysqldStatus => _node.Mysqld.Status;
 
+    /// <summary>From this, session proxies learn how long a leader worked, and how it ended.</summary>
+    public MysqldWork MysqldWork => new(_node.Mysqld.Role, _node.Mysqld.RoleEpoch, _node.Mysqld.WorksUntil, _node.Host.IsDiskFull);
+
     /// <summary>The node's mysqld may be writable, so an agent that cannot continue must not leave it running.</summary>
     public bool MysqldMayBeWritable =>
         _node.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted || _node.Mysqld.Status is { Writable: true };

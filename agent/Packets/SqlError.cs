@@ -42,6 +42,11 @@ public sealed class SqlError(byte[] payload)
 
     public bool SaysReadOnly => Number == 1290 && Payload.IndexOf("read-only"u8) >= 0;
 
+    /// <summary>No driver repeats a statement or a transaction after this number and state.</summary>
+    public static SqlError NotSentAgain(string why) => Of(
+        1815, "HY000", $"The statement and its transaction were rolled back, and it was not sent again because {why}; "
+            + "it may be the cause, so check it before you repeat it");
+
     /// <param name="state">Null in place of a greeting, when the client's capabilities are unknown.</param>
     public static SqlError Of(int number, string? state, string text) =>
         new([Packet.Error, (byte)number, (byte)(number >> 8), .. Encoding.UTF8.GetBytes(state is null ? text : $"#{state}{text}")]);

@@ -145,13 +145,16 @@ public static class AgentRunner
                 ProxyOptionsOf(settings) with { Self = self, MostFiles = files, LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero },
                 logger, kept)
             : null;
-        (loop.Proxy, loop.Proxies) = (proxy, new ProxyHub(self, effects.ProxyAnswers, certificate, loop.PostOrWait));
+        loop.Proxy = proxy;
+        loop.Proxies = new ProxyHub(self, effects.ProxyAnswers, effects.Leading, certificate, loop.PostOrWait);
         var history = new TrendHistory(options.StateDirectory);
         await using var usage = new UsageWatch(options, effects, loop, history);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var living = RunLoopAsync(loop, logger, ends.Token);
         var watching = Task.WhenAll(
             new DiskWatch(options.Data, DiskWatch.Measure, loop.PostOrWait).RunAsync(logger, ends.Token),
+            Watching.UntilCancelledAsync(
+                "the kernel's kills for memory", OomKills.Every, () => effects.OomKills.Look(BootClock.Now), logger, ends.Token),
             SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostOrWait, logger, ends.Token),
             SyncWatch.WatchAsync(Path.Combine(options.StateDirectory, "sync-probe"), loop.PostOrWait, logger, ends.Token),
             ErrorLogWatch.WatchAsync(effects.ErrorLog, effects.Upkeep.ReopenErrorLog, logger, ends.Token),

@@ -119,7 +119,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     /// <summary>Returns the request of a client that changes its user; null: the client has left.</summary>
     private async Task<LoginRequest?> ServeAsync(Attachment attachment)
     {
-        var runner = new CommandRunner(proxy, client, attachment);
+        var runner = new CommandRunner(proxy, client, attachment, this);
         attachment.WriteOk();
         while (true)
         {

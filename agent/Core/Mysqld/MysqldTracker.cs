@@ -42,6 +42,9 @@ internal sealed class MysqldTracker(Timing timing)
 
     /// <summary>When mysqld last ended, as far as this agent saw.</summary>
     public Instant StoppedAt { get; private set; } = Instant.Zero;
+
+    /// <summary>A server that answered, and whose commits did not stand still, counts as working until the next query is due.</summary>
+    public Instant WorksUntil { get; private set; } = Instant.Zero;
     public int Pid { get; private set; }
     public Reason? Problem { get => field == EffectNames.SlowCleanup && Status?.SourceHost is "" ? null : field; private set; }
 
@@ -209,6 +212,7 @@ internal sealed class MysqldTracker(Timing timing)
                 Applier.Observe(status);
                 Applier.TrackFailure(status);
                 _commits.Observe(now, status);
+                WorksUntil = _commits.StandStill ? WorksUntil : _probedAt + timing.Probe;
                 _loginsWaitSince = status.LoginsWait ? _loginsWaitSince ?? now : null;
                 Pid = result.MysqldPid > 0 ? result.MysqldPid : Pid;
             }

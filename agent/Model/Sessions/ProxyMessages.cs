@@ -65,6 +65,9 @@ public sealed record AgentNotice(
 
     /// <summary>The certificates that verify a link's source, as PEM; empty: it is not verified; null: as before.</summary>
     public string? SourceAuthority { get; init; }
+
+    /// <summary>Null: the node has not led since its agent started, or the agent is older.</summary>
+    public LeaderLife? Life { get; init; }
 }
 
 /// <summary>Sent when a step of a drain is done, and every second.</summary>

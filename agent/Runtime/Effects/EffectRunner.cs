@@ -55,6 +55,10 @@ internal sealed class EffectRunner : IAsyncDisposable
 
     public ProxyAnswers ProxyAnswers { get; }
 
+    public LeaderLifeWatch Leading => _host.Leading;
+
+    public OomKills OomKills => _host.OomKills;
+
     public UpgradeChecks UpgradeChecks { get; }
 
     public BackupKeeper Backups { get; }

@@ -207,7 +207,9 @@ internal sealed class NodeLoop : IRingReceiver
                 if (_core.MysqldMayBeWritable)
                 {
                     // Its lease is no longer renewed, so mysqld is killed now.
-                    Effects!.Begin(new KillMysqld(0, new Reason("no-memory", "its agent cannot write its state to disk")));
+                    Effects!.Leading.Ends(EndedByFullDisk ? LeaderEnd.DiskFull : LeaderEnd.Fenced, BootClock.Now);
+                    Effects.Begin(new KillMysqld(0, new Reason("no-memory", "its agent cannot write its state to disk")));
+                    Proxies!.TellEnd();
                 }
 
                 _inbox.Close();

@@ -40,6 +40,10 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
     public FlushSwitch Flushes { get; } = new(options.MysqldDirectory, () => setup.Agent);
 
+    public LeaderLifeWatch Leading { get; } = new();
+
+    public OomKills OomKills { get; } = new();
+
     /// <summary>Cancelled when the running mysqld ends.</summary>
     public CancellationToken Life => _life.Token;
 
@@ -215,6 +219,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         }
         else
         {
+            Leading.Ends(LeaderEnd.Fenced, BootClock.Now);
             running.Kill();
         }
     }
@@ -286,6 +291,9 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
         if (!expected)
         {
+            var now = BootClock.Now;
+            var lackedMemory = Leading.End == LeaderEnd.Unknown && OomKills.Explain(report, now);
+            Leading.Ends(lackedMemory ? LeaderEnd.OutOfMemory : LeaderEnd.Crashed, now);
             loop.PostOrWait(new MysqldExited(report.Sentence));
         }
 

@@ -4,12 +4,14 @@ using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
+using MySqlHa.Supervision;
 using Peer = MySqlHa.Sessions.MessageSocket<MySqlHa.Model.ProxyMessage, MySqlHa.Model.AgentMessage>;
 
 namespace MySqlHa.Runtime;
 
 /// <summary>The session proxies that are connected to this agent: tells them the route, and passes their reports to the core.</summary>
-internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKeeper certificate, Action<CoreInput> post)
+internal sealed class ProxyHub(
+    NodeId self, ProxyAnswers answers, LeaderLifeWatch leading, CertificateKeeper certificate, Action<CoreInput> post)
 {
     private const int MostNamed = 5;
     private const int LongestText = 200;
@@ -22,6 +24,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
     private volatile MysqldStatus? _status;
     private LinkSource? _source;
     private bool _mayReconnect = true;
+    private LeaderEnd _toldEnd;
 
     /// <summary>The node's proxy is told to close its sessions and to exit.</summary>
     public bool Reboots => _route.Reboots;
@@ -38,6 +41,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
     public void Follow(NodeCore core)
     {
         (_state, _status) = (core.State, core.MysqldStatus);
+        leading.Follow(core.MysqldWork);
         if (core.SessionRoute is var route && route != _route)
         {
             lock (_lock)
@@ -46,6 +50,22 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
                 _route = route;
                 _source = route.Link?.Source is null ? null : core.State.Link!.Source;
                 Notify(_proxies.Keys, isNewRoute: true);
+            }
+        }
+
+        TellEnd();
+    }
+
+    /// <summary>Called by the loop. Proxies learn of a leader's end before other agents do, and so before the next one serves.</summary>
+    public void TellEnd()
+    {
+        var end = leading.End;
+        if (end != _toldEnd)
+        {
+            _toldEnd = end;
+            lock (_lock)
+            {
+                Notify(_proxies.Keys);
             }
         }
     }
@@ -165,6 +185,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
         {
             Locks = [.. _proxies.Values.Select(report => report?.Locks).OfType<LockClaims>()],
             SourceAuthority = isNewRoute && _source is not null ? _source.Authority ?? "" : null,
+            Life = leading.At(BootClock.Now),
         };
         foreach (var peer in peers)
         {

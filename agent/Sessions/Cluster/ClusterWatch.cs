@@ -33,6 +33,8 @@ internal sealed class ClusterWatch(
 
     public ICollection<AgentLink> Links => _links.Values;
 
+    public LeaderFates Fates { get; } = new();
+
     /// <summary>When an agent was last heard.</summary>
     public Instant HeardAt { get; private set; } = Instant.Zero;
 
@@ -145,6 +147,7 @@ internal sealed class ClusterWatch(
                 gate = gate with { Drain = drain };
             }
 
+            Fates.Heard(gate, from.Notice, Clock.Now);
             _gate = gate;
             if (gate != before || gate.IsOpen != wasOpen)
             {

@@ -25,6 +25,9 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
 
     public KnownServer Server { get; set; } = new("");
 
+    /// <summary>Null: the server has at most commands of the proxy's own.</summary>
+    public SentCommand? Sent { get; set; }
+
     public static async Task<ServerLink> ConnectAsync(
         RouteTarget target, CancellationToken cancellation)
     {

@@ -45,7 +45,9 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
 
         if (error is null && command.Statement is { } statement && !statement.IsOn(link))
         {
+            link.Sent = new SentCommand(command, Clock.Now);
             error = await statement.PrepareAsync(link, State);
+            link.Sent = null;
         }
 
         if (error is null && command.RunsSql && LostValues.AreAny)
@@ -108,6 +110,33 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
         }
 
         return true;
+    }
+
+    /// <summary>Answers a command that must not be sent again. Its transaction is lost, so that no other part of it commits.</summary>
+    public async Task RefuseAsync(ServerLink link, ClientCommand command, SqlError refusal)
+    {
+        // The cause may be a read that the proxy was repeating.
+        attachment.OwesReads = false;
+        State.Last.ForgetRead();
+        if (State.Lost is null && State.Encloses(command))
+        {
+            await ReadRepeater.GiveUpTransactionAsync(link, State);
+        }
+
+        if (State.Lost is { } lost)
+        {
+            _ = RefuseRest(lost, command);
+            lost.Refused(Clock.Now);
+        }
+
+        if (command.Code == CommandCode.LongData)
+        {
+            // It has no answer, and the statement must not run without its data.
+            throw new SessionClosedException(CloseReasons.Cursor);
+        }
+
+        client.Output.Whole(refusal.Payload);
+        State.Last.AnsweredByProxy(failed: true);
     }
 
     /// <summary>A statement keeps the settings that it is prepared with, and its preparation clears the warnings anyway.</summary>

@@ -7,7 +7,7 @@ namespace MySqlHa.Sessions;
 /// <summary>
 /// Runs a client's commands on the leader, at most once each, and answers truthfully for a server that is lost meanwhile.
 /// </summary>
-internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment attachment)
+internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment attachment, ProxySession session)
 {
     private readonly CommandPreparer _preparer = new(proxy, client, attachment);
     private readonly LostCommandJudge _judge = new(proxy, client, attachment);
@@ -22,6 +22,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     {
         var sequence = client.Output.Sequence;
         var deadline = Clock.Now + proxy.Options.Wait;
+        ResendGuard? guard = null;
         while (true)
         {
             var index = proxy.Agents.Code;
@@ -33,6 +34,12 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             var delivered = false;
             try
             {
+                if (guard?.Decide() is { } refusal)
+                {
+                    await _preparer.RefuseAsync(link, command, refusal);
+                    break;
+                }
+
                 var mustSend = await _preparer.PrepareAsync(link, command, index);
                 if (!mustSend)
                 {
@@ -43,6 +50,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 var recorded = State.Records(command);
                 mark = link.Server.Newest;
                 answer = Begin(link, command);
+                link.Sent = new SentCommand(command, Clock.Now);
                 await link.Wire.SendAsync(command.ForServer(isRepeated: false));
                 var reads = recorded ? State.Reads : null;
                 await AnswerRelay.RunAsync(link.Wire, answer, client, reads);
@@ -74,8 +82,15 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                     break;
                 }
 
-                // A statement may have run for longer than a command waits for a leader.
-                deadline = Clock.Now + proxy.Options.Wait;
+                if (link.Sent is { } sent)
+                {
+                    guard ??= new ResendGuard(proxy, attachment, session);
+                    guard.Interrupted(link, sent, answer?.Error);
+
+                    // A statement may have run for longer than a command waits for a leader.
+                    deadline = Clock.Now + proxy.Options.Wait;
+                }
+
                 Discard(sequence);
                 await attachment.LoseAsync(answer is { HasEffect: false } ? answer.Error : null);
                 if (answer is null)
@@ -93,6 +108,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             finally
             {
                 attachment.IsRunning = false;
+                link.Sent = null;
             }
         }
 

@@ -8,7 +8,7 @@ internal sealed class LostCommandJudge(SessionProxy proxy, Wire client, Attachme
 {
     private SessionState State => attachment.State;
 
-    /// <summary>False: the command has not happened, and is taken up again.</summary>
+    /// <summary>False: the command has not happened, and <see cref="ResendGuard"/> decides on it.</summary>
     public async Task<bool> JudgeAsync(
         ServerLink lost,
         ClientCommand command,
@@ -35,8 +35,6 @@ internal sealed class LostCommandJudge(SessionProxy proxy, Wire client, Attachme
         switch (LostCommand.Rules.Judge(command.Kind, enclosed, attachment.MarkIsCurrent, outcome))
         {
             case LostVerdict.Undone:
-                var willBeRefused = State.Lost is { IsEnding: false };
-                proxy.Counters.Interrupted("sent-again", willBeRefused ? 0 : 1);
                 return false;
             case LostVerdict.Confirm:
                 ConfirmCommit();

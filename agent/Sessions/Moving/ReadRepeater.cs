@@ -21,14 +21,29 @@ internal static class ReadRepeater
                 }
             }
 
-            state.LoseTransaction();
-            _ = await link.Add("ROLLBACK AND NO CHAIN NO RELEASE").RunAsync();
+            await GiveUpTransactionAsync(link, state);
             return;
         }
     }
 
+    /// <summary>The session's transaction is lost, although the new server may have begun it again.</summary>
+    public static async Task GiveUpTransactionAsync(ServerLink link, SessionState state)
+    {
+        state.LoseTransaction();
+        _ = await link.Add("ROLLBACK AND NO CHAIN NO RELEASE").RunAsync();
+    }
+
     /// <summary>Discards the answer. False: it has failed.</summary>
     public static async Task<bool> RepeatAsync(
+        ServerLink link, SessionState state, ClientCommand read, RepeatableReads? reads)
+    {
+        link.Sent = new SentCommand(read, Clock.Now);
+        var isRepeated = await RunAsync(link, state, read, reads);
+        link.Sent = null;
+        return isRepeated;
+    }
+
+    private static async Task<bool> RunAsync(
         ServerLink link, SessionState state, ClientCommand read, RepeatableReads? reads)
     {
         if (read.Statement is { } statement && !statement.IsOn(link))

@@ -116,7 +116,7 @@ internal sealed class LastStatement
         }
     }
 
-    /// <summary>The last read may have written, so it must not run again.</summary>
+    /// <summary>The last read may have written or done harm, so it must not run again.</summary>
     public void ForgetRead() => CountingRead = null;
 
     public void CountedAgain()

@@ -53,7 +53,14 @@ internal sealed class LostTransaction(string[] beginning)
             return command.Code != CommandCode.LongData;
         }
 
-        _reportedAt ??= now;
+        Refused(now);
         return false;
+    }
+
+    /// <summary>The present command gets an error that says that the transaction was rolled back.</summary>
+    public void Refused(Instant now)
+    {
+        _reportedAt ??= now;
+        IsEnding = false;
     }
 }

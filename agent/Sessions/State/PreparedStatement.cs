@@ -21,6 +21,8 @@ internal sealed class PreparedStatement(
 
     public SqlFacts Facts => facts;
 
+    public ReadOnlySpan<byte> Sql => prepare.AsSpan(1);
+
     /// <summary>The client has closed it. Only a repeated read can still use it.</summary>
     public bool IsClosed { get; set; }
 

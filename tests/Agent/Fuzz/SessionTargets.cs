@@ -40,6 +40,8 @@ internal static class SessionTargets
             ],
             bytes => SqlFacts.Of(bytes, new SqlDialect(bytes.Length % 2 == 0, bytes.Length % 3 == 0, bytes.Length % 5 == 0 ? "sjis" : "")),
             _ => false),
+        new("statements for the log", [[.. "SELECT `a`, 'b\\'', 0x1f /* c */ FROM é"u8]],
+            bytes => StatementShape.Of(bytes, new SqlDialect(CharacterSet: bytes.Length % 2 == 0 ? "sjis" : "")), _ => false),
         new("stored code",
             [[.. "BEGIN INSERT INTO a.b (c, d) VALUES (NULL, f(1)); PREPARE p FROM 'DO @a := 1'; SET n = LAST_INSERT_ID(); END"u8]],
             bytes => CodeIndex.Summarize([new("a", "b", StoredKind.View, "", Encoding.UTF8.GetString(bytes))]),

@@ -1,0 +1,93 @@
+using System.Text;
+using MySqlHa.Model;
+using MySqlHa.Packets;
+using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+using static MySqlHa.Tests.Clusters.Sessions.RawClient;
+
+namespace MySqlHa.Tests.Clusters.Sessions;
+
+/// <summary>Statements are under way while one leader is killed, and while the next one loses its disk's room.</summary>
+[Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
+public sealed class DeadlyStatementTests(SandboxCluster cluster) : SessionStory(cluster)
+{
+    private const string NotSentAgain = "error 1815", RolledBack = "error 1213";
+
+    /// <summary>Sleeps on the present leader, and ends at once on the next.</summary>
+    private string SleepsHere => $"SLEEP(IF(@@bind_address = '{Leader}', 100, 0))";
+
+    [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
+    public async Task A_statement_that_may_have_killed_its_server_is_not_sent_again()
+    {
+        var (twice, repeated) = await LongStatementsEndInACrashAsync();
+        await UntilSleepingAsync(sessions: 2, TimeSpan.Zero);
+        var filler = await OpenAsync();
+        var filling = ErrorOfAsync(filler, Query($"INSERT t (v) VALUES (CONCAT('secret', {SleepsHere}))"));
+        await UntilSleepingAsync(sessions: 3, ResendRule.TimeToExhaust);
+        using (new FullDisk(DataOf(Status.LeaderNumber)))
+        {
+            Assert.Matches("^1815 #HY000.* when the leader's disk was full;", await filling);
+        }
+
+        Assert.Matches("^1815 #HY000.* two leaders died while it ran;", await twice);
+        Assert.Matches("^1815 #HY000.* two leaders died while it ran;", await repeated);
+        Assert.Equal("short0 kept", await filler.AskAsync("SELECT v FROM t ORDER BY id"));
+        var log = await File.ReadAllTextAsync(Path.Combine(DataOf(1), "proxy.log"), TestContext.Current.CancellationToken);
+        Assert.Contains("‹INSERT t (v) VALUES (CONCAT(?, SLEEP(IF(@@bind_address = ?, ?, ?))))›", log, StringComparison.Ordinal);
+        await Eventually.HoldsAsync("they are counted", async () =>
+            $"{(await Cluster.ViewAsync(1)).GetProperty("proxy")}".Contains("not-sent-again", StringComparison.Ordinal));
+        await HealthyAsync();
+    }
+
+    /// <summary>The number, state and text of the error; empty: there was none.</summary>
+    private static async Task<string> ErrorOfAsync(RawClient client, byte[] command)
+    {
+        var last = (await client.ExchangeAsync(command))[^1].Payload;
+        return last[0] == Packet.Error ? $"{new SqlError(last).Number} {Encoding.UTF8.GetString(last.AsSpan(3))}" : "";
+    }
+
+    /// <summary>Returns two short statements that sleep on the second leader: a client's, and a read that the proxy repeats.</summary>
+    private async Task<(Task<string> Twice, Task<string> Repeated)> LongStatementsEndInACrashAsync()
+    {
+        var sleepsHere = SleepsHere;
+        var alone = await OpenAsync();
+        var writer = await AfterAsync("BEGIN", "INSERT t (v) VALUES ('lost')");
+        var beginner = await AfterAsync("SET autocommit = 0");
+        var prepared = await OpenAsync(node: 2);
+        var id = await prepared.PrepareAsync($"INSERT t (v) VALUES ({sleepsHere})");
+        var execution = ErrorOfAsync(prepared, OnStatement(CommandCode.Execute, id, 0, 1, 0, 0, 0));
+        RawClient[] clients = [alone, writer, beginner];
+        var longOnes = Task.WhenAll(clients.Select(client => client.AskAsync($"INSERT t (v) VALUES ({sleepsHere})")));
+        var reader = await AfterAsync("BEGIN", $"SELECT SLEEP(IF(@@bind_address = '{Leader}', 0, 100))");
+        await UntilSleepingAsync(sessions: 4, ResendRule.LongRun);
+
+        var shortOne = (await OpenAsync()).AskAsync($"INSERT t (v) VALUES (CONCAT('short', {sleepsHere}))");
+        var twice = ErrorOfAsync(await OpenAsync(), Query("DO SLEEP(100)"));
+        var repeated = ErrorOfAsync(reader, Query($"SELECT {sleepsHere}"));
+        await UntilSleepingAsync(sessions: 7, TimeSpan.Zero);
+        await CrashAsync();
+
+        Assert.Equal("", await shortOne);
+        Assert.Equal([NotSentAgain, NotSentAgain, NotSentAgain], await longOnes);
+        Assert.Matches(@"^1815 #HY000.* it had run for \d+ s when the leader died;", await execution);
+        Assert.Equal("1", await alone.AskAsync("SELECT 1"));
+        foreach (var client in new[] { writer, beginner })
+        {
+            Assert.Equal(RolledBack, await client.AskAsync("COMMIT"));
+        }
+
+        await beginner.DoAsync("INSERT t (v) VALUES ('kept')", "COMMIT");
+        return (twice, repeated);
+    }
+
+    /// <summary>The server counts whole seconds of the clock, so it shows up to one too many.</summary>
+    private Task UntilSleepingAsync(int sessions, TimeSpan least)
+    {
+        var shown = least == TimeSpan.Zero ? 0 : (int)least.TotalSeconds + 1;
+        var sleeping = $"DB = '{Schema}' AND STATE = 'User sleep' AND TIME >= {shown}";
+        return UntilAsync($"SELECT COUNT(*) FROM performance_schema.processlist WHERE {sleeping}", $"{sessions}");
+    }
+}
