@@ -129,8 +129,8 @@ public static class AgentOptionsFile
 
     private static ProxySettings? ProxyOf(OptionsReader read, string listen, NodePorts others, List<ConfigurationProblem> problems)
     {
-        const string Allowed =
-            "false, or a mapping with optional keys listen, read-write, read-only, max-connections, threads, max-lag, sessions, wait";
+        const string Allowed = "false, or a mapping with optional keys listen, read-write, read-only, max-connections, threads, "
+            + "max-lag, sessions, wait, lost-lock";
         var standard = new ProxySettings(listen, 6446, 6447, 10_000, Math.Min(Environment.ProcessorCount, 4), TimeSpan.FromSeconds(10));
         int[] taken = [others.Ring, others.Http, others.Mysql];
         // A configuration of an earlier release may use the default port of sessions otherwise.
@@ -153,6 +153,7 @@ public static class AgentOptionsFile
             {
                 Sessions = given.Optional("sessions", ValueText.TryPortOrOff, $"false, or {ValueText.Ports}", standard.Sessions),
                 Wait = given.Optional("wait", ValueText.TryLag, ValueText.Lags, standard.Wait),
+                LostLockSparesJob = given.Optional("lost-lock", ValueText.TryLostLock, ValueText.LostLocks, standard.LostLockSparesJob),
             };
         if (proxy.Sessions is { } sessions && taken.Append(proxy.ReadWrite).Append(proxy.ReadOnly).Contains(sessions))
         {

@@ -35,6 +35,7 @@ public static partial class ValueText
     public const string FlowControls = "false, or a duration from 1s to 1h, like 10s";
     public const string Intervals = "a duration from 1s to 1h";
     public const string Windows = "30 minutes to 24 hours of each week in UTC, like sun:03:00-sun:04:00";
+    public const string LostLocks = "job or session";
     public const string Lags = "a duration from 100ms to 1h, like 10s";
 
     public static bool TryClientCount(string text, out int value) =>
@@ -122,6 +123,12 @@ public static partial class ValueText
     {
         value = text == "token";
         return text is "token" or "open";
+    }
+
+    public static bool TryLostLock(string text, out bool sparesJob)
+    {
+        sparesJob = text == "session";
+        return text is "job" or "session";
     }
 
     public static bool TryWithoutToken(string text, out bool isCensusOnly)

@@ -29,6 +29,9 @@ public sealed record SessionProxyOptions
 
     public required int MostClients { get; init; }
 
+    /// <summary>This proxy's sessions neither wait for the named locks of their job, nor are closed when it loses one.</summary>
+    public bool LostLockSparesJob { get; init; }
+
     public required Action<string> Log { get; init; }
 
     /// <summary>Beside an application, clients of the same machine need no TLS.</summary>

@@ -46,6 +46,13 @@ internal static class ProxyCommand
         DefaultValueFactory = _ => "10000",
     };
 
+    private static readonly Option<string> LostLock = new("--lost-lock")
+    {
+        Description = "What a lost GET_LOCK closes: all sessions of its job, or only its own. Then the others go on without the lock",
+        HelpName = "job|session",
+        DefaultValueFactory = _ => "job",
+    };
+
     private static readonly Option<bool> Replace = new("--replace")
     {
         Description = "Take new clients in place of the proxy that runs at this address. That one exits when its clients have left",
@@ -62,7 +69,7 @@ internal static class ProxyCommand
         var command = new Command("proxy", "Runs the proxy of port 6450 beside an application, so that connections survive a lost node")
         {
             ClientOptions.Address, ClientOptions.Authority, ClientOptions.TokenFile, Listen, Socket, Certificate, Wait, MostClients,
-            Replace, Data,
+            LostLock, Replace, Data,
         };
         command.SetAction(async (parse, stopping) =>
         {
@@ -135,6 +142,9 @@ internal static class ProxyCommand
             MostClients = ValueText.TryClientCount(parse.GetRequiredValue(MostClients), out var most)
                 ? most
                 : throw Invalid(MostClients, ValueText.ClientCounts),
+            LostLockSparesJob = ValueText.TryLostLock(parse.GetRequiredValue(LostLock), out var sparesJob)
+                ? sparesJob
+                : throw Invalid(LostLock, ValueText.LostLocks),
             Log = text => Log(parse, text),
         };
         _ = options.Access();

@@ -61,11 +61,13 @@ internal sealed class ProxyKeeper(
 
         var http = IPAddress.Parse(options.HttpListen is "0.0.0.0" or "::" ? options.Listen : options.HttpListen);
         var (listen, agent) = ($"{new IPEndPoint(IPAddress.Parse(settings.Listen), port)}", $"{new IPEndPoint(http, options.Ports.Http)}");
+        var behaviour = $"{settings.Wait} {settings.MaxConnections} {settings.LostLockSparesJob}";
         var file = new NodeProxyFile(
-            $"{_build} {self} {options.Name} {listen} {agent} {settings.Wait} {settings.MaxConnections}", self.Hex, options.Name, listen,
+            $"{_build} {self} {options.Name} {listen} {agent} {behaviour}", self.Hex, options.Name, listen,
             agent, settings.Wait, settings.MaxConnections, TokenText.OfProxies(certificate.Keys.First.ApiToken),
             certificate.Keys.AuthorityPem,
-            shown);
+            shown,
+            settings.LostLockSparesJob);
         if (_written != (file, File.GetLastWriteTimeUtc(path)))
         {
             SecretFile.CreateDirectory(Path.GetDirectoryName(path)!);

@@ -19,7 +19,8 @@ public sealed record NodeProxyFile(
     int MostClients,
     string Token,
     string Authority,
-    string Certificate);
+    string Certificate,
+    bool LostLockSparesJob = false);
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
@@ -52,6 +53,7 @@ public static class NodeProxy
             Certificate = () => certificate,
             Wait = file.Wait,
             MostClients = file.MostClients,
+            LostLockSparesJob = file.LostLockSparesJob,
             Log = log,
         };
         return ProxyProcess.RunAsync(options, ControlOf(data), file.Identity, Refresh, stopping);

@@ -60,6 +60,8 @@ internal sealed class Attachment : IDisposable
     /// <summary>Why a planned change of leader would close the session; null: it would not. Any thread may read it.</summary>
     public string? Obstacle => _link is null ? null : _check.Obstacle();
 
+    private bool DependsOnJob => !_proxy.Options.LostLockSparesJob;
+
     private bool IsWanted => Locks.Copy is not null || Volatile.Read(ref _wanted) is not null;
 
     /// <summary>Time alone may give it something to do. Any thread may read it.</summary>
@@ -87,7 +89,7 @@ internal sealed class Attachment : IDisposable
     /// <summary>Called by any thread.</summary>
     public void LockLost(LockClaim claim)
     {
-        if (Login.FirstTerm <= claim.Term && Login.Job.IsRelatedTo(claim.Job))
+        if (DependsOnJob && Login.FirstTerm <= claim.Term && Login.Job.IsRelatedTo(claim.Job))
         {
             Locks.JobLostOne = true;
             Wake();
@@ -122,7 +124,7 @@ internal sealed class Attachment : IDisposable
         _wait.ReadyAsync(command, deadline);
 
     /// <summary>See <see cref="NamedLocks.AwaitsJob"/>.</summary>
-    public bool AwaitsJob() => Locks.AwaitsJob(_term);
+    public bool AwaitsJob() => DependsOnJob && Locks.AwaitsJob(_term);
 
     public void WriteOk()
     {

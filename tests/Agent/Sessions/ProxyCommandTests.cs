@@ -12,6 +12,7 @@ public sealed class ProxyCommandTests
     [InlineData("--listen", "127.0.0.1:70000")]
     [InlineData("--wait", "soon")]
     [InlineData("--max-connections", "0")]
+    [InlineData("--lost-lock", "pool")]
     [InlineData("--certificate", "/no/such.pem")]
     [InlineData("--token-file", "/no/such")]
     public async Task A_bad_option_is_named_with_its_value(string option, string value)

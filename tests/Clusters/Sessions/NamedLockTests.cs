@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
@@ -11,8 +12,9 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 [Collection(ClusterCollection.Name)]
 public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluster)
 {
-    private const string Job = "127.9.0.1", Other = "127.9.0.2";
+    private const string Job = "127.9.0.1", Other = "127.9.0.2", Sparing = "127.9.0.3";
     private const string Take = "SELECT GET_LOCK('Jöb', 0)", Holds = "SELECT IS_USED_LOCK('Jöb') = CONNECTION_ID()";
+    private Process? _sparingProxy;
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
@@ -26,6 +28,11 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         Assert.DoesNotContain(true, await Task.WhenAll(rivals));
         Assert.Equal(("1", "1"), (await holder.AskAsync(Holds), await worker.AskAsync("SELECT 1")));
 
+        await StartSparingProxyAsync();
+        using var sparedHolder = await RawClient.OpenAsync(Sparing, App, from: Sparing);
+        using var sparedWorker = await RawClient.OpenAsync(Sparing, App, from: Sparing);
+        Assert.Equal("1", await sparedHolder.AskAsync("SELECT GET_LOCK('spared', 0)"));
+
         // This lock is too new for any list, and its function for any index.
         var (hider, hidersWorker) = (await OpenAsync(node: 2, from: Other), await OpenAsync(node: 3, from: Other));
         await Admin.DoAsync("CREATE FUNCTION takes_lock() RETURNS INT BEGIN DO 1; RETURN GET_LOCK('hidden', 0); END");
@@ -35,6 +42,7 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
 
         Assert.Equal((Closed, Closed), (await working, await holder.AskAsync("DO 1")));
         Assert.Equal((Closed, Closed), (await hider.AskAsync("DO 1"), await hidersWorker.AskAsync("DO 1")));
+        Assert.Equal((Closed, "1"), (await sparedHolder.AskAsync("DO 1"), await sparedWorker.AskAsync("SELECT 1")));
         Assert.Equal("0", await Admin.AskAsync("SELECT COUNT(*) FROM t"));
         Assert.Equal("1", await (await OpenAsync(from: Job)).AskAsync(Take));
     }
@@ -104,6 +112,28 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         async Task<int> AbandonedAsync() => (await Cluster.EventsAsync(1, "placement-abandoned")).Count;
 
         async Task<string?> TargetAsync() => (await Cluster.ViewAsync(Status.LeaderNumber)).GetProperty("switchover").GetString();
+    }
+
+    public override ValueTask DisposeAsync()
+    {
+        _sparingProxy?.Kill();
+        _sparingProxy?.Dispose();
+        return base.DisposeAsync();
+    }
+
+    /// <summary>A proxy beside the nodes' own, on which a lost lock closes only its holder.</summary>
+    private async Task StartSparingProxyAsync()
+    {
+        string[] words = ["sandbox", "proxy", "--base-ip", SandboxCluster.BaseIp, "--listen", Sparing, "--lost-lock", "session"];
+        var start = new ProcessStartInfo(TestedAgent.Command[0], [.. TestedAgent.Command.Skip(1), .. words]);
+        start.RedirectStandardOutput = true;
+        start.Environment["MYSQLHA_SANDBOX_HOME"] = SandboxCluster.Home;
+        _sparingProxy = Process.Start(start)!;
+        var line = "";
+        while (!line.Contains("listening", StringComparison.Ordinal))
+        {
+            line = await _sparingProxy.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the proxy has ended");
+        }
     }
 
     private async Task<(RawClient Holder, RawClient Worker)> JobAsync(int holderAt)

@@ -67,7 +67,7 @@ public sealed partial class AgentContractTests
             ("agent",
                 """
                 {"log-level": "debug", "api": {"read": "token", "tls": "required", "tokens": ["a read sha256:HASH"]},
-                 "proxy": {"threads": 2, "max-lag": "3s"}, "hooks": {"directory": "/etc/mysqlha/hooks"},
+                 "proxy": {"threads": 2, "max-lag": "3s", "lost-lock": "session"}, "hooks": {"directory": "/etc/mysqlha/hooks"},
                  "webhooks": [{"url": "https://chat.example/ä?a=\"b\"", "events": ["epoch-opened"]}]}
                 """.Replace("HASH", new string('a', 64), StringComparison.Ordinal)),
             ("maintenanceWindow", "sat:23:30-sun:00:30"),
@@ -79,6 +79,7 @@ public sealed partial class AgentContractTests
         {
             Assert.Equal(node.Name == "node2" ? new NodeTags(true, 7, false, false, false) : NodeTags.None, of.Tags);
             Assert.Equal((2, TimeSpan.FromSeconds(3), 6446), (of.Proxy!.Threads, of.Proxy.MaxLag, of.Proxy.ReadWrite));
+            Assert.True(of.Proxy.LostLockSparesJob);
             Assert.Equal(Microsoft.Extensions.Logging.LogLevel.Debug, of.LogLevel);
             Assert.Equal((true, true, Paths.Tokens), (of.Api.ReadNeedsToken, of.Api.TlsRequired, of.Api.Tokens));
             Assert.Equal("sat:23:30-sun:00:30", $"{of.MaintenanceWindow}");
