@@ -14,7 +14,7 @@ internal sealed partial record StackTool(string Version, AssetOrArchive Archive)
     private const int ControlOffset = 8 + 60 + 4 + 60;
 
     /// <summary>The version of the agent for which the steps are written.</summary>
-    public static Version Needed { get; } = new(0, 5, 0);
+    public static Version Needed { get; } = new(0, 6, 0);
 
     /// <summary>Null: the agent serves as the tool.</summary>
     public static StackTool? Of(Settings settings)

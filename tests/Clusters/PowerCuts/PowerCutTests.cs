@@ -117,9 +117,9 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
 
     [Fact(Skip = Needs + ", and git's whole history", SkipUnless = nameof(CanRunRelease))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task A_released_agent_cannot_start_mysqld_on_data_that_needs_a_replay()
+    public async Task An_agent_without_one_flush_cannot_start_mysqld_on_data_that_needs_a_replay()
     {
-        var released = Path.Combine(Release.All[^1].Folder(), "mysqlha");
+        var released = Path.Combine(Release.Named("0.4.0").Folder(), "mysqlha");
         var follower = await CutFollowerAsync();
         var files = _cluster.Files[follower];
         var lastLog = files.LastBinlog;

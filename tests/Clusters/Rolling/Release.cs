@@ -16,6 +16,8 @@ public sealed record Release(string Version, string Commit)
                 : throw new InvalidOperationException($"{List}: '{string.Join(' ', words)}' is not a version and its commit")),
     ];
 
+    public static Release Named(string version) => All.Single(release => release.Version == version);
+
     /// <summary>Returns the folder of the release's agent, and builds it if necessary.</summary>
     public string Folder() => Programs.Tool($"released-agent {Commit}")
         ?? throw new InvalidOperationException($"release {Version} does not build: run tools/released-agent {Commit}");

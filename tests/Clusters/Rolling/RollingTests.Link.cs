@@ -13,15 +13,17 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 
 public sealed partial class RollingTests
 {
+    public static MatrixTheoryData<Release, string> Links =>
+        new(Release.All.SkipWhile(release => release.Version != "0.4.0"), ["copying", "following"]);
+
     /// <summary>A lock on the source keeps the release's copy from ending.</summary>
     [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
-    [InlineData("copying")]
-    [InlineData("following")]
+    [MemberData(nameof(Links))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task A_link_that_the_newest_release_began_is_finished(string phase)
+    public async Task A_link_that_a_release_began_is_finished(Release release, string phase)
     {
         await using var old = new OldServer();
-        await Task.WhenAll(old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: false), CreateClusterAsync(Release.All[^1]));
+        await Task.WhenAll(old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: false), CreateClusterAsync(release));
         await old.DoAsync([.. OldShop.Statements(phase == "copying" ? 20 : 1), "ALTER EVENT my_shop.tick DISABLE"]);
         var leader = await LeaderAsync();
         _ = await leader.TypeAsync($"mysqlha link start admin@{OldServer.Host} --password-file {old.PasswordFile}");

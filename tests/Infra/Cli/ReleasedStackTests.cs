@@ -18,12 +18,18 @@ namespace MySqlHa.Tests.Infra.Cli;
 [Trait(Tier.Name, Tier.Nightly)]
 public sealed class ReleasedStackTests
 {
-    public static TheoryData<string> Commits =>
-        [.. Repository.Lines("tests/Clusters/Rolling/releases").Where(line => line is [not '#', ..]).Select(line => line.Split(' ')[1])];
+    private static readonly Version FirstWithSessionPort = new(0, 4, 0);
+    private static readonly Version FirstThatKeepsRoutes = new(0, 5, 0);
+
+    public static TheoryData<string, string> Releases =>
+    [
+        .. Repository.Lines("tests/Clusters/Rolling/releases").Where(line => line is [not '#', ..])
+            .Select(line => line.Split(' ')).Select(words => (words[0], words[1])),
+    ];
 
     [Theory(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
-    [MemberData(nameof(Commits))]
-    public async Task An_upgrade_replaces_nothing_in_AWS_and_no_key_and_removes_no_route_or_rule(string commit)
+    [MemberData(nameof(Releases))]
+    public async Task An_upgrade_replaces_nothing_in_AWS_and_no_key_and_removes_no_route_or_rule(string version, string commit)
     {
         Assert.SkipUnless(Has.Git, "needs a git clone");
         using var folder = new TemporaryDirectory();
@@ -34,7 +40,7 @@ public sealed class ReleasedStackTests
         var providers = new ProviderService(Unbooted.Providers(real.For), state, real.Answer);
         await using var pulumi = await PulumiCli.StartAsync(providers, () => RunAsync(stack), folder.File(""));
         _ = await pulumi.RunAsync("config set agentArchive", ProgramRun.Archive);
-        if (commit == Commits.Last().Data)
+        if (Version.Parse(version) >= FirstWithSessionPort)
         {
             _ = await pulumi.RunAsync("config set-all --path --plaintext loadBalancer=internal --plaintext clientsFrom[0]=10.9.0.0/16");
         }
@@ -47,7 +53,8 @@ public sealed class ReleasedStackTests
         var byHand = new AddedByHand(aws);
         var table = state.Resources.Single(r => r.Type == Types.RouteTable);
         await byHand.PeerAsync($"{table.Inputs["vpcId"]}", table.Id);
-        Assert.Contains("update network-routes", await pulumi.StepsAsync()); // the release would delete that route
+        var wouldDeleteRoute = (await pulumi.StepsAsync()).Contains("update network-routes");
+        Assert.Equal(Version.Parse(version) < FirstThatKeepsRoutes, wouldDeleteRoute);
 
         stack = typeof(ClusterStack);
         aws.Calls.Clear();

@@ -28,6 +28,7 @@ public sealed class StackToolTests : IDisposable
     [InlineData("0.1.0", true)]
     [InlineData("0.3.9", true)]
     [InlineData("0.4.0-g0123456789ab", true)]
+    [InlineData("0.5.0", true)]
     [InlineData(null, false)]
     [InlineData("0.100.0", false)]
     public void The_version_is_read_from_a_package_and_from_an_archive(string? version, bool older)
