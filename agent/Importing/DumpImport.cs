@@ -17,6 +17,9 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
 
     public int Jobs { get; init; } = DefaultJobs;
 
+    /// <summary>See <see cref="Plan.KeepsZeroKeys"/>.</summary>
+    public bool KeepsZeroKeys { get; init; }
+
     /// <summary>How long the next leader is waited for. It may have many rows to apply first.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(10);
 
@@ -35,7 +38,7 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
     {
         using var session = new LeaderSession(find, cancellation);
         var server = await ServerContents.ReadAsync(session);
-        var plan = new Plan(server.Inventory, schema);
+        var plan = new Plan(server.Inventory, schema) { KeepsZeroKeys = KeepsZeroKeys };
         session.Patience = Patience;
 
         // Another import may drop its trial schema at any time.
@@ -84,7 +87,7 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
         }
 
         var server = await ServerContents.ReadAsync(main);
-        var plan = new Plan(server.Inventory, schema);
+        var plan = new Plan(server.Inventory, schema) { KeepsZeroKeys = KeepsZeroKeys };
         Loaded = plan;
         main.IsBound = _checked is { ReadsResults: true };
         main.Patience = Patience;

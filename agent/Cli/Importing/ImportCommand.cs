@@ -27,12 +27,17 @@ internal static class ImportCommand
         Description = $"Sessions that load rows at the same time, 1 to {MaxJobs}. Default: {DumpImport.DefaultJobs}", HelpName = "N",
     };
 
+    private static readonly Option<bool> KeepZeroKeys = new("--keep-zero-keys")
+    {
+        Description = "Where the dump sets no sql_mode, an AUTO_INCREMENT key of 0 stays 0. Default: it gets the next number",
+    };
+
     public static Command Build()
     {
         var command = new Command(
             "import", "Checks a dump of mysqldump, MariaDB, phpMyAdmin, mydumper or MySQL Shell, and loads it into the cluster")
         {
-            Dump, Schema, DryRun, Jobs, Confirmation.Yes, ClientOptions.Json,
+            Dump, Schema, DryRun, Jobs, KeepZeroKeys, Confirmation.Yes, ClientOptions.Json,
             ElectionAccount.User, ElectionAccount.PasswordFile,
         };
         command.Validators.Add(result =>
@@ -87,6 +92,7 @@ internal static class ImportCommand
             var import = new DumpImport(source, parse.GetValue(Schema), FindAsync)
             {
                 Jobs = int.TryParse(parse.GetValue(Jobs), out var jobs) ? jobs : DumpImport.DefaultJobs,
+                KeepsZeroKeys = parse.GetValue(KeepZeroKeys),
             };
             var messages = CommandOutput.Messages(parse);
             var run = new ImportRun(import, source, messages, parse.InvocationConfiguration.Error)

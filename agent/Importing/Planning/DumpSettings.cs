@@ -20,14 +20,14 @@ public sealed record DumpSettings
 
     public bool ChecksForeignKeys { get; init; } = true;
 
-    /// <summary>A program has written the rows, whose own loader takes a key of 0 for a value.</summary>
+    /// <summary>A key of 0 is a value: the user says so, or the loader of the program that has written the rows takes it for one.</summary>
     public bool HasAllKeys { get; init; }
 
     public SqlDialect Dialect =>
         new(HasMode("NO_BACKSLASH_ESCAPES"), HasMode("ANSI"), CharacterSet);
 
     /// <summary>Tables may come in any order, and have zero dates as defaults.</summary>
-    public DumpSettings ForTables() => this with { Mode = Mode ?? "", ChecksForeignKeys = false };
+    public DumpSettings ForTables() => this with { Mode = Mode ?? (KeepsZero ? "NO_AUTO_VALUE_ON_ZERO" : ""), ChecksForeignKeys = false };
 
     /// <summary>Dates are stored as they are written. In strict mode the server refuses every other value that it would change.</summary>
     public DumpSettings ForRows(bool isStrict, bool checksForeignKeys) => this with

@@ -8,6 +8,9 @@ public sealed class Plan(Inventory inventory, string? target)
 
     public string? Target => target;
 
+    /// <summary>The user wants a key of 0 to stay 0 wherever the dump sets no sql_mode.</summary>
+    public bool KeepsZeroKeys { get; init; }
+
     public Findings Obstacles { get; } = new();
 
     public Findings Adapted { get; } = new();

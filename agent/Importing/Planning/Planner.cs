@@ -18,7 +18,11 @@ internal sealed class Planner
         _file = file;
         _settings = new SetStatements(plan.Adapted, _marks, wasUtf16, plan.Inventory.DefaultMode)
         {
-            Current = file.Settings with { Schema = file.Schema ?? plan.Target },
+            Current = file.Settings with
+            {
+                Schema = file.Schema ?? plan.Target,
+                HasAllKeys = file.Settings.HasAllKeys || plan.KeepsZeroKeys,
+            },
         };
         _objects = new ObjectPlanner(plan, _settings, _steps, isByProgram: file.Schema is not null);
         if (wasUtf16)
@@ -72,9 +76,10 @@ internal sealed class Planner
 
         if (rows.NumbersZero)
         {
+            var remedy = step.Settings.Mode is null ? "pass --keep-zero-keys" : "add NO_AUTO_VALUE_ON_ZERO to the dump's sql_mode";
             _plan.Warnings.Add(
                 step.Place,
-                $"a key of 0 in {table} gets the next number; to keep it, begin with SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'");
+                $"a key of 0 in {table} gets the next number; to keep it, {remedy}");
         }
 
         _plan.Appends |= table.IsOld;

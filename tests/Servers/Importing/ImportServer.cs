@@ -32,12 +32,13 @@ public sealed class ImportServer : IAsyncLifetime
     }
 
     /// <summary>Asserts the exit code, and returns all that was printed.</summary>
-    internal async Task<string> ImportAsync(int exit, string dump, string? schema, bool yes = false, bool asPipe = false)
+    internal async Task<string> ImportAsync(
+        int exit, string dump, string? schema, bool yes = false, bool asPipe = false, bool keepsZeroKeys = false)
     {
         using var folder = new TemporaryDirectory();
         await File.WriteAllTextAsync(folder.File("d"), dump, Encoding.Latin1);
         using var source = asPipe ? DumpSource.OfPipe("d", File.OpenRead(folder.File("d"))) : DumpSource.Open(folder.File("d"));
-        return await RunAsync(exit, source, schema, yes);
+        return await RunAsync(exit, source, schema, yes, keepsZeroKeys: keepsZeroKeys);
     }
 
     /// <param name="main">The file that is imported; empty: the folder.</param>
@@ -65,11 +66,11 @@ public sealed class ImportServer : IAsyncLifetime
     }
 
     private async Task<string> RunAsync(
-        int exit, DumpSource source, string? schema, bool yes, bool isDry = false, ImportReport? report = null)
+        int exit, DumpSource source, string? schema, bool yes, bool isDry = false, ImportReport? report = null, bool keepsZeroKeys = false)
     {
         var access = ServerAccess.At(Node.Options.Host, Node.Options.Port, MysqldTemplate.Accounts.Application!);
         using var said = new StringWriter();
-        var import = new DumpImport(source, schema, _ => Task.FromResult<ServerAccess?>(access));
+        var import = new DumpImport(source, schema, _ => Task.FromResult<ServerAccess?>(access)) { KeepsZeroKeys = keepsZeroKeys };
         var run = new ImportRun(import, source, said, said) { MayOverwrite = yes, IsDry = isDry, Report = report ?? new() };
         var code = await run.RunAsync(TestNode.Within(600));
         Assert.True(code == exit, $"exit code {code}: {said}");

@@ -201,6 +201,22 @@ public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServe
     }
 
     [Fact]
+    public async Task On_request_a_key_of_zero_stays_until_the_script_sets_a_mode()
+    {
+        const string script =
+            """
+            CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY); INSERT t VALUES (0); INSERT t VALUES (NULL);
+            CREATE TABLE later (id INT PRIMARY KEY); INSERT later VALUES (0); ALTER TABLE later MODIFY id INT AUTO_INCREMENT;
+            SET sql_mode = ''; INSERT t VALUES (0);
+            """;
+        var said = await server.ImportAsync(ExitCodes.Ok, script, "kept", keepsZeroKeys: true);
+
+        Assert.Matches("warning: d:3: a key of 0 .* add NO_AUTO_VALUE_ON_ZERO", said);
+        Assert.Equal("0,1,2", await server.ReadAsync("GROUP_CONCAT(id ORDER BY id) FROM kept.t"));
+        Assert.Equal("0", await server.ReadAsync("id FROM kept.later"));
+    }
+
+    [Fact]
     public async Task Files_are_loaded_once_and_after_their_tables_and_drop_no_rows_of_each_other()
     {
         const string Create = "DROP TABLE IF EXISTS t; CREATE TABLE t (n INT);", Insert = "INSERT t VALUES (1);";
