@@ -11,7 +11,11 @@ namespace MySqlHa.Backups;
 /// <param name="Schema">The schema's name in the backup.</param>
 /// <param name="Tables">The tables to restore; empty: the whole schema, with its views, routines and triggers.</param>
 /// <param name="As">The name of the new schema, which the cluster must not have yet.</param>
-public sealed record SchemaOrder(string Schema, ImmutableArray<string> Tables, string As);
+public sealed record SchemaOrder(string Schema, ImmutableArray<string> Tables, string As)
+{
+    /// <summary>Foreign keys to other schemas are restored too, although they tie live rows to restored ones.</summary>
+    public bool KeepsForeignKeys { get; init; }
+}
 
 /// <summary>
 /// Copies one schema from a temporary server with restored data into a running cluster. Existing data is never changed, because the copy
@@ -112,7 +116,8 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
             Notes.Add($"warning: an index of {Quoted.Of(name.Name)} depends on the time zone, and was computed in UTC; create it again");
         }
 
-        foreach (var key in table.RemoveOutsideKeys())
+        var leftOut = order.KeepsForeignKeys ? [] : table.RemoveOutsideKeys();
+        foreach (var key in leftOut)
         {
             Notes.Add($"warning: a foreign key of {Quoted.Of(name.Name)} to a live schema was left out. After moving the table back, run:");
             Notes.Add(PlainText.OneLine($"ALTER TABLE {Sql.Name(original.What.FullName())} ADD {key};"));

@@ -27,6 +27,11 @@ internal static class RestoreSchemaCommand
         Description = "Name of the new schema. Default: SCHEMA_restored", HelpName = "NAME",
     };
 
+    private static readonly Option<bool> KeepForeignKeys = new("--keep-foreign-keys")
+    {
+        Description = "Also restore foreign keys to other schemas. Restored rows then block changes of live rows, or change with them",
+    };
+
     private static readonly Option<string?> Work = new("--temp")
     {
         Description = "Directory for a temporary server with all data of the backup: empty, or new", HelpName = "DIR", Required = true,
@@ -41,7 +46,7 @@ internal static class RestoreSchemaCommand
     {
         var command = new Command("restore-schema", Description)
         {
-            Schema, Tables, As, ElectionAccount.User, ElectionAccount.PasswordFile, ClientOptions.Json,
+            Schema, Tables, As, KeepForeignKeys, ElectionAccount.User, ElectionAccount.PasswordFile, ClientOptions.Json,
         };
         command.Options.Add(inSandbox ? SandboxWork : Work);
         RestoreOptions.AddTo(command);
@@ -76,7 +81,10 @@ internal static class RestoreSchemaCommand
             : Path.GetFullPath(parse.GetValue(Work)!);
         RestoreRun.RequireEmpty(directory);
         var schema = parse.GetRequiredValue(Schema);
-        var order = new SchemaOrder(schema, [.. (parse.GetValue(Tables) ?? []).Distinct()], NewName(schema, parse.GetValue(As)));
+        var order = new SchemaOrder(schema, [.. (parse.GetValue(Tables) ?? []).Distinct()], NewName(schema, parse.GetValue(As)))
+        {
+            KeepsForeignKeys = parse.GetValue(KeepForeignKeys),
+        };
         var view = await client.ViewAsync(cancellation);
         PrimaryOnly.Require(view, "restore-schema");
         var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));

@@ -52,6 +52,16 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
             "SELECT DEFAULT_CHARACTER_SET_NAME AS v FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = 'shöp_restored'";
         Assert.Equal(["utf8mb4"], await ReadAsync(server, characters));
 
+        // On request the key to the live table is kept, although its parent row is gone.
+        var tiedNotes = new List<string>();
+        var tied = new SchemaOrder("shöp", ["customers"], "tied") { KeepsForeignKeys = true };
+        Assert.Equal(1, await RestoreAsync(server, plan, tied, tiedNotes));
+        const string keysToLive =
+            "SELECT CONSTRAINT_SCHEMA AS v FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE UNIQUE_CONSTRAINT_SCHEMA = 'live'";
+        Assert.Equal(["tied"], await ReadAsync(server, keysToLive));
+        Assert.Equal(["1"], await ReadAsync(server, "SELECT id AS v FROM tied.customers"));
+        Assert.Empty(tiedNotes);
+
         // A single restored table can be renamed back into its original schema.
         Assert.Equal(1, await RestoreAsync(server, plan, new SchemaOrder("shöp", ["or`ders"], "one")));
         _ = await server.DoAsync("CREATE DATABASE `shöp`", "RENAME TABLE one.`or``ders` TO `shöp`.`or``ders`");
