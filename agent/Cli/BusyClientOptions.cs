@@ -20,6 +20,12 @@ internal static class BusyClientOptions
         Description = "End sessions that block the change; with --grace, only after that time",
     };
 
+    public static Option<bool> WritersOnly { get; } = new("--writers-only")
+    {
+        Description = "With --grace: a change of leader gives only a second to idle transactions on port 6450 that have only read, "
+            + "and to sessions that cannot move",
+    };
+
     /// <summary>The options of long work, for a command in which <c>--wait</c> with a time means <c>--grace</c>.</summary>
     public static WaitOptions Waiting(string until, bool byDefault) => new(until, byDefault, new Option<string?>(Wait)
     {
@@ -40,6 +46,21 @@ internal static class BusyClientOptions
         command.Options.Add(Force);
         command.Validators.Add(Validate);
         return waiting?.AddTo(command) ?? command;
+    }
+
+    /// <summary>As <see cref="With"/>, and adds <see cref="WritersOnly"/>.</summary>
+    public static Command WithLeaderChange(Command command, WaitOptions? waiting = null)
+    {
+        _ = With(command, waiting);
+        command.Options.Add(WritersOnly);
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(WritersOnly) && WithTime(result).Count == 0)
+            {
+                result.AddError("--writers-only says who gets the time of --grace; add --grace TIME");
+            }
+        });
+        return command;
     }
 
     public static bool AreGiven(CommandResult result) => result.GetValue(Force) || WithTime(result).Count > 0;

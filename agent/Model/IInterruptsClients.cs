@@ -9,6 +9,9 @@ public interface IInterruptsClients
     /// <summary>The sessions are ended after that time, and the request is not refused.</summary>
     bool Force { get; }
 
+    /// <summary>A change of leader does not give that time to sessions of proxies that have only read, or that cannot move.</summary>
+    bool WritersOnly => false;
+
     /// <summary>How much later the answer to a request may come. A rolling restart is answered when it has begun.</summary>
     static TimeSpan DelayOf(OperatorRequest request) =>
         request is IInterruptsClients { WaitMilliseconds: { } wait } and not (RollingRequest or RebootRequest)

@@ -51,12 +51,14 @@ public abstract record OperatorRequest(long SeenEpoch);
 /// is under way. Null: it waits only for statements that keep the leader writable, for 10 s.
 /// </param>
 /// <param name="Force">The sessions are ended after that time, and the switchover is not dropped.</param>
+/// <param name="WritersOnly">See <see cref="IInterruptsClients.WritersOnly"/>.</param>
 /// <remarks>Older agents refuse unknown properties, so values that were not requested are not sent.</remarks>
 public sealed record SwitchoverRequest(
     long SeenEpoch,
     NodeId? To,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long? WaitMilliseconds = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool WritersOnly = false)
     : OperatorRequest(SeenEpoch), IInterruptsClients;
 
 /// <summary>Checks whether a <see cref="SwitchoverRequest"/> would be accepted now. Changes nothing.</summary>
@@ -89,7 +91,8 @@ public sealed record FailoverRequest(long SeenEpoch, NodeId? To, bool AcceptData
 public sealed record StepDownRequest(
     long SeenEpoch,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long? WaitMilliseconds = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool WritersOnly = false)
     : OperatorRequest(SeenEpoch), IInterruptsClients;
 
 /// <summary>Pauses automatic failover, or resumes it.</summary>
@@ -162,7 +165,8 @@ public sealed record RollingRequest(
     bool All,
     bool DryRun,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long? WaitMilliseconds = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool WritersOnly = false)
     : OperatorRequest(SeenEpoch), IInterruptsClients;
 
 /// <summary>Ends the rolling restart or reboot after the current step.</summary>

@@ -14,10 +14,10 @@ internal static class OperatorBody
 
     private static readonly Dictionary<string, BodyProperty[]> Verbs = new()
     {
-        ["switchover"] = [SeenEpoch, BodyProperty.To, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
+        ["switchover"] = [SeenEpoch, BodyProperty.To, .. BodyProperty.Grace],
         ["switchover-check"] = [SeenEpoch, BodyProperty.To],
         ["failover"] = [SeenEpoch, BodyProperty.To, BodyProperty.Flag("acceptDataLoss")],
-        ["step-down"] = [SeenEpoch, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
+        ["step-down"] = [SeenEpoch, .. BodyProperty.Grace],
         ["pause"] = [SeenEpoch, Paused],
         ["link"] = [SeenEpoch, .. BodyProperty.Link],
         ["standby"] = [SeenEpoch, .. BodyProperty.Standby],
@@ -33,7 +33,7 @@ internal static class OperatorBody
         ["config"] = [SeenEpoch, BodyProperty.Set, BodyProperty.Unset, BodyProperty.IfVersion, DryRun],
         ["restart"] =
             [SeenEpoch, BodyProperty.Node, BodyProperty.Flag("interruptWrites"), BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
-        ["rolling-restart"] = [SeenEpoch, BodyProperty.Flag("all"), DryRun, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
+        ["rolling-restart"] = [SeenEpoch, BodyProperty.Flag("all"), DryRun, .. BodyProperty.Grace],
         ["rolling-reboot"] = [SeenEpoch, .. BodyProperty.Reboot],
         ["stop-rolling-restart"] = [SeenEpoch],
         ["add-user"] = [SeenEpoch, BodyProperty.User, BodyProperty.For, BodyProperty.Database],

@@ -121,6 +121,9 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         "waitMilliseconds", e => IsNull(e) || (IsNumber(e) && e.TryGetInt64(out var time) && time is >= 0 and <= 3_600_000),
         "a number of milliseconds up to an hour, or null", """{"type":["integer","null"],"minimum":0,"maximum":3600000}""");
 
+    /// <summary>How a change of leader treats busy clients.</summary>
+    public static BodyProperty[] Grace { get; } = [WaitMilliseconds, Flag("force"), Flag("writersOnly")];
+
     /// <summary>The properties of a <see cref="RebootRequest"/>.</summary>
     public static BodyProperty[] Reboot { get; } =
     [

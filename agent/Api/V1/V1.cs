@@ -68,12 +68,11 @@ internal static class V1
             a => (a.At ?? (object?)a.InMilliseconds) is null
                 ? a.DryRun
                     ? new SwitchoverCheckRequest(a.SeenEpoch, a.To)
-                    : new SwitchoverRequest(a.SeenEpoch, a.To, a.WaitMilliseconds, a.Force)
+                    : new SwitchoverRequest(a.SeenEpoch, a.To, a.WaitMilliseconds, a.Force, a.WritersOnly)
                 : a.At is null || a.InMilliseconds is null
                     ? new PlanSwitchoverRequest(a.SeenEpoch, a.To, a.At, a.InMilliseconds, a.DryRun)
                     : throw new FormatException("a planned switchover needs one of the properties 'at' and 'inMilliseconds', and not both"),
-            BodyProperty.ToMember, BodyProperty.At, BodyProperty.InMilliseconds, DryRun,
-            BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")),
+            [BodyProperty.ToMember, BodyProperty.At, BodyProperty.InMilliseconds, DryRun, .. BodyProperty.Grace]),
         Asks("cancelSwitchover", HttpMethods.Delete, "/v1/switchover",
             "Cancels the switchover in progress, unless the leader has already handed over; else the planned one", "switchover --cancel",
             a => new CancelSwitchoverRequest(a.SeenEpoch)),
@@ -81,7 +80,7 @@ internal static class V1
             "Replaces the leader now, without a handover; for a leader that is known to be lost", "failover",
             a => new FailoverRequest(a.SeenEpoch, a.To, a.AcceptDataLoss), BodyProperty.ToMember, BodyProperty.Flag("acceptDataLoss")),
         Asks("stepDown", HttpMethods.Post, "/v1/step-down", "Makes the leader hand over to the best follower", "step-down",
-            a => new StepDownRequest(a.SeenEpoch, a.WaitMilliseconds, a.Force), BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")),
+            a => new StepDownRequest(a.SeenEpoch, a.WaitMilliseconds, a.Force, a.WritersOnly), BodyProperty.Grace),
         Asks("pause", HttpMethods.Put, "/v1/pause", "Switches automatic failover off", "pause",
             a => new PauseRequest(a.SeenEpoch, Paused: true)),
         Asks("resume", HttpMethods.Delete, "/v1/pause", "Switches automatic failover on again", "resume",
@@ -159,8 +158,8 @@ internal static class V1
             BodyProperty.Flag("interruptWrites"), BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")),
         Asks("rollingRestart", HttpMethods.Post, "/v1/restart",
             "Starts a rolling restart: one mysqld after another, the leader's last, after a switchover", "restart-mysqld --rolling",
-            a => new RollingRequest(a.SeenEpoch, a.All, a.DryRun, a.WaitMilliseconds, a.Force),
-            BodyProperty.Flag("all"), DryRun, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")),
+            a => new RollingRequest(a.SeenEpoch, a.All, a.DryRun, a.WaitMilliseconds, a.Force, a.WritersOnly),
+            [BodyProperty.Flag("all"), DryRun, .. BodyProperty.Grace]),
         Asks("cancelRollingRestart", HttpMethods.Delete, "/v1/restart", "Stops the rolling restart after its current step",
             "restart-mysqld --rolling --cancel", a => new StopRollingRequest(a.SeenEpoch)),
         Asks("rollingReboot", HttpMethods.Post, "/v1/reboot",

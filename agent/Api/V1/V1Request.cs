@@ -25,6 +25,8 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
 
     public bool Force => Flag("force");
 
+    public bool WritersOnly => Flag("writersOnly");
+
     public bool Votes => Flag("votes");
 
     public bool? VotesOrNot => Given("votes")?.GetBoolean();

@@ -7,6 +7,8 @@ namespace MySqlHa.Cli;
 internal static class StepDownCommand
 {
     public static Command Build() =>
-        BusyClientOptions.With(new Command("step-down", "Makes the leader hand over to the best follower")).SendsRequest((parse, view) =>
-            new StepDownRequest(view.Epoch, BusyClientOptions.Milliseconds(parse), parse.GetValue(BusyClientOptions.Force)));
+        BusyClientOptions.WithLeaderChange(new Command("step-down", "Makes the leader hand over to the best follower"))
+            .SendsRequest((parse, view) => new StepDownRequest(
+                view.Epoch, BusyClientOptions.Milliseconds(parse),
+                parse.GetValue(BusyClientOptions.Force), parse.GetValue(BusyClientOptions.WritersOnly)));
 }

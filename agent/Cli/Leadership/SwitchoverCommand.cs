@@ -21,7 +21,8 @@ internal static class SwitchoverCommand
         {
             Description = "Cancel the switchover in progress, unless the leader has already handed over; else the planned one",
         };
-        var command = BusyClientOptions.With(new Command("switchover", Description) { next, ClientOptions.To, at, cancel, dryRun });
+        var command = BusyClientOptions.WithLeaderChange(
+            new Command("switchover", Description) { next, ClientOptions.To, at, cancel, dryRun });
         command.NextOrTo(next);
         command.Validators.Add(result =>
         {
@@ -57,7 +58,9 @@ internal static class SwitchoverCommand
             return parse.GetValue(at) is { } text && Appointment(text, out _) is { } when
                 ? new PlanSwitchoverRequest(view.Epoch, to, when.At, when.In, only)
                 : only ? new SwitchoverCheckRequest(view.Epoch, to)
-                : new SwitchoverRequest(view.Epoch, to, BusyClientOptions.Milliseconds(parse), parse.GetValue(BusyClientOptions.Force));
+                : new SwitchoverRequest(
+                    view.Epoch, to, BusyClientOptions.Milliseconds(parse),
+                    parse.GetValue(BusyClientOptions.Force), parse.GetValue(BusyClientOptions.WritersOnly));
         });
     }
 

@@ -71,12 +71,17 @@ internal static class RestartCommand
                 result.AddError("--grace and --force cannot be used with --cancel or --dry-run");
             }
 
+            if (!result.GetValue(rolling) && result.GetValue(BusyClientOptions.WritersOnly))
+            {
+                result.AddError("--writers-only requires --rolling: the restart of one member changes no leader");
+            }
+
             if (!result.GetValue(rolling) && result.GetValue(Waiting.NoWait))
             {
                 result.AddError("--no-wait requires --rolling: the restart of one member is answered within 30 s");
             }
         });
-        return BusyClientOptions.With(command, Waiting).Client(async (parse, client, cancellation) =>
+        return BusyClientOptions.WithLeaderChange(command, Waiting).Client(async (parse, client, cancellation) =>
         {
             if (parse.GetValue(cancel))
             {
@@ -87,7 +92,8 @@ internal static class RestartCommand
             if (parse.GetValue(rolling))
             {
                 var watch = new RollingWatch(client, CommandOutput.Messages(parse), parse.InvocationConfiguration.Error);
-                var restarts = new RollingRequest(0, parse.GetValue(all), parse.GetValue(dryRun), wait, force);
+                var writersOnly = parse.GetValue(BusyClientOptions.WritersOnly);
+                var restarts = new RollingRequest(0, parse.GetValue(all), parse.GetValue(dryRun), wait, force, writersOnly);
                 return await watch.RunCommandAsync(parse, restarts, Waiting.Waits(parse), cancellation);
             }
 

@@ -111,7 +111,8 @@ internal sealed class ProxyDrain(NodeContext node)
             _hold = SessionRoute.ShortHold;
             _lastHolds = 0;
             Next = order.Target;
-            Wait = order.Clients.WaitMilliseconds is null ? DrainWait.Usual : DrainWait.All;
+            var waitsForAll = order.Clients is { WaitMilliseconds: not null, WritersOnly: false };
+            Wait = waitsForAll ? DrainWait.All : DrainWait.Usual;
             Enter(Phase.Preparing, order.GiveUp);
         }
 

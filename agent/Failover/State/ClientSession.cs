@@ -59,6 +59,10 @@ public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
 {
     public static readonly ClientGrace None = new(null, false);
 
+    /// <summary>See <see cref="IInterruptsClients.WritersOnly"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WritersOnly { get; init; }
+
     [JsonPropertyName("patience")]
     public TimeSpan Timeout => WaitMilliseconds switch
     {
@@ -68,7 +72,7 @@ public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
 
     public static ClientGrace Of(OperatorRequest request) =>
         request is IInterruptsClients options
-            ? new ClientGrace(options.WaitMilliseconds, options.Force)
+            ? new ClientGrace(options.WaitMilliseconds, options.Force) { WritersOnly = options.WritersOnly }
             : None;
 
     /// <summary>How long a restart or a clone waits for the clients of its server.</summary>

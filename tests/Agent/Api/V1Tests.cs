@@ -154,8 +154,13 @@ public sealed class V1Tests
 
     [Theory]
     [InlineData("POST", "/v1/switchover", """{"to":"db2","seenEpoch":7}""",
-        "SwitchoverRequest { SeenEpoch = 7, To = 2b000000, WaitMilliseconds = , Force = False }")]
-    [InlineData("POST", "/v1/switchover", "", "SwitchoverRequest { SeenEpoch = 0, To = , WaitMilliseconds = , Force = False }")]
+        "SwitchoverRequest { SeenEpoch = 7, To = 2b000000, WaitMilliseconds = , Force = False, WritersOnly = False }")]
+    [InlineData("POST", "/v1/switchover", "",
+        "SwitchoverRequest { SeenEpoch = 0, To = , WaitMilliseconds = , Force = False, WritersOnly = False }")]
+    [InlineData("POST", "/v1/switchover", """{"waitMilliseconds":5,"writersOnly":true}""",
+        "SwitchoverRequest { SeenEpoch = 0, To = , WaitMilliseconds = 5, Force = False, WritersOnly = True }")]
+    [InlineData("POST", "/v1/step-down", """{"waitMilliseconds":5,"writersOnly":true}""",
+        "StepDownRequest { SeenEpoch = 0, WaitMilliseconds = 5, Force = False, WritersOnly = True }")]
     [InlineData("POST", "/v1/switchover", """{"to":"3","dryRun":true}""", "SwitchoverCheckRequest { SeenEpoch = 0, To = 2b300000 }")]
     [InlineData("POST", "/v1/members", """{"address":"10.0.0.14","votes":false}""",
         "AddRequest { SeenEpoch = 0, Host = 10.0.0.14, Port = 9638, Votes = False }")]
@@ -165,8 +170,8 @@ public sealed class V1Tests
         "ReinitRequest { SeenEpoch = 7, Node = 2b000000, WaitMilliseconds = 5, Force = True }")]
     [InlineData("POST", "/v1/members/2b3/restart", """{"waitMilliseconds":5}""",
         "RestartRequest { SeenEpoch = 0, Node = 2b300000, InterruptWrites = False, WaitMilliseconds = 5, Force = False }")]
-    [InlineData("POST", "/v1/restart", """{"waitMilliseconds":5,"force":true}""",
-        "RollingRequest { SeenEpoch = 0, All = False, DryRun = False, WaitMilliseconds = 5, Force = True }")]
+    [InlineData("POST", "/v1/restart", """{"waitMilliseconds":5,"force":true,"writersOnly":true}""",
+        "RollingRequest { SeenEpoch = 0, All = False, DryRun = False, WaitMilliseconds = 5, Force = True, WritersOnly = True }")]
     [InlineData("POST", "/v1/reboot", """{"all":true,"timeoutMilliseconds":60000,"waitMilliseconds":5}""",
         "RebootRequest { SeenEpoch = 0, All = True, DryRun = False, InterruptWrites = False, TimeoutMilliseconds = 60000,"
             + " WaitMilliseconds = 5, Force = False }")]

@@ -68,6 +68,8 @@ public sealed class LongWorkTests
     [InlineData("reinit 2 --wait --no-wait", "--wait and --no-wait: pass only one")]
     [InlineData("reinit --wait 2", "name the member first: reinit 2 --wait")]
     [InlineData("reinit 2 --wait 1s --grace 2s", "the older name of --grace")]
+    [InlineData("switchover --writers-only", "add --grace TIME")]
+    [InlineData("restart-mysqld 2 --grace 1s --writers-only", "--writers-only requires --rolling")]
     [InlineData("switchover --grace 2h", "--grace: '2h' is not allowed")]
     [InlineData("switchover --wait 2h", "--wait: '2h' is not allowed")]
     public async Task Conflicting_options_send_no_request(string command, string error)

@@ -44,6 +44,8 @@ public sealed class OperatorCommandTests
         { "reinit --wait 30s 2", new ReinitRequest(7, SampleCluster.Id2, 30_000) },
         { "reinit 2 --grace 30s", new ReinitRequest(7, SampleCluster.Id2, 30_000) },
         { "switchover --grace 30", new SwitchoverRequest(7, null, 30_000) },
+        { "switchover --wait 30s --writers-only", new SwitchoverRequest(7, null, 30_000, WritersOnly: true) },
+        { "step-down --grace 30s --writers-only", new StepDownRequest(7, 30_000, WritersOnly: true) },
         { "restart-mysqld 2", new RestartRequest(7, SampleCluster.Id2) },
         { "kill-session 12", new KillRequest(0, SampleCluster.Id1, 12) },
         { "kill 12", new KillRequest(0, SampleCluster.Id1, 12) },

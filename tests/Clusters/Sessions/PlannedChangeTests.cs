@@ -39,6 +39,20 @@ public sealed class PlannedChangeTests(SandboxCluster cluster) : SessionStory(cl
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_switchover_for_writers_only_waits_for_no_reader_and_no_pinned_session()
+    {
+        var reading = await AfterAsync("BEGIN", "SELECT NOW(6)");
+        var pinned = await AfterAsync("CREATE TEMPORARY TABLE x (n INT)");
+
+        var switchover = SwitchOverWithAsync("--wait", "5m", "--writers-only");
+        await switchover.WaitAsync(TimeSpan.FromMinutes(2), TestContext.Current.CancellationToken);
+
+        Assert.Equal(Closed, await pinned.AskAsync("DO 1"));
+        await reading.DoAsync("ROLLBACK");
+    }
+
+    [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
     public async Task Idle_sessions_keep_their_place_on_a_full_server()
     {

@@ -41,6 +41,18 @@ public sealed class SessionDrainTests(ITestOutputHelper output)
         SessionCheckers.NoSessionInterrupted(s);
     });
 
+    [Theory]
+    [InlineData(false, DrainWait.All)]
+    [InlineData(true, DrainWait.Usual)]
+    public void Proxies_wait_for_all_sessions_unless_the_time_is_for_writers_only(bool writersOnly, DrainWait expected) => Play(s =>
+    {
+        SimProxy.Start(s.World).NeverDone = DrainStep.Prepare;
+        s.For(0.1);
+        s.Ask(s[1], new SwitchoverRequest(0, s[1].Id, WaitMilliseconds: 60_000, WritersOnly: writersOnly));
+        s.Until("the leader drains", () => s[0].Core!.SessionRoute.Step == DrainStep.Prepare);
+        Assert.Equal(expected, s[0].Core!.SessionRoute.Wait);
+    });
+
     /// <summary>Only the controller sees that the followers are in place.</summary>
     [Fact]
     public void A_leader_that_does_not_hear_a_follower_drains_all_the_same() => Play(s =>
