@@ -63,8 +63,9 @@ public static class RequestText
 
     private static string Clients(IInterruptsClients wish) =>
         (wish.WaitMilliseconds is { } time
-            ? string.Create(CultureInfo.InvariantCulture, $", {(wish.WritersOnly ? "writers" : "clients")} have {Math.Round(time / 1000.0, 3)} s")
+            ? string.Create(CultureInfo.InvariantCulture, $", clients have {Math.Round(time / 1000.0, 3)} s")
             : "")
+        + (wish.WritersOnly ? ", writers only" : "")
         + (wish.Force ? ", clients are ended" : "");
 
     private static string Votes(bool? votes) => votes switch { true => " --voter", false => " --follower", null => "" };
