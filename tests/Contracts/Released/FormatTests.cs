@@ -27,6 +27,18 @@ public sealed class FormatTests
         Repository.None(Drifts(release, Format.All.Single(f => f.File == file || f.Real == file), samples));
     }
 
+    [Theory]
+    [MemberData(nameof(StoredTests.SinceFormat4), MemberType = typeof(StoredTests))]
+    public void The_records_in_the_backups_of_a_release_survive_a_round_trip(string release)
+    {
+        foreach (var format in MakeSamplesOfFormat4.Formats)
+        {
+            var samples = Sample.Parse(Release.Named(release).Lines(format.File)).ToList();
+            Assert.NotEmpty(samples);
+            Repository.None(Drifts(release, format, samples));
+        }
+    }
+
     /// <summary>A writer that omits default values must use the same defaults as the reader.</summary>
     [Fact]
     public void Zero_values_survive_a_round_trip()

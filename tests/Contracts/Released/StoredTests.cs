@@ -17,6 +17,21 @@ public sealed class StoredTests
 {
     public static IEnumerable<object[]> Releases { get; } = Release.All.Select(r => new object[] { r.Name });
 
+    public static TheoryData<string> SinceFormat4 => [.. Release.All.Select(r => r.Name).SkipWhile(name => name != "0.5.0")];
+
+    [Theory]
+    [MemberData(nameof(SinceFormat4))]
+    public void Data_that_a_release_left_with_one_flush_needs_a_replay(string name)
+    {
+        using var copy = Copy(name, MakeSamplesOfFormat4.ReplayFolder);
+        using var note = new ReplayNote(copy.Path);
+        Assert.True(note.Exists);
+        Assert.True(note.BlocksStart);
+
+        note.Remove();
+        Assert.Equal(MakeSamplesOfFormat4.UuidFileText, File.ReadAllText(copy.File("auto.cnf")));
+    }
+
     [Theory]
     [MemberData(nameof(Releases))]
     public void A_log_with_a_snapshot_and_a_torn_tail_is_read_as_its_release_read_it(string name)
