@@ -1,6 +1,5 @@
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Support;
 using static MySqlHa.Tests.Clusters.Acceptance.ExpectedAlarm;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -65,12 +64,12 @@ internal static class DiskFaults
         {
             // A cluster does that once an hour at most.
             cluster.Disk(leader).Slow(Writes / 5);
-            await Eventually.HoldsAsync("a leader has handed over for its disk", async () =>
+            await FaultCluster.ReactionAsync("a leader has handed over for its disk", within: 120, async () =>
             {
                 await Task.Delay(500);
                 return (await cluster.ViewAsync(followers[0])).GetProperty("history").GetRawText().Contains(
                     "far slower", StringComparison.Ordinal);
-            }, seconds: 120);
+            });
         }) { NeedsRepair = true },
         new("a follower's disk is slow", SlowDisk, (cluster, _, followers) => SlowAsync(cluster, followers[0])),
         new("the leader is killed while a follower's disk is slow", SlowDisk, async (cluster, leader, followers) =>

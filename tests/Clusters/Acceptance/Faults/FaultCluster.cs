@@ -5,7 +5,6 @@ using System.Text.Json;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
-using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -217,13 +216,33 @@ public sealed class FaultCluster : SandboxCluster
                 }
             }
 
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < within, $"no node replaced node {leader} within {within} s");
+            RequireTimeLeft(since, within, $"a node replaces node {leader}");
             await Task.Delay(2);
         }
     }
 
+    /// <summary>Waits for a reaction of the cluster that a fault builds on.</summary>
+    internal static async Task ReactionAsync(string what, double within, Func<Task<bool>> condition)
+    {
+        var since = Stopwatch.GetTimestamp();
+        while (!await condition())
+        {
+            RequireTimeLeft(since, within, what);
+            await Task.Delay(10);
+        }
+    }
+
+    /// <summary>This is no assertion, because an earlier fault of a storm may prevent the reaction.</summary>
+    private static void RequireTimeLeft(long since, double within, string what)
+    {
+        if (Stopwatch.GetElapsedTime(since).TotalSeconds >= within)
+        {
+            throw new TimeoutException($"not within {within} s: {what}");
+        }
+    }
+
     /// <summary>Waits until a requested clone is running.</summary>
-    internal Task CloningAsync(int node) => Eventually.HoldsAsync($"node {node} clones", async () =>
+    internal Task CloningAsync(int node) => ReactionAsync($"node {node} clones", within: 60, async () =>
     {
         try
         {
@@ -263,7 +282,7 @@ public sealed class FaultCluster : SandboxCluster
         var since = Stopwatch.GetTimestamp();
         while (!Near(await MysqldTimeAsync(node), offset) || !Near(await AgentTimeAsync(node), offset))
         {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 10, $"the clock of node {node} was not set");
+            RequireTimeLeft(since, 10, $"the clock of node {node} is set");
             await Task.Delay(100);
         }
     }
@@ -308,7 +327,7 @@ public sealed class FaultCluster : SandboxCluster
         var since = Stopwatch.GetTimestamp();
         while (processes.Any(p => p.Alive))
         {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < within, "a process does not end");
+            RequireTimeLeft(since, within, "the processes end");
             await Task.Delay(20);
         }
     }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
@@ -35,6 +37,13 @@ public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper o
         }
     }
 
+    /// <summary>
+    /// What an earlier fault can put in the way of the next: a command that is refused, a node or a disk that does not answer, or a
+    /// reaction that does not come. A failed assertion is none of these.
+    /// </summary>
+    private static bool IsObstacle(Exception e) => e is InvalidOperationException or TimeoutException or TaskCanceledException
+        or DbException or HttpRequestException or IOException or Win32Exception;
+
     private async Task SurviveAsync(IReadOnlyList<InjectedFault> faults, Random random)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -58,9 +67,9 @@ public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper o
             {
                 await fault.Inject(cluster, now, followers);
             }
-            catch (Exception) when (!first)
+            catch (Exception e) when (!first && IsObstacle(e))
             {
-                output.WriteLine($"  refused: {fault}");
+                output.WriteLine($"  refused: {fault}: {e.Message}");
             }
 
             first = false;
