@@ -14,7 +14,14 @@ public static class Has
 
     public static bool Gpg => Programs.OnPath("gpg") is not null;
 
-    public static bool Git => Path.Exists(Path.Combine(Repository.Root, ".git"));
+    public static bool SshKeygen => Linux && Programs.OnPath("ssh-keygen") is not null;
+
+    public static bool DpkgDeb => Programs.OnPath("dpkg-deb") is not null;
+
+    public static bool Tzdata => File.Exists("/usr/share/zoneinfo/Europe/Berlin");
+
+    /// <summary>The sources are a clone that git can read.</summary>
+    public static bool Git => Repository.InIndex is not null;
 
     public static bool Releases => Programs.Tool("released-agent --can --all") is not null;
 

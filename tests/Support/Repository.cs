@@ -10,6 +10,7 @@ internal static class Repository
 {
     private static readonly Lazy<string> LazyRoot = new(Find);
     private static readonly Lazy<IReadOnlyList<string>> LazyTracked = new(List);
+    private static readonly Lazy<string[]?> LazyInIndex = new(() => FromGit("--cached"));
     private static readonly Lazy<string> LazyVersion = new(
         () => XDocument.Load(Path.Combine(Root, "agent", "Directory.Build.props")).Descendants("VersionPrefix").Single().Value);
 
@@ -18,7 +19,21 @@ internal static class Repository
     /// <summary>The agent's version in these sources, as used in package names.</summary>
     public static string Version => LazyVersion.Value;
 
-    /// <summary>Paths relative to the root, with '/'. Files that are tracked and in the work tree.</summary>
+    /// <summary>The files and folders that the root may have.</summary>
+    public static IReadOnlyList<string> RootEntries { get; } =
+    [
+        ".ci", ".editorconfig", ".gitattributes", ".github", ".gitignore", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md",
+        "Directory.Build.props", "Directory.Packages.props", "LICENSE", "MySqlHaStack.sln", "Pulumi.dev.yaml", "Pulumi.yaml", "README.md",
+        "agent", "client", "docs", "global.json", "infra", "MySqlHaStack.csproj", "PulumiPlugin.yaml", "sandbox", "test", "tests", "tools",
+    ];
+
+    /// <summary>The files that were added to git; null: git cannot tell.</summary>
+    public static IReadOnlyList<string>? InIndex => LazyInIndex.Value;
+
+    /// <summary>
+    /// Paths relative to the root, with '/'. The files of <see cref="RootEntries"/> that git does not ignore, including new ones. Anything
+    /// else in the root is the user's own, such as a log of the tests.
+    /// </summary>
     public static IReadOnlyList<string> Tracked => LazyTracked.Value;
 
     public static IEnumerable<string> Sources => Tracked.Where(f => f.EndsWith(".cs", StringComparison.Ordinal));
@@ -48,17 +63,21 @@ internal static class Repository
     /// <summary>
     /// Lists the files with git, or scans the folder if git fails, as in a downloaded archive or a folder with an untrusted owner.
     /// </summary>
-    private static IReadOnlyList<string> List() =>
-        [.. (FromGit() ?? FromFolder(Root)).Where(f => File.Exists(Path.Combine(Root, f))).Distinct().Order(StringComparer.Ordinal)];
+    private static IReadOnlyList<string> List()
+    {
+        var files = FromGit("--cached", "--others", "--exclude-standard") ?? FromFolder(Root);
+        var own = files.Where(file => RootEntries.Contains(file.Split('/')[0]) && File.Exists(Path.Combine(Root, file)));
+        return [.. own.Distinct().Order(StringComparer.Ordinal)];
+    }
 
-    private static string[]? FromGit()
+    private static string[]? FromGit(params string[] options)
     {
         if (!Path.Exists(Path.Combine(Root, ".git")))
         {
             return null; // a .git in a parent folder belongs to another repository
         }
 
-        var git = new ProgramCall("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard") { Folder = Root };
+        var git = new ProgramCall("git", ["ls-files", "-z", .. options]) { Folder = Root };
         try
         {
             var (exit, files, _) = git.Try();

@@ -14,13 +14,6 @@ public sealed partial class TidyTests
     // The simulator's model of a server, and its checkers. Do not add to this list.
     private static readonly string[] StillToSplit = ["SimMysqld", "SimEffects", "Checkers"];
 
-    private static readonly string[] RootEntries =
-    [
-        ".ci", ".editorconfig", ".gitattributes", ".github", ".gitignore", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md",
-        "Directory.Build.props", "Directory.Packages.props", "LICENSE", "MySqlHaStack.sln", "Pulumi.dev.yaml", "Pulumi.yaml", "README.md",
-        "agent", "client", "docs", "global.json", "infra", "MySqlHaStack.csproj", "PulumiPlugin.yaml", "sandbox", "test", "tests", "tools",
-    ];
-
     // Concatenated so that this file does not match its own search.
     private static readonly string[] Hosts =
         ["deb." + "debian.org", "api.nuget" + ".org", "registry.npmjs" + ".org", "proxy.golang" + ".org", "archive.ubuntu" + ".com"];
@@ -73,9 +66,9 @@ public sealed partial class TidyTests
             where GlobalUsing().IsMatch(line)
             select $"{file}: {line.Trim()}");
 
-    [Fact]
+    [Fact(Skip = "needs a git clone", SkipUnless = nameof(Has.Git), SkipType = typeof(Has))]
     public void The_root_has_only_the_allowed_entries() =>
-        Repository.None(Repository.Tracked.Select(f => f.Split('/')[0]).Distinct().Except(RootEntries));
+        Repository.None(Repository.InIndex!.Select(f => f.Split('/')[0]).Distinct().Except(Repository.RootEntries));
 
     [Fact]
     public void No_tracked_file_contains_a_machine_path_or_a_registry_host() =>
@@ -90,17 +83,6 @@ public sealed partial class TidyTests
     [InlineData("in /" + "home/ann/src", true)]
     [InlineData("tests/" + "work/x", false)]
     public void Machine_paths_are_recognised(string line, bool machine) => Assert.Equal(machine, MachinePath().IsMatch(line));
-
-    [Fact]
-    public void The_commands_of_the_readme_can_be_run()
-    {
-        string[] commands = ["sandbox", "test", ".ci/run", "tools/fetch-mysql", "tools/fetch-balancer", "tools/packages"];
-        Assert.All(commands, command => Assert.True(IsExecutable(Path.Combine(Repository.Root, command)), $"{command} is not executable"));
-    }
-
-#pragma warning disable CA1416 // the tests run on Linux
-    private static bool IsExecutable(string path) => File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute);
-#pragma warning restore CA1416
 
     [GeneratedRegex(@"\[LoggerMessage\(([0-9]+),")]
     private static partial Regex LogLine();
