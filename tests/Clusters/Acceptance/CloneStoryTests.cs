@@ -2,7 +2,9 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Replication;
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -84,7 +86,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         await node.UntilAsync("it reports the pid of its mysqld", async () => (pid = (await node.ViewAsync()).GetProperty("members")
             .EnumerateArray().Single(m => m.GetProperty("address").GetProperty("host").GetString() == node.Host)
             .GetProperty("mysqldPid").GetInt32()) > 0, within: 60);
-        _ = await new ProgramCall("kill", "-KILL", $"{pid}").TryAsync();
+        _ = Signals.TrySend(pid, Signal.Kill);
     }
 
     /// <summary>Uses a long timeout: the test checks only that writes resume, however slow the machine is.</summary>

@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -34,7 +36,7 @@ public sealed class CrashedAgentTests : OwnAgents
         var epoch = await leader.EpochAsync();
 
         var crashed = Stopwatch.GetTimestamp();
-        _ = await new ProgramCall("kill", "-KILL", $"{leader.Pid}").TryAsync();
+        _ = Signals.TrySend(leader.Pid, Signal.Kill);
         _ = await leader.WaitForExitAsync(within: 10);
         leader.Start();
         await leader.UntilAsync("it still leads", async () => await leader.LeaderAsync() == leader.Host, within: 60);

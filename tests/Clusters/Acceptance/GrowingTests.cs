@@ -3,8 +3,10 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Replication;
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -104,7 +106,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
     private static async Task CrashAsync(AgentNode node)
     {
         var pid = (await node.ViewAsync()).GetProperty("members")[0].GetProperty("mysqldPid").GetInt32();
-        _ = await new ProgramCall("kill", "-KILL", $"{pid}").TryAsync();
+        _ = Signals.TrySend(pid, Signal.Kill);
     }
 
     private async Task UntilVotersAsync(params AgentNode[] nodes) => await nodes[0].UntilAsync(

@@ -20,7 +20,7 @@ public sealed class DebianPackageTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Fact]
+    [Fact(Skip = "needs dpkg-deb", SkipUnless = nameof(Has.DpkgDeb), SkipType = typeof(Has))]
     public void Dpkg_reads_the_fields_of_a_package()
     {
         var package = DebianPackage.Write(_agent, "0.2.0-rc.1", "arm64", _folder.FullName);
@@ -29,7 +29,7 @@ public sealed class DebianPackageTests : IDisposable
         Assert.Contains("libc6 (>= 2.34),", Dpkg("--field", package, "Depends"), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Skip = "needs dpkg-deb", SkipUnless = nameof(Has.DpkgDeb), SkipType = typeof(Has))]
     public void Files_belong_to_root_and_programs_are_executable()
     {
         var listed = Dpkg("--contents", DebianPackage.Write(_agent, "0.2.0", "amd64", _folder.FullName)).Split('\n')
@@ -45,7 +45,7 @@ public sealed class DebianPackageTests : IDisposable
         Assert.DoesNotContain("./usr/lib/mysqlha/mysqlha.dbg", listed.Keys);
     }
 
-    [Fact]
+    [Fact(Skip = "needs dpkg-deb", SkipUnless = nameof(Has.DpkgDeb), SkipType = typeof(Has))]
     public void The_sample_is_a_configuration_file_under_a_name_that_starts_no_unit()
     {
         var package = DebianPackage.Write(_agent, "0.2.0", "amd64", _folder.FullName);

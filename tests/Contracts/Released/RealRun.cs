@@ -5,9 +5,11 @@ using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Gossip;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 using MySqlHa.Storage;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Fixtures.Transport;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
@@ -117,7 +119,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
         var epoch = view.GetProperty("epoch").GetInt64();
         var pid = view.GetProperty("members").EnumerateArray()
             .Single(m => m.GetProperty("address").GetProperty("host").GetString() == leader.Host).GetProperty("mysqldPid").GetInt32();
-        _ = await new ProgramCall("kill", "-KILL", $"{pid}").TryAsync();
+        _ = Signals.TrySend(pid, Signal.Kill);
         await leader.UntilAsync(
             "another epoch", async () => (await leader.ViewAsync()).GetProperty("epoch").GetInt64() > epoch, within: 60);
     }

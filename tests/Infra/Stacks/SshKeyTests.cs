@@ -30,7 +30,7 @@ public sealed class SshKeyTests
     }
 
     /// <summary>Users log in with OpenSSH, so it must accept the key.</summary>
-    [Fact(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
+    [Fact(Skip = "needs Linux and ssh-keygen", SkipUnless = nameof(Has.SshKeygen), SkipType = typeof(Has))]
     public async Task OpenSSH_reads_the_key()
     {
         var file = Path.GetTempFileName();

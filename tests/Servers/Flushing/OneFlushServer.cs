@@ -2,8 +2,10 @@ using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Runtime;
+using MySqlHa.Sandbox;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -127,11 +129,11 @@ internal sealed class OneFlushServer : IAsyncDisposable
     public async Task CopyAsync(Action? whileStopped = null)
     {
         var pid = Node.Mysqld.Pid;
-        _ = await new ProgramCall("kill", "-STOP", $"{pid}").RunAsync();
+        Signals.Send(pid, Signal.Stop);
         await Eventually.HoldsAsync("all threads are stopped", () => Directory.GetDirectories($"/proc/{pid}/task").All(IsStopped));
         _ = await new ProgramCall("cp", "-a", "--reflink=auto", Data, Synced).RunAsync();
         whileStopped?.Invoke();
-        _ = await new ProgramCall("kill", "-CONT", $"{pid}").RunAsync();
+        Signals.Send(pid, Signal.Continue);
 
         static bool IsStopped(string thread) => LinuxProcess.Text($"{thread}/status").Contains("State:\tT", StringComparison.Ordinal);
     }

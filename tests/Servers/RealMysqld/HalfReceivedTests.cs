@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -25,7 +27,7 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         var all = (await leader.StatusAsync()).Executed;
         _ = (await follower.Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
 
-        Signal("STOP", follower.Mysqld.Pid);
+        Signals.Send(follower.Mysqld.Pid, Signal.Stop);
         try
         {
             var commit = leader.ClientDoesAsync($"INSERT INTO t.big VALUES (1, REPEAT('x', {Length}))");
@@ -35,7 +37,7 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         }
         finally
         {
-            Signal("CONT", follower.Mysqld.Pid);
+            Signals.Send(follower.Mysqld.Pid, Signal.Continue);
         }
 
         _ = await follower.UntilAsync("the source is seen to be gone", s => s.Receiver.State != MySqlHa.Replication.ReplicationState.On);
@@ -48,6 +50,4 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         await follower.ClientDoesAsync("INSERT INTO t.big VALUES (1, 'another')");
         Assert.Equal("another", await follower.ClientReadsAsync("body FROM t.big WHERE id = 1"));
     }
-
-    private static void Signal(string signal, int pid) => new ProgramCall("kill", $"-{signal}", $"{pid}").Run();
 }

@@ -3,8 +3,10 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using MySqlHa.Replication;
+using MySqlHa.Sandbox;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -188,7 +190,7 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
     public async Task A_frozen_mysqld_costs_a_probe_no_more_than_its_deadline_and_answers_again_when_thawed()
     {
         await using var node = await TestNode.StartAsync(template, 1);
-        await SignalAsync(node, "-STOP");
+        Signals.Send(node.Mysqld.Pid, Signal.Stop);
         for (var i = 0; i < 10; i++)
         {
             var started = Stopwatch.GetTimestamp();
@@ -198,7 +200,7 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
 
         var fence = await node.Server.CloseToClientsAsync(TestNode.Within(0.1));
         Assert.IsType<Outcome<Nothing>.Unknown>(fence);
-        await SignalAsync(node, "-CONT");
+        Signals.Send(node.Mysqld.Pid, Signal.Continue);
         var deadline = TestNode.Within(40);
         while (await node.Server.ProbeAsync(TestNode.Within(1)) is not ProbeOutcome.Answered)
         {
@@ -212,9 +214,6 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
         var binary = await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(40));
         Assert.True(binary.Version >= MysqldBinary.Oldest);
     }
-
-    private static async Task SignalAsync(TestNode node, string signal) =>
-        await new ProgramCall("kill", signal, $"{node.Mysqld.Pid}").RunAsync();
 
     private static Task<SupervisionException> RefusedAsync(MysqldOptions options) =>
         Assert.ThrowsAsync<SupervisionException>(() => MysqldProcess.StartAsync(options, TestNode.Within(30)));

@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class TimeZoneTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
-    [Theory]
+    [Theory(Skip = "needs tzdata", SkipUnless = nameof(Has.Tzdata), SkipType = typeof(Has))]
     [InlineData("time_zone", "Europe/Berlin", "2026-01-15 13:00:00 2026-07-15 14:00:00")]
     [InlineData("default-time-zone", "america/new_york", "2026-01-15 07:00:00 2026-07-15 08:00:00")]
     [InlineData("default_time_zone", "UTC", "2026-01-15 12:00:00 2026-07-15 12:00:00")]
@@ -41,7 +41,7 @@ public sealed class TimeZoneTests(MysqldTemplate template) : IClassFixture<Mysql
         }
     }
 
-    [Theory]
+    [Theory(Skip = "needs tzdata", SkipUnless = nameof(Has.Tzdata), SkipType = typeof(Has))]
     [InlineData("Europe/Berlin", true)]
     [InlineData("+02:00", true)]
     [InlineData("system", true)]

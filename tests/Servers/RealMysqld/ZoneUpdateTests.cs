@@ -123,7 +123,7 @@ public sealed class ZoneUpdateTests(MysqldTemplate template) : IClassFixture<Mys
         }
     }
 
-    [Fact]
+    [Fact(Skip = "needs tzdata", SkipUnless = nameof(Has.Tzdata), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Full)]
     public void Files_are_not_read_while_a_package_replaces_them()
     {

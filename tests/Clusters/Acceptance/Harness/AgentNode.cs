@@ -7,7 +7,7 @@ using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Fixtures.RealMysqld;
-using MySqlHa.Tests.Support;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Transport;
 using Xunit;
 
@@ -157,7 +157,7 @@ internal sealed class AgentNode : IAsyncDisposable
     /// <summary>Sends SIGTERM, as systemd does; mysqld keeps running.</summary>
     public async Task StopAsync()
     {
-        _ = await new ProgramCall("kill", "-TERM", $"{_agent!.Id}").TryAsync();
+        _ = Signals.TrySend(_agent!.Id, Signal.Terminate);
         _ = await WaitForExitAsync(within: 20);
     }
 
