@@ -76,10 +76,10 @@ internal sealed class Planner
 
         if (rows.NumbersZero)
         {
-            var remedy = step.Settings.Mode is null ? "pass --keep-zero-keys" : "add NO_AUTO_VALUE_ON_ZERO to the dump's sql_mode";
             _plan.Warnings.Add(
                 step.Place,
-                $"a key of 0 in {table} gets the next number; to keep it, {remedy}");
+                $"a key of 0 in {table} gets the next number; to keep it, pass --keep-zero-keys,"
+                    + " or add NO_AUTO_VALUE_ON_ZERO to an sql_mode that the dump sets");
         }
 
         _plan.Appends |= table.IsOld;

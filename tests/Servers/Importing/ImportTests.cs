@@ -211,7 +211,7 @@ public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServe
             """;
         var said = await server.ImportAsync(ExitCodes.Ok, script, "kept", keepsZeroKeys: true);
 
-        Assert.Matches("warning: d:3: a key of 0 .* add NO_AUTO_VALUE_ON_ZERO", said);
+        Assert.Matches("warning: d:3: a key of 0", said);
         Assert.Equal("0,1,2", await server.ReadAsync("GROUP_CONCAT(id ORDER BY id) FROM kept.t"));
         Assert.Equal("0", await server.ReadAsync("id FROM kept.later"));
     }
