@@ -1,0 +1,36 @@
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Contracts.Runner;
+
+/// <summary>tests/frozen in a small repository, whose ./test prints a file and keeps a result.</summary>
+public sealed class FrozenCopyTests : IDisposable
+{
+    private const string Commit = "git add -A && git -c user.name=test -c user.email=test@example.invalid commit -qm change";
+
+    private readonly TemporaryDirectory _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact(Skip = "needs git", SkipUnless = nameof(Has.Git), SkipType = typeof(Has))]
+    public async Task A_run_sees_the_last_commit_and_a_resumed_one_stays_on_its_own()
+    {
+        const string Test = """
+            #!/bin/sh
+            cd "$(dirname "$0")" && cat version | tee -a TestResults/results && [ "$1" != --fail ]
+            """;
+        await File.WriteAllTextAsync(_folder.File("test"), Test);
+        _ = await Shell($"mkdir tests && cp '{Repository.Root}/tests/frozen' tests && cp '{Repository.Root}/.gitignore' .").RunAsync();
+        _ = await Shell($"git init -q && chmod +x test && echo first >version && {Commit}").RunAsync();
+
+        var edited = await Shell("echo second >version && tests/frozen --nightly").RunAsync();
+        _ = await Shell($"{Commit} && tests/frozen --nightly --resume").RunAsync();
+        var (exit, _, _) = await Shell("tests/frozen --fail").TryAsync();
+
+        Assert.Contains("lacks the changes that are not committed", edited, StringComparison.Ordinal);
+        Assert.Equal(["first", "first", "second"], await File.ReadAllLinesAsync(_folder.File("TestResults/results")));
+        Assert.Equal(1, exit);
+    }
+
+    private ProgramCall Shell(string script) => new("sh", "-c", script) { Folder = _folder.Path };
+}
