@@ -2,23 +2,6 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
 
-/// <summary>The disk of a node's data, in bytes.</summary>
-public sealed record DiskSpace(long Free, long Size);
-
-/// <summary>How much room the disk of a node's data has.</summary>
-public enum DiskRoom
-{
-    Enough,
-
-    /// <summary>Binary logs that every member has executed are purged.</summary>
-    Low,
-
-    /// <summary>
-    /// Also binary logs that only unreachable members still need are purged; these members are cloned when they are back.
-    /// </summary>
-    Scarce,
-}
-
 /// <summary>
 /// Which binary logs may be purged before they expire. MySQL purges by age, so after a few busy days the disks of all nodes fill up at
 /// about the same time, and then no node can lead.

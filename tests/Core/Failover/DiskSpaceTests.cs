@@ -1,10 +1,9 @@
 using MySqlHa.Failover;
-using MySqlHa.Runtime;
 using Xunit;
 
-namespace MySqlHa.Tests.Agent.Runtime;
+namespace MySqlHa.Tests.Core.Failover;
 
-public sealed class DiskWatchTests
+public sealed class DiskSpaceTests
 {
     private const long GiB = 1L << 30;
 
@@ -20,5 +19,5 @@ public sealed class DiskWatchTests
     [InlineData(17, 1000, DiskRoom.Enough, DiskRoom.Enough)]
     [InlineData(15, 1000, DiskRoom.Enough, DiskRoom.Low)]
     public void Free_space_is_low_below_a_tenth_and_scarce_below_half_of_that(long free, long size, DiskRoom before, DiskRoom now) =>
-        Assert.Equal(now, DiskWatch.RoomOf(free * GiB, size * GiB, before));
+        Assert.Equal(now, new DiskSpace(free * GiB, size * GiB).Room(before));
 }
