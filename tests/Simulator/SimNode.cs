@@ -74,6 +74,9 @@ internal sealed class SimNode
     /// <summary>Null: the agent reports nothing about its machine. Takes effect at the agent's next start.</summary>
     public SimMachine? Machine { get; set; }
 
+    /// <summary>Null: the disk never fills.</summary>
+    public SimSpace? Space { get; set; }
+
     /// <summary>How far its wall clock is ahead of the world's, in milliseconds.</summary>
     public long WallAhead { get; set; }
 

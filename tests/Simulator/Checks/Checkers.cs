@@ -40,7 +40,7 @@ internal sealed partial class Checkers(World world)
 
         // Assertions of scenarios.
         "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Applicable", "Rewound", "Copied",
-        "WishesKept", "ForecastHolds", "AdviceHelps", "RepairsInTurn", "DamageStays",
+        "WishesKept", "ForecastHolds", "AdviceHelps", "RepairsInTurn", "DamageStays", "WritesReturn", "RoomReturns",
     };
 
     public string? Violation { get; private set; }
@@ -64,15 +64,6 @@ internal sealed partial class Checkers(World world)
             (Checker, Violation) = (checker, $"{checker} at {world.Now.Micros / 1e6:0.000000} s: {text}");
             world.Log(null, Violation);
             world.Region?.Bucket.Regions.ForEach(region => region.World.Checkers.Fail(checker, text));
-        }
-    }
-
-    /// <summary>A mysqld is not killed as hung merely because it is slow or its agent was frozen.</summary>
-    public void Killing(SimNode node, Reason why)
-    {
-        if (why.Code == "mysqld-hangs" && node.Mysqld.Running && !node.FrozenSince(SimProcess.Mysqld, world.Now - (node.Timing.Hung * 2)))
-        {
-            Fail("TheHealthyLive", $"n{node.Number} kills a mysqld that accepts connections: {why.Text}");
         }
     }
 

@@ -1,4 +1,5 @@
 using MySqlHa.Core;
+using MySqlHa.Failover;
 using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulator;
@@ -69,7 +70,7 @@ internal static partial class SimEffects
 
         // A mutant may read the sets before the receiver is off.
         var early = effect is StopReceiving && world.Mutation.Effects.ReadsSetsFirst ? node.Mysqld.Holds : null;
-        var slowdown = node.Mysqld.SlowStatements + (effect is StartMysqld ? node.Mysqld.SlowStart : TimeSpan.Zero);
+        var slowdown = node.Mysqld.SlowStatements + (effect is StartMysqld ? node.Mysqld.SlowStart + node.Mysqld.Large.Recovery : TimeSpan.Zero);
         After(world.Random.Next(least, most) + (int)slowdown.TotalMicroseconds, () =>
         {
             // An effect of a dead agent may still run to its end: a statement does run after its connection closed. None outlives its host.
@@ -151,6 +152,9 @@ internal static partial class SimEffects
                 break;
             case CloseData:
                 tell(new EffectResult());
+                break;
+            case StartMysqld when node.Space?.Free < DiskSpace.MinFree:
+                tell(Failed("the disk is full"));
                 break;
             case StartMysqld when mysqld.CannotStart || mysqld.SystemFileLost || !mysqld.OpenData():
                 tell(Failed("mysqld ended right after its start"));
@@ -262,90 +266,6 @@ internal static partial class SimEffects
             default:
                 throw new InvalidOperationException(effect.GetType().Name);
         }
-    }
-
-    private static void Promote(World world, SimNode node, PromoteServer promote, long agent, Action<EffectResult> tell)
-    {
-        if (promote.After is { } last && !node.Mysqld.Executed.Contains(last) && !world.Mutation.Effects.TakesOverUnapplied)
-        {
-            TakeOverLater(world, node, promote, agent, tell, world.Now + TimeSpan.FromSeconds(3));
-            return;
-        }
-
-        if (!node.Mysqld.Executed.Contains(node.Mysqld.Received) && world.Mutation.Mysqld.ApplyBeforePromotion
-            && !world.Mutation.Effects.TakesOverUnapplied)
-        {
-            node.Mysqld.StartApplier();
-            tell(Failed("received is not applied"));
-            return;
-        }
-
-        var began = node.Mysqld.Executed;
-        if (promote.After is null)
-        {
-            _ = node.Mysqld.StopReceiver();
-        }
-
-        node.Mysqld.BecomeSource(promote.AcksNeeded);
-        node.Mysqld.SetAccess([], promote.Access.LockedOut);
-
-        // The deadline is read right before the opening statement is sent; the statement itself may take its time.
-        if (node.LocalNow >= node.LeaseUntil)
-        {
-            tell(Failed("the lease ran out"));
-            return;
-        }
-
-        var life = node.Mysqld.Life;
-        world.After(world.Random.Next(100, 5_000), () => node.WhenAwake(SimProcess.Mysqld, () =>
-        {
-            if (life != node.Mysqld.Life || !node.Mysqld.Running)
-            {
-                return;
-            }
-
-            if (promote.ClosesWith(began))
-            {
-                node.Mysqld.SetOffline(true);
-            }
-
-            if (node.Mysqld.OpenForWrites(agent, promote.ReadOnly))
-            {
-                world.Checkers.Promoted(node, promote.Epoch);
-                tell(new EffectResult { Set = began });
-            }
-            else
-            {
-                tell(Failed("another agent holds the effects lock"));
-            }
-        }));
-    }
-
-    /// <summary>Delays a promotion until the old leader's last transactions have been applied.</summary>
-    private static void TakeOverLater(
-        World world, SimNode node, PromoteServer promote, long agent, Action<EffectResult> tell, Instant deadline)
-    {
-        var life = node.Mysqld.Life;
-        world.After(world.Random.Next(200, 2_000), () => node.WhenAwake(SimProcess.Mysqld, () =>
-        {
-            if (life != node.Mysqld.Life || !node.Mysqld.Running)
-            {
-                return;
-            }
-
-            if (world.Now >= deadline)
-            {
-                tell(Failed("the old leader's last transactions did not come"));
-            }
-            else if (node.Mysqld.Executed.Contains(promote.After!))
-            {
-                Promote(world, node, promote, agent, tell);
-            }
-            else
-            {
-                TakeOverLater(world, node, promote, agent, tell, deadline);
-            }
-        }));
     }
 
     private static void Rewind(World world, SimNode node, RewindBinlog rewind, long life, Action<EffectResult> tell)

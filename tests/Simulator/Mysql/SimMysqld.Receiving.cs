@@ -223,6 +223,7 @@ internal sealed partial class SimMysqld
             return false;
         }
 
+        Large.Arrived(transaction);
         Relay.Add(transaction);
         Connections.Keep(transaction, Source);
         _relayed[(transaction.Source, transaction.Number)] = transaction.Content;
@@ -234,7 +235,7 @@ internal sealed partial class SimMysqld
 
     public void Apply()
     {
-        if (_applying || !_applies || !Running || ApplierStalled)
+        if (_applying || !_applies || !Running || ApplierStalled || Large.RollsBack)
         {
             return;
         }
@@ -260,7 +261,8 @@ internal sealed partial class SimMysqld
 
         _applying = true;
         var life = _life;
-        world.After(world.Random.Next(1, world.Weights.ApplyMicros) + (next.Ddl is Ddl.AlterTable alter ? alter.Micros : 0), () =>
+        var extra = next.Size is { } size ? (int)Large.Applies(size).TotalMicroseconds : (next.Ddl as Ddl.AlterTable)?.Micros ?? 0;
+        world.After(world.Random.Next(1, world.Weights.ApplyMicros) + extra, () =>
         {
             if (life != _life)
             {

@@ -20,6 +20,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
 
     public SimNode Node => node;
     public SimBranches Branches => field ??= new SimBranches(this);
+    public SimLargeWork Large => field ??= new SimLargeWork(world, this);
     public SimConnections Connections { get; } = new(world, node);
 
     /// <summary>Null: one flush is not configured, so the engine loses nothing.</summary>
@@ -106,6 +107,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     {
         (Running, ReadOnly, Offline, SemiSyncSource, EffectsLock, RunsEvents) = (true, true, true, false, 0, false);
         Connections.Started();
+        node.Space?.MysqldStarted();
         BeginLog();
         RotateDamagedLog();
         _life++;
@@ -128,6 +130,8 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         }
 
         Running = false;
+        Large.Die(_waiting.Select(c => c.Transaction));
+        node.Space?.MysqldDied();
         EndClients();
         AccountGate.Set(AccountStatementMode.Run);
         _life++;

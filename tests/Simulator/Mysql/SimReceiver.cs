@@ -13,6 +13,7 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
     private long _sourceLife;
     private int _next;
     private Instant _lastArrival = Instant.Zero;
+    private Instant _largeBegins = Instant.Never;
     private bool _stopped;
     private GtidSet _startedWith = GtidSet.Empty;
 
@@ -51,6 +52,8 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
 
         (_transactions, _acknowledgements, _lost) =
             (new SimStream(world.Random, NetTimeout), new SimStream(world.Random, NetTimeout), false);
+        _lastArrival = Instant.Earlier(_lastArrival, _largeBegins); // what an earlier connection did not send takes no time
+        _largeBegins = Instant.Never;
         Attached = true;
         follower.Mysqld.EverFollowed = true;
         _connection++;
@@ -116,6 +119,19 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
 
         var life = _sourceLife;
         _lastArrival = Instant.Later(_lastArrival, through + TimeSpan.FromMicroseconds(world.DataDelay()) + follower.Mysqld.ReceiveDelay);
+        if (transaction.Size is { } size)
+        {
+            world.At(_lastArrival, () =>
+            {
+                if (!_stopped && connection == _connection && Attached)
+                {
+                    follower.Mysqld.Large.BeginsToArrive(size);
+                }
+            });
+            _largeBegins = Instant.Earlier(_largeBegins, _lastArrival);
+            _lastArrival += size.Sending;
+        }
+
         world.At(_lastArrival, () =>
         {
             if (_stopped || connection != _connection || !Attached)

@@ -139,6 +139,10 @@ internal sealed class Script
     /// <summary>A client commits on the node, whatever its role.</summary>
     public ScriptedCommit Write(SimNode on) => Send(on, (content, told) => on.Mysqld.Write(content, agent: false, told));
 
+    /// <summary>The same for a large transaction, on a writable node.</summary>
+    public ScriptedCommit Write(SimNode on, TransactionSize size) =>
+        Send(on, (content, told) => on.Mysqld.Submit(on.Mysqld.Next(content) with { Size = size }, told));
+
     public ScriptedCommit ChangeAccount(SimNode on, bool blocksAgent = false) =>
         Send(on, (content, told) => on.Mysqld.ChangeAccount(content, blocksAgent, told));
 
