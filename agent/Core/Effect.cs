@@ -92,13 +92,16 @@ public sealed record FollowSource(long Id, long Epoch, MemberInfo Leader, bool S
     public bool ReportedFinalSet { get; init; }
 }
 
+/// <summary>Wait for at most a heartbeat until these transactions are applied. If they are, they are the result's set.</summary>
+public sealed record AwaitApplied(long Id, GtidSet Set) : Effect(Id);
+
 /// <summary>
 /// Make the server the writable source. The runner reads <see cref="CoreOutput.LeaseUntil"/> again right before the statement that makes it
 /// writable.
 /// </summary>
 /// <param name="After">
-/// Wait until these transactions are applied; the receiver is removed later (<see cref="ForgetSource"/>). Null: everything is applied, and
-/// the receiver is removed first.
+/// The old leader's final set, which is applied; the receiver is removed later (<see cref="ForgetSource"/>). Null: everything is applied,
+/// and the receiver is stopped first.
 /// </param>
 public sealed record PromoteServer(long Id, long Epoch, int AcksNeeded, ReplicationAccess Access, GtidSet? After = null) : Effect(Id)
 {
@@ -225,6 +228,9 @@ public sealed record AbandonClone(long Id) : Effect(Id);
 /// <summary>How an effect ended.</summary>
 public sealed record EffectResult
 {
+    /// <summary>The code of a failure that changed nothing, because the applier has to finish a rollback first.</summary>
+    public const string RollingBack = "rolling-back";
+
     public Reason? Failure { get; init; }
 
     /// <summary>The server's status after the effect. The next decision is based on it.</summary>

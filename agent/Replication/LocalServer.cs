@@ -84,6 +84,10 @@ public sealed class LocalServer : IAsyncDisposable
     public Task<Outcome<Following>> FollowAsync(FollowOrder order, CancellationToken cancellation) =>
         RunAsync(_effects, connection => _demotionHangs ? throw DemotionHangs() : Receiving.FollowAsync(connection, order), cancellation);
 
+    /// <summary>Returns when the set is applied: true. False: the time is over.</summary>
+    public Task<Outcome<bool>> AwaitAppliedAsync(GtidSet set, TimeSpan most, CancellationToken cancellation) =>
+        RunAsync(_effects, async connection => !(await connection.RowAsync(Statements.WaitFor(set, most))).Flag("late"), cancellation);
+
     /// <summary>
     /// R2: makes the server writable, after everything received is applied and W is set. Ordinary clients are not let in yet.
     /// </summary>
@@ -151,7 +155,8 @@ public sealed class LocalServer : IAsyncDisposable
             }
 
             var commit = await ServerSession.CommittingAsync(connection);
-            return new ClientsAtWork(found, commit, await _branches.ListAsync(connection, atLeast));
+            var appliers = await ServerSession.AppliersAsync(connection, atLeast);
+            return new ClientsAtWork(found, commit, await _branches.ListAsync(connection, atLeast)) { Appliers = appliers };
         }, cancellation);
 
     /// <summary>

@@ -391,5 +391,6 @@ public static class Statements
           WHERE BEGIN_TIME IS NOT NULL ORDER BY BEGIN_TIME
         """;
 
-    public static string WaitFor(GtidSet set) => $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}) AS late";
+    public static string WaitFor(GtidSet set, TimeSpan most) => string.Create(
+        CultureInfo.InvariantCulture, $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, {most.TotalSeconds:0.000}) AS late");
 }

@@ -98,6 +98,7 @@ internal sealed class Course
             ReadTurn => (38, ""),
             RunStandbyStep e => (39, $"{e.Epoch} {(int)e.Step}"),
             InstallCopy e => (40, $"{e.Mark} {e.Lost}"),
+            AwaitApplied e => (41, $"{e.Set}"),
             _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);

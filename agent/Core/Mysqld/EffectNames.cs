@@ -19,6 +19,7 @@ internal static class EffectNames
         StopReceiving => "stopping the receiver",
         DropRelayLog => "deleting the relay log",
         FollowSource => "following the leader",
+        AwaitApplied => "waiting for the applier",
         PromoteServer => "becoming the leader",
         ForgetSource => "removing the former source",
         RequireAcks => "switching semi-synchronous replication on",

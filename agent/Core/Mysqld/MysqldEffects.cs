@@ -83,6 +83,7 @@ internal sealed class MysqldEffects(NodeContext node)
         }
 
         var before = Reported(node.Mysqld.Status);
+        var isKnownRollback = node.Mysqld.Problem?.Code == EffectResult.RollingBack && done.Result.Failure?.Code == EffectResult.RollingBack;
         var ended = node.Mysqld.Ended(done.Id, done.Result, node.Now);
         WatchCatchingUp();
         if (ended is not null || before != Reported(node.Mysqld.Status)
@@ -95,7 +96,11 @@ internal sealed class MysqldEffects(NodeContext node)
         if (ended is not null)
         {
             node.Mysql.Activity = "";
-            LogFailure(EffectNames.Of(ended), done.Result);
+            if (!isKnownRollback)
+            {
+                LogFailure(EffectNames.Of(ended), done.Result);
+            }
+
             Settle(ended, done.Result);
         }
     }
@@ -106,7 +111,11 @@ internal sealed class MysqldEffects(NodeContext node)
 
     private void LogFailure(string what, EffectResult result)
     {
-        if (result.Failure is { } why)
+        if (result.Failure is { Code: EffectResult.RollingBack } rollback)
+        {
+            node.Out.Event("duty", rollback.Text);
+        }
+        else if (result.Failure is { } why)
         {
             node.Out.Event("effect-failed", $"{what} failed: {why.Text}");
         }
@@ -184,6 +193,8 @@ internal sealed class MysqldEffects(NodeContext node)
                 break;
             case StopReceiving when result.Failure is { Code: "unknown" } && ++_failedStops < MaxStops && node.Options.Rules.RetrySlowStop:
                 break; // the stop is retried; nothing was promised yet
+            case DropRelayLog when result.Failure is { Code: EffectResult.RollingBack }:
+                break; // it is repeated
             case StopReceiving or PromoteServer or DemoteServer or DropRelayLog when !result.Ok:
                 // It is unknown whether the effect took place. A dead mysqld neither receives nor writes.
                 _ = node.Mysql.Kill(result.Failure!);

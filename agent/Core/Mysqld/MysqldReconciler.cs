@@ -205,6 +205,8 @@ internal sealed class MysqldReconciler(NodeContext node)
                 return true;
             case MysqldAction.ConfirmAckHistory whole:
                 return Note(local with { Attachment = whole.Attachment });
+            case MysqldAction.AwaitApplied wait:
+                return Begin(new AwaitApplied(mysqld.NextId(), wait.Set));
             case MysqldAction.Promote promote:
                 return Promote(promote);
             case MysqldAction.ForgetSource:

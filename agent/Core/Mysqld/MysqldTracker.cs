@@ -231,7 +231,7 @@ internal sealed class MysqldTracker(Timing timing)
         Status = result.Status ?? (State != MysqldState.Running ? Status : Known(ended, result));
         Applier.TrackFailure(result.Status);
         _nextProbe = result.Status is not null ? now + ProbeInterval
-            : ended is PromoteServer or DemoteServer && Status is not null ? now + timing.SwitchoverProbe
+            : ended is AwaitApplied or PromoteServer or DemoteServer && Status is not null ? now + timing.SwitchoverProbe
             : Instant.Zero;
         Problem = EffectNames.ProblemOf(ended, result.Failure);
         Settle(ended, result, now);
@@ -384,6 +384,7 @@ internal sealed class MysqldTracker(Timing timing)
             SemiSyncSource = promoted.AcksNeeded > 0,
         },
         ({ } status, DemoteServer) when result.Ok => status with { Writable = false, Executed = status.Executed.Union(result.Set) },
+        ({ } status, AwaitApplied) when result.Ok => status with { Executed = status.Executed.Union(result.Set) },
         _ => null,
     };
 

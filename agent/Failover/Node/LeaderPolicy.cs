@@ -148,12 +148,26 @@ internal static class LeaderPolicy
                     $"{input.NameOf(before.Leader)} has not sent its final GTID set of epoch {before.Number} yet");
             }
 
-            return BecomeWritable(input, open, final.Set);
+            return ApplyFinalSet(input, final.Set) ?? BecomeWritable(input, open, final.Set);
         }
 
         return LacksFirstSet(input, open)
             ?? ApplyFirst(input)
             ?? BecomeWritable(input, open, last: null);
+    }
+
+    /// <summary>
+    /// The last commits may take any time to apply. The promotion begins only afterwards, because its failure would cost this node its mysqld.
+    /// </summary>
+    private static MysqldAction? ApplyFinalSet(MysqldInput input, GtidSet final)
+    {
+        if (input.Mysqld.Status!.Executed.Contains(final) || !input.Rules.ApplyFinalSetFirst)
+        {
+            return null;
+        }
+
+        var why = new Reason("applying", "the old leader's last transactions are still being applied");
+        return ApplierPolicy.Restart(input) ?? (MysqldAction)new MysqldAction.AwaitApplied(final, why);
     }
 
     private static MysqldAction? ApplyFirst(MysqldInput input)

@@ -80,11 +80,14 @@ public abstract record MysqldAction(Reason Why)
     /// <summary>Record that this node holds everything that it ever acknowledged.</summary>
     public sealed record ConfirmAckHistory(Attachment Attachment, Reason Why) : MysqldAction(Why);
 
+    /// <summary>Wait for the applier, which tells sooner than the next status query.</summary>
+    public sealed record AwaitApplied(GtidSet Set, Reason Why) : MysqldAction(Why);
+
     /// <summary>Become writable, after locking out the members that <paramref name="Access"/> excludes.</summary>
     public sealed record Promote(
         long Epoch, int AcksNeeded, ReplicationAccess Access, Reason Why) : MysqldAction(Why)
     {
-        /// <summary>In a hand-over: the old leader's final GTID set, which is applied first. Null: everything is applied.</summary>
+        /// <summary>In a hand-over: the old leader's final GTID set, which is applied. Null: there was no hand-over.</summary>
         public GtidSet? After { get; init; }
 
         /// <summary>R21: only the agent and the link can write.</summary>

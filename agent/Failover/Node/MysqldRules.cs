@@ -50,6 +50,9 @@ public sealed record MysqldRules
     /// <summary>R8: after a hand-over the next leader waits for the old leader's final GTID set.</summary>
     public bool WaitForFinalSet { get; init; } = true;
 
+    /// <summary>R27: a promotion begins only when that set is applied.</summary>
+    public bool ApplyFinalSetFirst { get; init; } = true;
+
     /// <summary>R8: a server that led counts as read-only only if this agent saw the statement return.</summary>
     public bool ProveDemotion { get; init; } = true;
 

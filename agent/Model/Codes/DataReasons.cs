@@ -24,6 +24,10 @@ internal static class DataReasons
             "A change of leader waited for an applier that is blocked by a lock without a "
             + "session, and the agent could not end its holder. `mysqld` is restarted",
             "Wait"),
+        new(["rolling-back"],
+            "The former leader was lost while it sent a large transaction, and this node undoes the part "
+            + "that it had applied. Only writes to the rows of that transaction wait",
+            "Wait. The message has the number of rows that are left"),
         new(["relay-log-unreadable"],
             "A power failure or the disk damaged the relay log. It is deleted, "
             + "and its content is fetched again from the leader",

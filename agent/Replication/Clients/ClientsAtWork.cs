@@ -8,4 +8,8 @@ namespace MySqlHa.Replication;
 public sealed record ClientsAtWork(
     ImmutableArray<ServerSession> Sessions,
     (ServerSession Session, long Rows)? Commit,
-    ImmutableArray<(string Xid, long Milliseconds)> Prepared);
+    ImmutableArray<(string Xid, long Milliseconds)> Prepared)
+{
+    /// <summary>Threads that apply or roll back a long transaction of a link, a primary or the former leader.</summary>
+    public ImmutableArray<ServerSession> Appliers { get; init; } = [];
+}

@@ -46,6 +46,10 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
                 UNION SELECT REQUESTING_THREAD_ID FROM performance_schema.data_lock_waits WHERE BLOCKING_THREAD_ID IN ({Appliers})))
         """;
 
+    /// <summary>After a crash, InnoDB rolls unfinished transactions back without a session. A restart would not make that faster.</summary>
+    private const string Recovers =
+        "SELECT COUNT(*) AS n FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id = 0 AND trx_state = 'ROLLING BACK'";
+
     /// <summary>Whether MySQL would name a session that holds a lock.</summary>
     private const string Names =
         """
@@ -56,9 +60,13 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
     internal static async Task<LockHolders> OfApplierAsync(DbConnection connection)
     {
         var sessions = await connection.QueryAsync(Blockers);
-        return sessions.Length > 0
-            ? new LockHolders([.. sessions.Select(ServerSession.Of)], Unknown: false)
-            : new LockHolders([], (await connection.RowAsync(Waits)).Number("n") > 0);
+        if (sessions.Length > 0)
+        {
+            return new LockHolders([.. sessions.Select(ServerSession.Of)], Unknown: false);
+        }
+
+        var waits = (await connection.RowAsync(Waits)).Number("n") > 0;
+        return new LockHolders([], Unknown: waits && (await connection.RowAsync(Recovers)).Number("n") == 0);
     }
 
     /// <summary>

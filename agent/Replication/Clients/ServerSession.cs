@@ -36,6 +36,13 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
           WHERE locks OR open_for >= 1000 OR (command <> 'Sleep' AND age >= 1000)
         """;
 
+    private const string Appliers =
+        """
+        SELECT t.PROCESSLIST_ID AS id, TIMESTAMPDIFF(MICROSECOND, w.APPLYING_TRANSACTION_START_APPLY_TIMESTAMP, NOW(6)) DIV 1000 AS age
+          FROM performance_schema.replication_applier_status_by_worker w JOIN performance_schema.threads t USING (THREAD_ID)
+          WHERE w.APPLYING_TRANSACTION <> ''
+        """;
+
     internal static ServerSession Of(Row row) => new(
         row.Number("id"),
         $"{row.Text("user")}@{row.Text("host")}",
@@ -53,6 +60,14 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
         return [.. rows.Select(Of).Where(s => s.Milliseconds >= atLeast.TotalMilliseconds)
             .OrderByDescending(s => s.Milliseconds).Take(Limit)];
     }
+
+    /// <summary>On a leader: applier threads that have been in one transaction for at least this time. A demotion would wait.</summary>
+    internal static async Task<ImmutableArray<ServerSession>> AppliersAsync(DbConnection connection, TimeSpan atLeast) =>
+    [
+        .. from row in await connection.QueryAsync(Appliers)
+           where row.Number("age") >= atLeast.TotalMilliseconds
+           select new ServerSession(row.Number("id"), "the applier", "a long transaction", row.Number("age"), KeepsWritable: true),
+    ];
 
     /// <summary>Sessions that lock tables or the server, or whose statement or transaction is a second old, longest first.</summary>
     internal static async Task<ImmutableArray<ServerSession>> BusyAsync(DbConnection connection) =>

@@ -34,6 +34,9 @@ public enum RefusalReason
 
     /// <summary>The maximum number is under way already.</summary>
     Busy,
+
+    /// <summary>The applier has to finish a rollback first.</summary>
+    RollsBack,
 }
 
 /// <summary>A refusal: nothing important was changed. The sentence is the same in the log, the API and on the command line.</summary>

@@ -17,7 +17,7 @@ public static class Leading
     /// </summary>
     public static async Task<Promoted> PromoteAsync(DbConnection connection, PromoteOrder order)
     {
-        var executed = order.After is { } last ? await WaitForAsync(connection, last) : await EndReceivingAsync(connection);
+        var executed = order.After is { } last ? await RequireAppliedAsync(connection, last) : await EndReceivingAsync(connection);
         await order.Recorded;
         if (order.LockedOut.Count > 0 && await HaveAccessAsync(connection, order.LockedOut))
         {
@@ -84,17 +84,18 @@ public static class Leading
     public static async Task<Nothing> ForgetSourceAsync(DbConnection connection)
     {
         _ = await EndReceivingAsync(connection);
-        await connection.ExecuteAsync($"{Statements.StopApplier}; {Statements.ForgetSource}; {Statements.AcknowledgeAsReplica(on: false)}");
+        await Receiving.StopIdleApplierAsync(connection);
+        await connection.ExecuteAsync($"{Statements.ForgetSource}; {Statements.AcknowledgeAsReplica(on: false)}");
         return default;
     }
 
-    private static async Task<GtidSet> WaitForAsync(DbConnection connection, GtidSet last)
-    {
-        var answers = await connection.QueryAllAsync($"{Statements.WaitFor(last)}; {Statements.Sets}");
-        return await RequireAppliedAsync(connection, answers, last);
-    }
+    private static async Task<GtidSet> RequireAppliedAsync(DbConnection connection, GtidSet last) =>
+        await RequireAppliedAsync(connection, await connection.QueryAllAsync(Statements.Sets), last);
 
-    /// <summary>Ends receiving, undoes a transaction that was received only in part, and returns what the server holds.</summary>
+    /// <summary>
+    /// Ends receiving, and returns what the server holds. A transaction that was received only in part can never commit, so nothing waits
+    /// for its rollback, except clients that need its rows.
+    /// </summary>
     private static async Task<GtidSet> EndReceivingAsync(DbConnection connection)
     {
         var answers = await connection.QueryAllAsync(Statements.EndReceiving);
@@ -106,7 +107,7 @@ public static class Leading
         var executed = await RequireAppliedAsync(connection, answers, GtidSet.Empty);
         if (answers[^3] is [var half])
         {
-            await Receiving.EndApplierAsync(connection, half.Number("id"));
+            await KillAsync(connection, half.Number("id"));
         }
 
         return executed;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using System.Globalization;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
@@ -7,6 +8,14 @@ namespace MySqlHa.Replication;
 /// <summary>Operations on a follower: promise and follow.</summary>
 internal static class Receiving
 {
+    private const string RowsOfApplier =
+        """
+        SELECT COALESCE(SUM(trx_rows_modified), 0) AS changed FROM information_schema.INNODB_TRX
+          WHERE trx_mysql_thread_id IN (SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user')
+        """;
+
+    private static readonly TimeSpan ShortRollback = TimeSpan.FromMilliseconds(100);
+
     /// <summary>
     /// The order matters (R1): stop the receiver and check that it has stopped, switch acknowledgements off, and only then read the sets.
     /// </summary>
@@ -109,12 +118,24 @@ internal static class Receiving
         await connection.ExecuteAsync(Statements.StopApplier);
     }
 
-    /// <summary>Ends an applier in the middle of a transaction whose rest will never arrive: it undoes that transaction.</summary>
-    public static async Task EndApplierAsync(DbConnection connection, long id)
+    /// <summary>
+    /// Ends an applier in the middle of a transaction whose rest will never arrive: it undoes that transaction. That takes as long as the
+    /// transaction is large, so a long rollback is reported and not awaited.
+    /// </summary>
+    private static async Task EndApplierAsync(DbConnection connection, long id)
     {
         await Leading.KillAsync(connection, id);
+        var patience = Task.Delay(ShortRollback);
         while (await ChannelAsync(connection) is { } channel && channel.Text("applier") != "OFF")
         {
+            var rows = patience.IsCompleted ? (await connection.RowAsync(RowsOfApplier)).Number("changed") : 0;
+            if (rows > 0)
+            {
+                throw new RefusedException(RefusalReason.RollsBack, string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"mysqld rolls back a transaction that it received only in part, with {rows:N0} rows left; writes to these rows wait"));
+            }
+
             await Task.Delay(1);
         }
     }

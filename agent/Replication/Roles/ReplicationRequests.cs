@@ -72,7 +72,7 @@ public sealed record PromoteOrder(int AcknowledgementsPerCommit, Func<Task<bool>
     /// <summary>R21: read_only stays on.</summary>
     public bool ReadOnly { get; init; }
 
-    /// <summary>Transactions that have to be applied before it becomes writable; null: everything received is applied.</summary>
+    /// <summary>In a hand-over: the old leader's final set. Without it the promotion is refused. Null: the receiver is stopped.</summary>
     public GtidSet? After { get; init; }
 
     /// <summary>Whether to lock ordinary clients out (offline_mode) before it becomes writable, given what it holds then.</summary>

@@ -11,6 +11,7 @@ internal static class EffectResults
 
     public static EffectResult Of<T>(Outcome<T> outcome) => outcome is Outcome<T>.Done ? new EffectResult() : Failed(outcome switch
     {
+        Outcome<T>.Refused { Refusal.Reason: RefusalReason.RollsBack } => EffectResult.RollingBack,
         Outcome<T>.Refused => "refused",
         Outcome<T>.Failed => "mysql-error",
         _ => "unknown",

@@ -36,6 +36,7 @@ internal sealed class ServerEffects(
         ProbeMysqld probe => await ProbeAsync(server, probe, life),
         StopReceiving => await PromiseAsync(server, life),
         FollowSource follow => await FollowAsync(server, follow, life),
+        AwaitApplied wait => await AwaitAppliedAsync(server, wait.Set, life),
         PromoteServer promote => await PromoteAsync(server, promote, kept, life),
         DemoteServer demote => await DemoteAsync(server, demote, life),
         DropRelayLog => await WithStatusAsync(server, await PatientlyAsync(server, Lease * 5, server.DropRelayLogAsync, life), life),
@@ -143,6 +144,12 @@ internal sealed class ServerEffects(
         var outcome = await PatientlyAsync(server, Lease * 5, limit => server.FollowAsync(order, limit), life);
         var result = await WithStatusAsync(server, outcome, life);
         return outcome is Outcome<Following>.Done { Value.Lost: { IsEmpty: false } lost } ? result with { Set = lost } : result;
+    }
+
+    private async Task<EffectResult> AwaitAppliedAsync(LocalServer server, GtidSet set, CancellationToken life)
+    {
+        var outcome = await server.AwaitAppliedAsync(set, options.Timing.Heartbeat, Within(Lease * 2, life));
+        return outcome is Outcome<bool>.Done { Value: true } ? new EffectResult { Set = set } : Of(outcome);
     }
 
     private async Task<EffectResult> PromoteAsync(LocalServer server, PromoteServer promote, Task kept, CancellationToken life)
@@ -258,10 +265,11 @@ internal sealed class ServerEffects(
         return outcome is Outcome<ClientsAtWork>.Done { Value: var found }
             ? new EffectResult
             {
-                // Only its transaction manager may end a prepared transaction, so a forced switchover goes on in spite of it.
+                // Appliers and prepared transactions are never ended, so a forced switchover goes on in spite of them.
                 Sessions =
                 [
                     .. found.Sessions.Select(SessionOf),
+                    .. found.Appliers.Where(_ => !clients.Ends).Select(SessionOf),
                     .. found.Prepared.Where(_ => !clients.Ends).Select(b => ClientSession.OfPrepared(b.Xid, b.Milliseconds)),
                 ],
                 Commit = found.Commit is { } commit ? new LargeCommit(SessionOf(commit.Session), commit.Rows) : null,

@@ -20,7 +20,7 @@ internal static class ServerSteps
 
     /// <summary>Returns when all transactions of the set are applied.</summary>
     public static Task<Outcome<Nothing>> WaitForAsync(this LocalServer server, GtidSet set, CancellationToken cancellation) =>
-        server.ExecuteAsync(Statements.WaitFor(set), cancellation);
+        server.ExecuteAsync(Statements.WaitFor(set, TimeSpan.FromDays(1)), cancellation);
 
     /// <summary>Demotes the server, and waits for clients' statements until the deadline.</summary>
     public static Task<Outcome<Demoted>> DemoteAsync(this LocalServer server, TimeSpan deadline, CancellationToken cancellation) =>

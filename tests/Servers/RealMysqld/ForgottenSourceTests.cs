@@ -23,6 +23,7 @@ public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHel
         await before.LeadAsync(acknowledgements: 0);
         _ = await now.FollowAsync(before);
         var last = (await before.Server.DemoteAsync(TimeSpan.FromSeconds(5), CancellationToken.None)).OrThrow().Final;
+        _ = (await now.Server.WaitForAsync(last, TestNode.Within(40))).OrThrow();
         var frozen = LiveProcess.Read(before.Mysqld.Pid)!;
         _ = Signal.Send(frozen, Signal.Stop);
         try

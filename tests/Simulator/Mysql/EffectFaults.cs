@@ -32,6 +32,9 @@ internal sealed record EffectFaults
     /// <summary>R8: the new leader does not wait until the old leader's last transactions are applied.</summary>
     public bool TakesOverUnapplied { get; init; }
 
+    /// <summary>R27: a promotion waits until half a transaction is rolled back, and fails after three leases.</summary>
+    public bool WaitsForRollback { get; init; }
+
     /// <summary>Fence: mysqld is asked to shut down, which confirms waiting commits.</summary>
     public bool FencesByShutdown { get; init; }
 

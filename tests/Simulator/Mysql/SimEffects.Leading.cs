@@ -1,4 +1,5 @@
 using MySqlHa.Core;
+using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulator;
 
@@ -9,7 +10,7 @@ internal static partial class SimEffects
     {
         if (promote.After is { } last && !node.Mysqld.Executed.Contains(last) && !world.Mutation.Effects.TakesOverUnapplied)
         {
-            PromoteWhen(() => node.Mysqld.Executed.Contains(last), world, node, promote, agent, tell);
+            tell(Failed("the old leader's last transactions are not applied"));
             return;
         }
 
@@ -28,9 +29,21 @@ internal static partial class SimEffects
             node.Mysqld.Large.RollBackHalf();
         }
 
-        if (node.Mysqld.Large.RollsBack)
+        if (node.Mysqld.Large.RollsBack && world.Mutation.Effects.WaitsForRollback)
         {
-            PromoteWhen(() => !node.Mysqld.Large.RollsBack, world, node, promote, agent, tell);
+            void GoOn(bool isOver)
+            {
+                if (isOver)
+                {
+                    Promote(world, node, promote, agent, tell);
+                }
+                else
+                {
+                    tell(Failed("the server did not answer in time"));
+                }
+            }
+
+            WaitFor(() => !node.Mysqld.Large.RollsBack, node.Timing.Lease * 3, world, node, GoOn);
             return;
         }
 
@@ -69,15 +82,26 @@ internal static partial class SimEffects
         }));
     }
 
-    /// <summary>A promotion that waits fails after three leases.</summary>
-    private static void PromoteWhen(
-        Func<bool> isReady, World world, SimNode node, PromoteServer promote, long agent, Action<EffectResult> tell)
+    private static void WaitUntilApplied(World world, SimNode node, GtidSet set, Action<EffectResult> tell) => WaitFor(
+        () => node.Mysqld.Executed.Contains(set), node.Timing.Heartbeat, world, node,
+        isApplied => tell(new EffectResult { Set = isApplied ? set : GtidSet.Empty }));
+
+    private static EffectResult RemoveSource(SimNode node)
+    {
+        if (node.Mysqld.Large.RollsBack)
+        {
+            return new EffectResult { Failure = new Reason(EffectResult.RollingBack, "mysqld rolls back half a transaction") };
+        }
+
+        return node.Mysqld.ForgetSource() ? Good(node) : Failed("received is not applied");
+    }
+
+    /// <param name="then">Learns whether the condition came true in time. It is not called if mysqld ends.</param>
+    private static void WaitFor(Func<bool> condition, TimeSpan most, World world, SimNode node, Action<bool> then)
     {
         var life = node.Mysqld.Life;
-        var deadline = world.Now + (node.Timing.Lease * 3);
-        Wait();
-
-        void Wait() => world.After(world.Random.Next(200, 2_000), () => node.WhenAwake(SimProcess.Mysqld, Check));
+        var deadline = world.Now + most;
+        Check();
 
         void Check()
         {
@@ -86,18 +110,13 @@ internal static partial class SimEffects
                 return;
             }
 
-            if (world.Now >= deadline)
+            if (condition() || world.Now >= deadline)
             {
-                tell(Failed("the server did not answer in time"));
+                then(condition());
+                return;
             }
-            else if (isReady())
-            {
-                Promote(world, node, promote, agent, tell);
-            }
-            else
-            {
-                Wait();
-            }
+
+            world.After(world.Random.Next(200, 2_000), () => node.WhenAwake(SimProcess.Mysqld, Check));
         }
     }
 }

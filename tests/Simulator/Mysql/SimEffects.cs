@@ -25,6 +25,7 @@ internal static partial class SimEffects
             RewindBinlog or ReadOwnLog => (2_000, 50_000),
             KillMysqld => (300, 2_000),
             ProbeMysqld => (300, 4_000),
+            AwaitApplied => (200, 1_000),
             StopReceiving or DropRelayLog => (2_000, 10_000),
             FollowSource => (4_000, 20_000),
             PromoteServer => (3_000, 20_000),
@@ -211,11 +212,14 @@ internal static partial class SimEffects
             case DropRelayLog or DiscardData or RepairTables:
                 Repair(world, node, effect, tell);
                 break;
+            case AwaitApplied wait:
+                WaitUntilApplied(world, node, wait.Set, tell);
+                break;
             case PromoteServer promote:
                 Promote(world, node, promote, life, tell);
                 break;
             case ForgetSource:
-                tell(mysqld.ForgetSource() ? Good(node) : Failed("received is not applied"));
+                tell(RemoveSource(node));
                 break;
             case SetAccess set:
                 mysqld.AccountGate.Interrupt();
