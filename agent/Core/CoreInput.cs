@@ -37,6 +37,12 @@ public sealed record SignOfLifeNoted : CoreInput
 /// <param name="RanOut">The disk was completely full, so mysqld waits for room.</param>
 public sealed record DiskNoted(string Problem, bool RanOut = false) : CoreInput;
 
+/// <summary>The free space has fallen, and the disk is full or about to be.</summary>
+public sealed record DiskFills : CoreInput
+{
+    public static readonly DiskFills Instance = new();
+}
+
 /// <summary>How much room the disk has, also as a sentence. Sent at each change.</summary>
 public sealed record RoomNoted(DiskRoom Room, string Sentence, DiskSpace? Disk = null) : CoreInput;
 

@@ -9,7 +9,8 @@ namespace MySqlHa.Core;
 /// id. At most one is under way at a time. Exceptions, which never wait: <see cref="KillMysqld"/>, <see cref="ProbeMysqld"/>,
 /// <see cref="MeasureReach"/>, <see cref="WriteMarker"/>, <see cref="EnableEvents"/>, <see cref="ApplySettings"/>,
 /// <see cref="CheckSettings"/>, <see cref="PurgeLogs"/>, <see cref="DelayCommits"/>, <see cref="RunRequest"/>, <see cref="RunLinkStep"/>,
-/// <see cref="ProbeClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, and those about errant transactions.
+/// <see cref="ProbeClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, <see cref="FindRoomUsers"/>,
+/// <see cref="EndClients"/>, and those about errant transactions.
 /// </summary>
 public abstract record Effect(long Id);
 
@@ -143,8 +144,8 @@ public sealed record HoldAccountStatements(long Id, AccountStatementMode Mode) :
 public sealed record PurgeLogs(long Id, GtidSet Had, bool Rotate) : Effect(Id)
 {
     /// <summary>
-    /// mysqld is down, so the agent deletes the files, except those that are not archived for the backups yet. The result's set has the
-    /// transactions before the last log.
+    /// mysqld is down, so the agent deletes the files, except those that are not archived for the backups yet. If the disk stays full,
+    /// it deletes its reserve. The result's set has the transactions before the last log.
     /// </summary>
     public bool Stopped { get; init; }
 }
@@ -164,6 +165,12 @@ public sealed record FreeApplier(long Id, bool Ends) : Effect(Id);
 /// <summary>Find out which clients of this leader delay a switchover.</summary>
 /// <param name="Ends">Also end the sessions that <paramref name="Grace"/> waits for.</param>
 public sealed record ProbeClients(long Id, ClientGrace Grace, bool Ends) : Effect(Id);
+
+/// <summary>Find out which clients may be filling the disk.</summary>
+public sealed record FindRoomUsers(long Id) : Effect(Id);
+
+/// <summary>End statements and sessions of clients. The effect does not wait for their rollbacks.</summary>
+public sealed record EndClients(long Id, RoomRemedy Remedy) : Effect(Id);
 
 /// <summary>Commit a marker. The effect ends when W followers have acknowledged it.</summary>
 public sealed record WriteMarker(long Id, long Epoch) : Effect(Id);
@@ -283,6 +290,9 @@ public sealed record EffectResult
 
     /// <summary><see cref="RunRequest"/>.</summary>
     public OperatorAnswer? Answer { get; init; }
+
+    /// <summary><see cref="FindRoomUsers"/>.</summary>
+    public RoomUse? Room { get; init; }
 
     /// <summary><see cref="PurgeLogs"/>: how many bytes were freed.</summary>
     public long Freed { get; init; }

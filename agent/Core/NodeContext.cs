@@ -61,6 +61,7 @@ internal sealed class NodeContext
         Busy = new BusyClients(this);
         Settings = new SettingsReconciler(this);
         Binlogs = new BinlogPurger(this);
+        Room = new RoomKeeper(this);
         Throttle = new CommitThrottle(this);
         AccountHold = new AccountStatementHold(this);
         Errants = new ErrantReconciler(this);
@@ -145,6 +146,7 @@ internal sealed class NodeContext
     public BusyClients Busy { get; }
     public SettingsReconciler Settings { get; }
     public BinlogPurger Binlogs { get; }
+    public RoomKeeper Room { get; }
     public CommitThrottle Throttle { get; }
     public AccountStatementHold AccountHold { get; }
     public ErrantReconciler Errants { get; }

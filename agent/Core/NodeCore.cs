@@ -153,6 +153,9 @@ public sealed class NodeCore
             case DiskNoted noted:
                 _node.Host.Noted(noted);
                 break;
+            case DiskFills:
+                _node.Room.DiskFills();
+                break;
             case RoomNoted noted:
                 _node.Binlogs.Measured(noted);
                 break;
@@ -236,6 +239,7 @@ public sealed class NodeCore
         _node.Applier.MysqldExited();
         _node.Host.MysqldExited();
         _node.Binlogs.MysqldExited();
+        _node.Room.MysqldExited();
         _node.Busy.MysqldExited();
         _node.Reporter.ReportSoon();
     }
@@ -374,6 +378,7 @@ public sealed class NodeCore
         _node.Drain.Advance();
         _node.Settings.Advance();
         _node.Binlogs.Advance();
+        _node.Room.Advance();
         _node.Throttle.Advance();
         _node.Errants.Advance();
         _node.Switchover.WatchHandOver();

@@ -175,4 +175,7 @@ public sealed record NodeRules
 
     /// <summary>Every node applies every command.</summary>
     public bool ApplyEveryCommand { get; init; } = true;
+
+    /// <summary>R27: the work of a client that fills the disk is ended before the server is.</summary>
+    public bool EndFillingClients { get; init; } = true;
 }

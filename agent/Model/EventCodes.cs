@@ -120,7 +120,7 @@ public static class EventCodes
             "A repair replaced rows. The message names the file with the old ones"),
         new("session-ended", Node,
             "A client's session was ended because it blocked replication, a change "
-            + "of leader or, with a global read lock, all writes; or it was busy "
+            + "of leader or, with a global read lock, all writes; or it filled the disk; or it was busy "
             + "when its server was restarted or cloned"),
         new("session-proxy", Node, "The node's session proxy has failed, or runs again"),
         new("standby", Cluster,
@@ -128,8 +128,8 @@ public static class EventCodes
             + "leader also reports with this code that it has ended sessions",
             "operation/standby.md"),
         new("statement-ended", Node,
-            "An account statement waited for followers and was ended before it "
-            + "changed anything, because it kept them from connecting"),
+            "A client's statement was ended because it filled the disk. Or an account statement waited for followers "
+            + "and was ended before it changed anything, because it kept them from connecting"),
         new("suitability", Node, "The answer of the hook `suitability` changed"),
         new("switchover-dropped", Cluster, "A switchover was dropped"),
         new("switchover-planned", Cluster, "A switchover was planned"),

@@ -169,6 +169,26 @@ public sealed class LocalServer : IAsyncDisposable
     public Task<Outcome<ImmutableArray<ServerSession>>> BusyClientsAsync(CancellationToken cancellation) =>
         RunAsync(_busy, ServerSession.BusyAsync, cancellation);
 
+    public Task<Outcome<ImmutableArray<DiskUser>>> DiskUsersAsync(CancellationToken cancellation) =>
+        RunAsync(_busy, DiskUser.AllAsync, cancellation);
+
+    /// <summary>Ends the statements of some sessions, and other sessions altogether. It does not wait for their rollbacks.</summary>
+    public Task<Outcome<Nothing>> EndClientsAsync(IEnumerable<long> statements, IEnumerable<long> sessions, CancellationToken cancellation) =>
+        RunAsync(_busy, async connection =>
+        {
+            foreach (var id in statements)
+            {
+                await Leading.InterruptAsync(connection, id);
+            }
+
+            foreach (var id in sessions)
+            {
+                await Leading.KillAsync(connection, id);
+            }
+
+            return default(Nothing);
+        }, cancellation);
+
     /// <summary>Deletes the binary logs before this one.</summary>
     public Task<Outcome<Nothing>> PurgeLogsAsync(string firstToKeep, CancellationToken cancellation) =>
         OnOwnConnectionAsync(Statements.PurgeLogs(firstToKeep), cancellation);

@@ -1,3 +1,4 @@
+using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Tests.Simulator;
 using MySqlHa.Tests.Support;
@@ -14,6 +15,28 @@ public sealed class HarmfulStatementTests(ITestOutputHelper output)
     private const long MiB = DiskSpace.MiB;
 
     private static readonly Action<Script>[] Stories = [LeaderIsLostInLargeCommit, SwitchoverMeetsSlowCommit, FillDisk, CrashOnFullDisk];
+
+    private static readonly Dictionary<string, Mutation> Mutants = new()
+    {
+        ["a promotion waits for a rollback"] = new() { Effects = new EffectFaults { WaitsForRollback = true } },
+        ["a promotion begins before the final set is applied"] = new() { Mysqld = new MysqldRules { ApplyFinalSetFirst = false } },
+        ["a full disk costs the server first"] = new() { Core = new NodeRules { EndFillingClients = false } },
+        ["a full node has no reserve"] = new() { Effects = new EffectFaults { HasNoReserve = true } },
+    };
+
+    public static TheoryData<string, string> Cases => new()
+    {
+        { "a promotion waits for a rollback", "TheHealthyLive" },
+        { "a promotion waits for a rollback", "WritesReturn" },
+        { "a promotion begins before the final set is applied", "TheHealthyLive" },
+        { "a full disk costs the server first", "TheHealthyLive" },
+        { "a full node has no reserve", "RoomReturns" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public void A_mutant_is_caught_by_its_checker(string mutant, string checker) =>
+        MutantHunt.Catch($"{mutant} ({checker})", checker, seed => Run(seed, Mutants[mutant]), output);
 
     [Fact]
     public void Sound_servers_live_and_writes_return() => Play(1, 40);
@@ -99,6 +122,7 @@ public sealed class HarmfulStatementTests(ITestOutputHelper output)
         s.Demand("RoomReturns", s.Within("the room returns", () => space.HasRoomBack, 60), "the disk stays full");
         s.For(2);
         s.Demand("Undisturbed", s.Leads(s[0], 1), "the leader has changed");
+        s.Demand("Undisturbed", !space.SessionEnded || filler is not (Filler.Alter or Filler.Sort), "ending the statement was enough");
         DemandWrites(s, 1);
     }
 

@@ -99,6 +99,8 @@ internal sealed class Course
             RunStandbyStep e => (39, $"{e.Epoch} {(int)e.Step}"),
             InstallCopy e => (40, $"{e.Mark} {e.Lost}"),
             AwaitApplied e => (41, $"{e.Set}"),
+            FindRoomUsers => (42, ""),
+            EndClients e => (43, $"{e.Remedy.Statements.Length} {e.Remedy.Sessions.Length}"),
             _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);

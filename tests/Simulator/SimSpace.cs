@@ -1,5 +1,6 @@
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 using static MySqlHa.Failover.DiskSpace;
 
 namespace MySqlHa.Tests.Simulator;
@@ -24,6 +25,8 @@ internal enum Filler
 internal sealed class SimSpace
 {
     private const int StepMicros = 10_000;
+    private const long Client = 19;
+    private const long ReserveSize = Enough + MinFree;
     private readonly World _world;
     private readonly SimNode _node;
     private readonly long _size;
@@ -31,14 +34,18 @@ internal sealed class SimSpace
     private Filler _filler;
     private long _ofClient;
     private long _leftOver;
+    private long _reserve;
     private bool _grows;
+    private bool _rollsBack;
+    private Instant _since;
 
     public SimSpace(World world, SimNode node, long free)
     {
         _world = world;
         _node = node;
         _size = free * 4;
-        Others = _size - free;
+        _reserve = world.Mutation.Effects.HasNoReserve ? 0 : ReserveSize;
+        Others = _size - free - _reserve;
         node.Space = this;
         Read();
     }
@@ -46,7 +53,7 @@ internal sealed class SimSpace
     /// <summary>The bytes that no remedy frees.</summary>
     public long Others { get; set; }
 
-    public long Free => Math.Max(0, _size - Others - _ofClient - _leftOver);
+    public long Free => Math.Max(0, _size - Others - _reserve - _ofClient - _leftOver);
 
     /// <summary>The disk would not be full without the client's work.</summary>
     public bool IsFilledByClient => _ofClient > 0 && Free + _ofClient >= Enough;
@@ -58,8 +65,39 @@ internal sealed class SimSpace
     {
         _filler = filler;
         _grows = true;
+        _since = _world.Now;
         Grow(bytesPerSecond * StepMicros / 1_000_000);
     }
+
+    /// <summary>The client's session was ended, and not only its statement.</summary>
+    public bool SessionEnded { get; private set; }
+
+    public RoomUse Use()
+    {
+        var session = new ClientSession(Client, "app@10.9.9.9", $"{_filler}", (long)(_world.Now - _since).TotalMilliseconds);
+        var user = new RoomUser(session, _filler == Filler.Sort ? RoomEvidence.Possible : RoomEvidence.Certain)
+        {
+            HasStatement = _grows && _filler != Filler.Transaction,
+            KeepsRoom = _filler is Filler.TemporaryTable or Filler.Transaction,
+            RollsBack = _rollsBack,
+        };
+        return new RoomUse(Free, _ofClient > 0 ? [user] : []);
+    }
+
+    public void End(RoomRemedy remedy)
+    {
+        if (!remedy.Statements.IsEmpty)
+        {
+            EndStatement();
+        }
+
+        if (!remedy.Sessions.IsEmpty)
+        {
+            EndSession();
+        }
+    }
+
+    public void UseReserve() => _reserve = Free < Enough ? 0 : _reserve;
 
     public void MysqldDied()
     {
@@ -76,6 +114,14 @@ internal sealed class SimSpace
         _ofClient = _filler is Filler.Alter or Filler.Sort ? 0 : _ofClient;
     }
 
+    private void EndSession()
+    {
+        _grows = false;
+        SessionEnded = true;
+        _rollsBack = _filler == Filler.Transaction;
+        _world.At(_rollsBack ? _world.Now + (_world.Now - _since) : _world.Now, () => _ofClient = 0);
+    }
+
     private void Grow(long bytes) => _world.After(StepMicros, () =>
     {
         if (!_grows)
@@ -86,7 +132,9 @@ internal sealed class SimSpace
         _ofClient += Math.Min(bytes, Free);
         if (Free == 0)
         {
-            EndStatement(); // with MySQL's own error
+            // MySQL's own error. A transaction is rolled back with it.
+            Action fails = _filler == Filler.Transaction ? EndSession : EndStatement;
+            fails();
         }
 
         Grow(bytes);

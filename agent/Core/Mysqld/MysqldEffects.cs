@@ -71,7 +71,8 @@ internal sealed class MysqldEffects(NodeContext node)
 
         if (node.Reach.Ended(done) || node.Settings.Ended(done) || node.Binlogs.Ended(done) || node.Throttle.Ended(done)
             || node.Errants.Ended(done) || node.Server.Ended(done) || node.Applier.Ended(done) || node.Clients.Ended(done)
-            || node.AccountHold.Ended(done) || node.Link.Ended(done) || node.Turns.Ended(done) || node.Standby.Ended(done))
+            || node.AccountHold.Ended(done) || node.Link.Ended(done) || node.Turns.Ended(done) || node.Standby.Ended(done)
+            || node.Room.Ended(done))
         {
             return;
         }

@@ -65,6 +65,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         Reports = node.Reports.Fresh,
         Reaches = node.Reach.Reached,
         DiskFull = node.Host.IsDiskFull || node.Binlogs.DeletesFiles,
+        RoomMayReturn = node.Room.MayReturn,
         WaitsForRoom = node.Host.WaitsForRoom,
         Unguarded = node.Host.IsUnguarded,
         AtRest = node.Effects.ReadAtRestFor,

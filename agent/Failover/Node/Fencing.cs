@@ -78,7 +78,8 @@ public static class Fencing
     private static MysqldAction.Kill? UnfitToLead(MysqldInput input)
     {
         var mysqld = input.Mysqld;
-        var isUnfit = input.DiskFull || input.Unguarded;
+        var staysFull = input.DiskFull && !input.RoomMayReturn;
+        var isUnfit = staysFull || input.Unguarded;
         var leads = mysqld.Role == MysqldRole.Leading
             && mysqld.State is MysqldState.Running or MysqldState.Hung;
         if (!isUnfit || !leads || input.State.Paused || !AnotherCanLead(input, mysqld.RoleEpoch))
@@ -86,7 +87,7 @@ public static class Fencing
             return null;
         }
 
-        return input.DiskFull
+        return staysFull
             ? Kill("disk-full", "the disk is full, and a follower with free space can lead")
             : Kill(
                 "unguarded", "this node's guard is missing, and a follower that has one can lead");

@@ -50,6 +50,9 @@ public sealed record MysqldInput
     /// <summary>The node's disk is full: its mysqld can write nothing more.</summary>
     public bool DiskFull { get; init; }
 
+    /// <summary>R27: the agent looks for clients that fill the disk, or has ended their work and waits for the room.</summary>
+    public bool RoomMayReturn { get; init; }
+
     /// <summary>The disk was full while this mysqld ran, and has room again. mysqld itself checks that only once a minute.</summary>
     public bool WaitsForRoom { get; init; }
 

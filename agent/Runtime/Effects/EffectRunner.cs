@@ -162,19 +162,14 @@ internal sealed class EffectRunner : IAsyncDisposable
         });
     }
 
-    /// <summary>Called after a full disk has ended the loop. Deletes binary logs based on the node's last known state.</summary>
+    /// <summary>Called after a full disk has ended the loop. Deletes binary logs by the node's last known state, or the reserve.</summary>
     public async Task MakeRoomAsync(GtidSet had, CancellationToken stopping)
     {
-        if (had.IsEmpty)
-        {
-            return;
-        }
-
         try
         {
             // A leader's mysqld is just being killed. A follower's runs on, and its files are left alone.
             _ = await Task.WhenAny(Running?.Exited ?? _host.Gone, Task.Delay(PurgeTimeout, stopping));
-            _ = await DeleteLogsAsync(had);
+            _ = await FreeDiskAsync(had);
         }
         catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException)
         {
@@ -220,7 +215,7 @@ internal sealed class EffectRunner : IAsyncDisposable
             case RewindBinlog rewind:
                 return await _data.RewindAsync(rewind);
             case PurgeLogs { Stopped: true } purge:
-                return new EffectResult { Freed = await DeleteLogsAsync(purge.Had), Set = BinlogPurge.Committed(_options.MysqldDirectory) };
+                return new EffectResult { Freed = await FreeDiskAsync(purge.Had), Set = BinlogPurge.Committed(_options.MysqldDirectory) };
             case StartMysqld:
                 DiskWatch.RequireRoom(_options.Data); // an agent that has just started may not have detected a full disk yet
                 var started = await _host.StartAsync();
@@ -293,6 +288,22 @@ internal sealed class EffectRunner : IAsyncDisposable
         }
 
         return result;
+    }
+
+    /// <summary>The reserve comes last, because it helps only once. Returns the bytes of the deleted logs.</summary>
+    private async Task<long> FreeDiskAsync(GtidSet had)
+    {
+        try
+        {
+            return await DeleteLogsAsync(had);
+        }
+        finally
+        {
+            if (new DiskReserve(_options.Data).UseIfFull())
+            {
+                NodeLog.ReserveUsed(_logger, _options.Data);
+            }
+        }
     }
 
     private async Task<long> DeleteLogsAsync(GtidSet had)

@@ -22,11 +22,11 @@ internal sealed class ServerEffects(
     /// </summary>
     private const int ErrantBatchSize = 200;
 
-    private const long WorthRotating = 16 << 20;
     private const long SlowToSearch = 1 << 20;
-    private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RotateTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private readonly SettingsEffects _settings = new(setup);
+    private readonly RoomEffects _room = new(options, backups);
     private readonly ApplierThreads _appliers = new();
 
     private TimeSpan Lease => options.Timing.Lease;
@@ -49,7 +49,9 @@ internal sealed class ServerEffects(
         DelayCommits delay => Of(await server.DelayCommitsAsync(
             Math.Max(delay.Microseconds, setup.OwnCommitDelay ?? delay.Usual), Within(Lease * 5, life))),
         HoldAccountStatements hold => Hold(server, hold.Mode),
-        PurgeLogs purge => await PurgeAsync(server, purge, life),
+        PurgeLogs purge => await _room.PurgeAsync(server, purge, life),
+        FindRoomUsers => await _room.FindUsersAsync(server, life),
+        EndClients end => await _room.EndAsync(server, end.Remedy, life),
         SetAccess set => await SetAccessAsync(server, set.Access, life),
         WriteMarker marker => Of(await server.MarkerAsync(marker.Epoch, life)),
         OpenServerToClients =>
@@ -127,7 +129,7 @@ internal sealed class ServerEffects(
     {
         if (BinlogSizes.LastBytesIn(options.MysqldDirectory) >= SlowToSearch)
         {
-            _ = await server.RotateLogsAsync(Within(PurgeTimeout, life));
+            _ = await server.RotateLogsAsync(Within(RotateTimeout, life));
         }
     }
 
@@ -207,20 +209,6 @@ internal sealed class ServerEffects(
         }
 
         return new EffectResult();
-    }
-
-    private async Task<EffectResult> PurgeAsync(LocalServer server, PurgeLogs purge, CancellationToken life)
-    {
-        var logs = BinlogSizes.Read(options.MysqldDirectory);
-        if (logs.FirstToKeep(purge.Had) is { } first)
-        {
-            var outcome = await server.PurgeLogsAsync(Path.GetFileName(first), Within(PurgeTimeout, life));
-            return Of(outcome) with { Freed = logs.Bytes - BinlogSizes.Read(options.MysqldDirectory).Bytes };
-        }
-
-        return purge.Rotate && logs.LastBytes >= WorthRotating
-            ? Of(await server.RotateLogsAsync(Within(PurgeTimeout, life)))
-            : new EffectResult();
     }
 
     private async Task<EffectResult> RequestedAsync(LocalServer server, ServerRequest request, CancellationToken life)

@@ -16,6 +16,7 @@ internal sealed class DiskWatch(string directory, Func<string, DiskSpace> measur
     private const int QuotaExceeded = 122;
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
     private readonly DiskGauge _gauge = new(directory);
+    private readonly DiskReserve _reserve = new(directory);
 
     /// <summary>Throws <see cref="IOException"/> if there is too little space to start a mysqld.</summary>
     public static void RequireRoom(string data)
@@ -60,13 +61,19 @@ internal sealed class DiskWatch(string directory, Func<string, DiskSpace> measur
 
     /// <summary>Reports what the gauge finds, until cancelled.</summary>
     public Task RunAsync(ILogger logger, CancellationToken cancellation) =>
-        Watching.UntilCancelledAsync($"the free space on the disk of {directory}", _gauge.Interval, Check, logger, cancellation);
+        Watching.UntilCancelledAsync($"the free space on the disk of {directory}", () => _gauge.Interval, Check, logger, cancellation);
 
     private void Check()
     {
-        foreach (var change in _gauge.Read(measure(directory)))
+        var disk = measure(directory);
+        foreach (var change in _gauge.Read(disk))
         {
             report(change);
+        }
+
+        if (_reserve.Keep(disk.Free))
+        {
+            _gauge.ForgetLastReading();
         }
     }
 }

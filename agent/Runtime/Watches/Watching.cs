@@ -14,14 +14,21 @@ internal static class Watching
     /// </summary>
     /// <param name="what">What is checked, for messages: "the free space on the disk".</param>
     public static Task UntilCancelledAsync(string what, TimeSpan every, Action check, ILogger logger, CancellationToken cancellation) =>
+        UntilCancelledAsync(what, () => every, check, logger, cancellation);
+
+    /// <summary>The same with pauses that change.</summary>
+    public static Task UntilCancelledAsync(string what, Func<TimeSpan> every, Action check, ILogger logger, CancellationToken cancellation) =>
         RepeatAsync(what, every, () =>
         {
             check();
             return Task.CompletedTask;
         }, logger, cancellation);
 
-    /// <inheritdoc cref="UntilCancelledAsync"/>
-    public static async Task RepeatAsync(string what, TimeSpan every, Func<Task> check, ILogger logger, CancellationToken cancellation)
+    /// <summary>The same for a check that waits.</summary>
+    public static Task RepeatAsync(string what, TimeSpan every, Func<Task> check, ILogger logger, CancellationToken cancellation) =>
+        RepeatAsync(what, () => every, check, logger, cancellation);
+
+    private static async Task RepeatAsync(string what, Func<TimeSpan> every, Func<Task> check, ILogger logger, CancellationToken cancellation)
     {
         var logged = "";
         while (!cancellation.IsCancellationRequested)
@@ -40,7 +47,7 @@ internal static class Watching
                 }
             }
 
-            await PauseAsync(every, cancellation);
+            await PauseAsync(every(), cancellation);
         }
     }
 

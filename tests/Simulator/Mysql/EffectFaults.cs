@@ -35,6 +35,9 @@ internal sealed record EffectFaults
     /// <summary>R27: a promotion waits until half a transaction is rolled back, and fails after three leases.</summary>
     public bool WaitsForRollback { get; init; }
 
+    /// <summary>R27: the agent keeps no room with which a full node can start.</summary>
+    public bool HasNoReserve { get; init; }
+
     /// <summary>Fence: mysqld is asked to shut down, which confirms waiting commits.</summary>
     public bool FencesByShutdown { get; init; }
 

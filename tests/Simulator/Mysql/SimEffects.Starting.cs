@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Simulator;
 internal static partial class SimEffects
 {
     private static bool NeedsServer(Effect effect) =>
-        effect is not (InitialiseData or DiscardData or CloseData or StartMysqld or RewindBinlog or ReadOwnLog);
+        effect is not (InitialiseData or DiscardData or CloseData or StartMysqld or RewindBinlog or ReadOwnLog or PurgeLogs { Stopped: true });
 
     private static EffectResult Start(SimNode node, StartMysqld start, long life)
     {
@@ -98,6 +98,22 @@ internal static partial class SimEffects
     /// <summary>Maintenance effects on a running server.</summary>
     private static EffectResult Maintain(SimNode node, Effect effect)
     {
+        if (effect is FindRoomUsers)
+        {
+            return new EffectResult { Room = node.Space!.Use() };
+        }
+
+        if (effect is EndClients end)
+        {
+            node.Space!.End(end.Remedy);
+        }
+
+        if (effect is PurgeLogs { Stopped: true })
+        {
+            node.Space?.UseReserve(); // logs take no room in the model
+            return new EffectResult();
+        }
+
         if (effect is PurgeLogs purge)
         {
             return new EffectResult { Freed = node.Mysqld.PurgeLogs(purge.Had) };

@@ -206,7 +206,7 @@ internal static partial class SimEffects
                 var (refusal, lost) = mysqld.Follow(world.Node(follow.Leader.Id), follow.SemiSync, follow.ReportedFinalSet);
                 tell(Good(node) with { Failure = refusal is null ? null : Failed(refusal).Failure, Set = lost });
                 break;
-            case RequireAcks or PurgeLogs or DelayCommits:
+            case RequireAcks or PurgeLogs or DelayCommits or FindRoomUsers or EndClients:
                 tell(Maintain(node, effect));
                 break;
             case DropRelayLog or DiscardData or RepairTables:

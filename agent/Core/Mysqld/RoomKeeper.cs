@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using MySqlHa.Failover;
+using MySqlHa.Model;
+
+namespace MySqlHa.Core;
+
+/// <summary>R27: ends the work of clients that fills the disk, as <see cref="RoomPolicy"/> decides, and waits until the room returns.</summary>
+internal sealed class RoomKeeper(NodeContext node)
+{
+    private readonly SortedDictionary<long, Instant> _endedAt = [];
+    private bool _fills;
+    private (long Id, bool Fills)? _search;
+    private long _ending;
+    private Instant _nextSearch = Instant.Zero;
+    private Instant _patientUntil = Instant.Zero;
+    private Instant? _ranOutSince;
+
+    /// <summary>A remedy is under way, so a leader with a full disk is not killed yet.</summary>
+    public bool MayReturn => node.Now < _patientUntil;
+
+    private bool CanAct => node.Mysqld.State == MysqldState.Running && node.Options.Rules.EndFillingClients;
+
+    /// <summary>Commits wait on a disk without any room, so a long rollback is not awaited there.</summary>
+    private bool RanOutForLong => _ranOutSince is { } since && node.Now - since >= node.Timing.Lease * 2;
+
+    public void DiskFills()
+    {
+        if (CanAct)
+        {
+            _fills = true;
+            BePatient(node.Timing.Lease * 2);
+        }
+    }
+
+    public void Advance()
+    {
+        var followsUp = _endedAt.Count > 0 && node.Now >= _nextSearch;
+        if (CanAct && _search is null && (_fills || followsUp))
+        {
+            _search = (node.Mysqld.NextId(), _fills);
+            _fills = false;
+            node.Out.Begin(new FindRoomUsers(_search.Value.Id));
+        }
+    }
+
+    public void MysqldExited()
+    {
+        _endedAt.Clear();
+        _fills = false;
+        _search = null;
+        _patientUntil = Instant.Zero;
+        _ranOutSince = null;
+    }
+
+    /// <summary>Whether this result is that of <see cref="FindRoomUsers"/> or <see cref="EndClients"/>.</summary>
+    public bool Ended(EffectDone done)
+    {
+        if (_search is not { } search || search.Id != done.Id)
+        {
+            return done.Id == _ending;
+        }
+
+        _search = null;
+        _nextSearch = node.Now + node.Timing.Heartbeat;
+        if (done.Result.Room is { } use)
+        {
+            Remedy(use, search.Fills);
+        }
+        else
+        {
+            node.Out.Event("effect-failed", $"finding the clients that fill the disk failed: {done.Result.Failure?.Text}");
+            _endedAt.Clear();
+        }
+
+        return true;
+    }
+
+    private void Remedy(RoomUse use, bool fills)
+    {
+        var ended = _endedAt.ToDictionary(e => e.Key, e => node.Now - e.Value);
+        var remedy = RoomPolicy.Decide(use, fills, ended, node.Timing);
+        var ending = use.Users.Where(user => RoomPolicy.IsEnding(user, ended, node.Timing)).Select(user => user.Session.Id);
+        foreach (var over in ended.Where(e => e.Value >= node.Timing.Lease).Select(e => e.Key).Except(ending))
+        {
+            _ = _endedAt.Remove(over);
+        }
+
+        var why = $"the disk had only {use.Free / DiskSpace.MiB} MiB free; enlarge it, or do this work in smaller parts";
+        Record(remedy.Statements, "statement-ended", $"its statement was ended, because {why}");
+        Record(remedy.Sessions, "session-ended", $"ended, because {why}");
+        if (!remedy.Statements.IsEmpty || !remedy.Sessions.IsEmpty)
+        {
+            _ending = node.Mysqld.NextId();
+            node.Out.Begin(new EndClients(_ending, remedy));
+        }
+
+        var isAwaited = _endedAt.Count > 0;
+        _ranOutSince = isAwaited && use.Free < DiskSpace.MiB ? _ranOutSince ?? node.Now : null;
+
+        // Even without a remedy the gauge gets time for a reading: MySQL may have ended the statement by itself.
+        BePatient(isAwaited ? node.Timing.Lease * 2 : node.Timing.Heartbeat * 2);
+    }
+
+    private void BePatient(TimeSpan time) => _patientUntil = RanOutForLong ? Instant.Zero : node.Now + time;
+
+    private void Record(ImmutableArray<ClientSession> sessions, string code, string what)
+    {
+        foreach (var session in sessions)
+        {
+            _endedAt[session.Id] = node.Now;
+            node.Out.Event(code, $"{session}: {what}");
+        }
+    }
+}

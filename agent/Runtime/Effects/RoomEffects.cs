@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using MySqlHa.Backups;
+using MySqlHa.Configuration;
+using MySqlHa.Core;
+using MySqlHa.Failover;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+using static MySqlHa.Replication.ServerCalls;
+using static MySqlHa.Runtime.EffectResults;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>Effects that make room on the disk of a running server.</summary>
+internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups)
+{
+    private const long WorthRotating = 16 * DiskSpace.MiB;
+
+    // From these sizes on, a session is certain to matter for a disk that is nearly full.
+    private const long LargeTemporaryTables = 8 * DiskSpace.MiB;
+    private const long ManyRows = 10_000;
+
+    // Ordinary statements and transactions are shorter than this, in milliseconds.
+    private const long LongStatement = 250;
+    private const long LongTransaction = 1000;
+
+    private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(30);
+
+    public async Task<EffectResult> FindUsersAsync(LocalServer server, CancellationToken life)
+    {
+        var outcome = await server.DiskUsersAsync(Within(options.Timing.Lease * 2, life));
+        return outcome is Outcome<ImmutableArray<DiskUser>>.Done { Value: var users }
+            ? new EffectResult { Room = new RoomUse(DiskWatch.Measure(options.Data).Free, [.. users.Select(UserOf)]) }
+            : Of(outcome);
+    }
+
+    public async Task<EffectResult> EndAsync(LocalServer server, RoomRemedy remedy, CancellationToken life) => Of(
+        await server.EndClientsAsync(
+            remedy.Statements.Select(s => s.Id), remedy.Sessions.Select(s => s.Id), Within(options.Timing.Lease * 2, life)));
+
+    public async Task<EffectResult> PurgeAsync(LocalServer server, PurgeLogs purge, CancellationToken life)
+    {
+        var logs = BinlogSizes.Read(options.MysqldDirectory);
+        if (logs.FirstToKeep(purge.Had) is { } first)
+        {
+            var outcome = await server.PurgeLogsAsync(Path.GetFileName(first), Within(PurgeTimeout, life));
+            return Of(outcome) with { Freed = logs.Bytes - BinlogSizes.Read(options.MysqldDirectory).Bytes };
+        }
+
+        return purge.Rotate && logs.LastBytes >= WorthRotating
+            ? Of(await server.RotateLogsAsync(Within(PurgeTimeout, life)))
+            : new EffectResult();
+    }
+
+    internal static RoomUser UserOf(DiskUser user) => new(ServerEffects.SessionOf(user.Session), EvidenceOf(user))
+    {
+        HasStatement = user.HasStatement,
+        KeepsRoom = user.TemporaryBytes >= LargeTemporaryTables || user.TransactionState.Length > 0,
+        RollsBack = user.RollsBack,
+    };
+
+    private static RoomEvidence EvidenceOf(DiskUser user)
+    {
+        var isLong = user.HasStatement && user.Session.Milliseconds >= LongStatement;
+        if (user.RebuildsTable || user.TemporaryBytes >= LargeTemporaryTables || user.ChangedRows >= ManyRows)
+        {
+            return RoomEvidence.Certain;
+        }
+
+        var writesForLong = user.ChangedRows > 0 && user.TransactionMilliseconds >= LongTransaction;
+        return (isLong && !user.Waits) || writesForLong ? RoomEvidence.Possible : RoomEvidence.None;
+    }
+}
