@@ -139,7 +139,9 @@ public enum AccountStatementMode
 /// <summary>The mode lasts until the next effect of this kind, or until mysqld or the agent ends.</summary>
 public sealed record HoldAccountStatements(long Id, AccountStatementMode Mode) : Effect(Id);
 
-/// <summary>Purge the oldest binary logs whose transactions are all in <paramref name="Had"/>.</summary>
+/// <summary>
+/// Purge as many of the oldest binary logs as the disk needs, if their transactions are all in <paramref name="Had"/> and archived.
+/// </summary>
 /// <param name="Rotate">If the last log is long, begin a new one first, so that the long one can be purged next time.</param>
 public sealed record PurgeLogs(long Id, GtidSet Had, bool Rotate) : Effect(Id)
 {
@@ -148,6 +150,9 @@ public sealed record PurgeLogs(long Id, GtidSet Had, bool Rotate) : Effect(Id)
     /// it deletes its reserve. The result's set has the transactions before the last log.
     /// </summary>
     public bool Stopped { get; init; }
+
+    /// <summary>As far as room would stay scarce, the logs of these transactions are purged too, archived or not.</summary>
+    public GtidSet IfScarce { get; init; } = GtidSet.Empty;
 }
 
 /// <summary>

@@ -178,4 +178,7 @@ public sealed record NodeRules
 
     /// <summary>R27: the work of a client that fills the disk is ended before the server is.</summary>
     public bool EndFillingClients { get; init; } = true;
+
+    /// <summary>R27: a member that is far behind does not keep the others from purging their logs.</summary>
+    public bool PurgeBeyondLaggards { get; init; } = true;
 }

@@ -3,7 +3,7 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Core;
 
-/// <summary>Purges binary logs early while the disk is short of room, as far as every member has their transactions.</summary>
+/// <summary>Purges binary logs early while the disk is short of room. <see cref="LogKeeping"/> says which.</summary>
 internal sealed class BinlogPurger(NodeContext node)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(10);
@@ -44,6 +44,8 @@ internal sealed class BinlogPurger(NodeContext node)
         }
     }
 
+    private IReadOnlyCollection<NodeId> Voters => node.Raft?.Configuration.Voters ?? [];
+
     private bool MayPurge =>
         node.Mysqld.State == MysqldState.Running && _room != DiskRoom.Enough && _underWay == 0;
 
@@ -66,8 +68,7 @@ internal sealed class BinlogPurger(NodeContext node)
             return GtidSet.Empty;
         }
 
-        fresh = fresh.SetItem(node.Self, own with { LastExecuted = _executed });
-        return LogKeeping.Purgeable(node.State, DiskRoom.Scarce, fresh, fresh) ?? GtidSet.Empty;
+        return LogKeeping.ExecutedByMajority(Voters, fresh.SetItem(node.Self, own with { LastExecuted = _executed }));
     }
 
     public void Measured(RoomNoted noted)
@@ -111,8 +112,10 @@ internal sealed class BinlogPurger(NodeContext node)
     private void Purge(MysqldStatus status)
     {
         var reports = node.Reports.All.ToDictionary(r => r.Key, r => r.Value.Report);
-        var purgeable = LogKeeping.Purgeable(node.State, _room, reports, node.Reports.Fresh);
-        if (purgeable is null)
+        var byAll = LogKeeping.ExecutedByAll([.. node.State.Members.Keys], reports);
+        var mayHarm = _room == DiskRoom.Scarce && node.Options.Rules.PurgeBeyondLaggards;
+        var byMajority = mayHarm ? LogKeeping.ExecutedByMajority(Voters, node.Reports.Fresh) : GtidSet.Empty;
+        if (byAll.IsEmpty && byMajority.IsEmpty)
         {
             _next = node.Now + Every;
             return;
@@ -123,7 +126,7 @@ internal sealed class BinlogPurger(NodeContext node)
         var commitsFlow = status.WaitingSessions == 0 && status.AttachedAckers >= acksNeeded;
         var rotate = !status.Writable || commitsFlow;
         _underWay = node.Mysqld.NextId();
-        node.Out.Begin(new PurgeLogs(_underWay, purgeable, rotate));
+        node.Out.Begin(new PurgeLogs(_underWay, byAll, rotate) { IfScarce = byMajority });
     }
 
     /// <summary>An effect that was under way ended with mysqld.</summary>

@@ -5,12 +5,10 @@ public enum DiskRoom
 {
     Enough,
 
-    /// <summary>Binary logs that every member has executed are purged.</summary>
+    /// <summary>Binary logs are purged that every member has executed, and that are archived.</summary>
     Low,
 
-    /// <summary>
-    /// Also binary logs that only unreachable members still need are purged; these members are cloned when they are back.
-    /// </summary>
+    /// <summary>Also binary logs that a minority or the archive still needs are purged. Such members are cloned.</summary>
     Scarce,
 }
 
@@ -41,6 +39,9 @@ public sealed record DiskSpace(long Free, long Size)
 
         return IsBelow(DiskRoom.Low) ? DiskRoom.Low : DiskRoom.Enough;
     }
+
+    /// <summary>The bytes that have to be freed to end this shortage.</summary>
+    public long Lacks(DiskRoom shortage) => Math.Max(0, EndOf(shortage) - Free);
 
     private long LimitOf(DiskRoom shortage) => Math.Clamp(Size / 10, MinLow, MaxLow) / (shortage == DiskRoom.Scarce ? 2 : 1);
 

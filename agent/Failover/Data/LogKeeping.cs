@@ -8,38 +8,33 @@ namespace MySqlHa.Failover;
 /// </summary>
 public static class LogKeeping
 {
-    /// <summary>The transactions whose binary logs may be purged; null: none.</summary>
+    /// <summary>No member needs the logs of these transactions.</summary>
     /// <param name="reports">The last report of each member, however old.</param>
+    public static GtidSet ExecutedByAll(IReadOnlyCollection<NodeId> members, IReadOnlyDictionary<NodeId, MemberReport> reports) =>
+        ExecutedBy(members.Count, members, reports);
+
+    /// <summary>
+    /// A member that lacks these transactions can be cloned, so it must not fill the others' disks, whether it is dead, stopped or slow.
+    /// </summary>
     /// <param name="fresh">The reports of members that are heard now.</param>
-    public static GtidSet? Purgeable(
-        ClusterState state, DiskRoom room,
-        IReadOnlyDictionary<NodeId, MemberReport> reports,
-        IReadOnlyDictionary<NodeId, MemberReport> fresh)
+    public static GtidSet ExecutedByMajority(IReadOnlyCollection<NodeId> voters, IReadOnlyDictionary<NodeId, MemberReport> fresh) =>
+        ExecutedBy((voters.Count / 2) + 1, voters, fresh);
+
+    private static GtidSet ExecutedBy(int count, IEnumerable<NodeId> nodes, IReadOnlyDictionary<NodeId, MemberReport> reports)
     {
-        var members = state.Members.Keys.ToList();
-        var counted = room == DiskRoom.Scarce ? fresh : reports;
-        var sets = members.Select(m => counted.GetValueOrDefault(m)?.Status?.Executed)
-            .OfType<GtidSet>()
-            .ToList();
-        if (room == DiskRoom.Scarce && sets.Count <= members.Count / 2)
+        // Element n has the transactions that more than n of the nodes so far have executed.
+        var byMoreThan = Enumerable.Repeat(GtidSet.Empty, Math.Max(1, count)).ToArray();
+        foreach (var report in nodes.Select(reports.GetValueOrDefault))
         {
-            // Stopped servers count only now, because one that stays down would keep the others from purging.
-            var heard = members.Select(m => fresh.GetValueOrDefault(m));
-            sets = [.. heard.Select(r => r?.Status?.Executed ?? r?.LastExecuted).OfType<GtidSet>()];
+            var executed = report?.Status?.Executed ?? report?.LastExecuted ?? GtidSet.Empty;
+            for (var n = byMoreThan.Length - 1; n > 0; n--)
+            {
+                byMoreThan[n] = byMoreThan[n].Union(byMoreThan[n - 1].Common(executed));
+            }
+
+            byMoreThan[0] = byMoreThan[0].Union(executed);
         }
 
-        var enough = room switch
-        {
-            DiskRoom.Low => sets.Count == members.Count,
-            DiskRoom.Scarce => sets.Count > members.Count / 2,
-            _ => false,
-        };
-        if (!enough)
-        {
-            return null;
-        }
-
-        var executedByAll = sets.Aggregate((all, set) => all.Minus(all.Minus(set)));
-        return executedByAll.IsEmpty ? null : executedByAll;
+        return byMoreThan[^1];
     }
 }

@@ -311,7 +311,8 @@ internal sealed class EffectRunner : IAsyncDisposable
         var needless = await Backups.ArchivedOfAsync(had, ServerCalls.Within(PurgeTimeout, _host.AgentEnded));
         lock (_deleting) // a purge that the loop began may still run when the loop has ended
         {
-            var freed = needless.IsEmpty ? 0 : BinlogPurge.Run(_options.MysqldDirectory, needless);
+            var wanted = DiskWatch.Measure(_options.Data).Lacks(DiskRoom.Low);
+            var freed = needless.IsEmpty ? 0 : BinlogPurge.Run(_options.MysqldDirectory, needless, wanted);
             if (freed > 0)
             {
                 NodeLog.Purged(_logger, freed >> 20); // the loop may end before it can report the result

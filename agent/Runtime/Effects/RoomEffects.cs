@@ -25,6 +25,7 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups)
     private const long LongTransaction = 1000;
 
     private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(10);
 
     public async Task<EffectResult> FindUsersAsync(LocalServer server, CancellationToken life)
     {
@@ -41,7 +42,8 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups)
     public async Task<EffectResult> PurgeAsync(LocalServer server, PurgeLogs purge, CancellationToken life)
     {
         var logs = BinlogSizes.Read(options.MysqldDirectory);
-        if (logs.FirstToKeep(purge.Had) is { } first)
+        var archived = logs.FirstToKeep(purge.Had) is null ? GtidSet.Empty : await ArchivedOfAsync(purge.Had, life);
+        if (FirstToKeep(logs, DiskWatch.Measure(options.Data), archived, purge.IfScarce) is { } first)
         {
             var outcome = await server.PurgeLogsAsync(Path.GetFileName(first), Within(PurgeTimeout, life));
             return Of(outcome) with { Freed = logs.Bytes - BinlogSizes.Read(options.MysqldDirectory).Bytes };
@@ -52,12 +54,33 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups)
             : new EffectResult();
     }
 
+    /// <param name="needless">The transactions whose logs nothing needs.</param>
+    internal static string? FirstToKeep(BinlogSizes logs, DiskSpace disk, GtidSet needless, GtidSet ifScarce)
+    {
+        string?[] choices =
+            [logs.FirstToKeep(needless, disk.Lacks(DiskRoom.Low)), logs.FirstToKeep(ifScarce, disk.Lacks(DiskRoom.Scarce))];
+        return choices.MaxBy(logs.BytesBefore);
+    }
+
     internal static RoomUser UserOf(DiskUser user) => new(ServerEffects.SessionOf(user.Session), EvidenceOf(user))
     {
         HasStatement = user.HasStatement,
         KeepsRoom = user.TemporaryBytes >= LargeTemporaryTables || user.TransactionState.Length > 0,
         RollsBack = user.RollsBack,
     };
+
+    /// <summary>The backups report a storage that fails, and room that gets scarce does not wait for it.</summary>
+    private async Task<GtidSet> ArchivedOfAsync(GtidSet transactions, CancellationToken life)
+    {
+        try
+        {
+            return await backups.ArchivedOfAsync(transactions, Within(ArchiveTimeout, life));
+        }
+        catch (IOException)
+        {
+            return GtidSet.Empty;
+        }
+    }
 
     private static RoomEvidence EvidenceOf(DiskUser user)
     {

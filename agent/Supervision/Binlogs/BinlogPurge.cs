@@ -11,12 +11,13 @@ public static class BinlogPurge
 {
     /// <summary>Throws <see cref="SupervisionException"/> if a server uses the data.</summary>
     /// <param name="had">A log is deleted only if all its transactions are in this set.</param>
+    /// <param name="wanted">No further log is deleted when so many bytes are freed.</param>
     /// <returns>The bytes that were freed.</returns>
-    public static long Run(string directory, GtidSet had)
+    public static long Run(string directory, GtidSet had, long wanted = long.MaxValue)
     {
         RequireUnused(directory);
         var logs = Listed(directory);
-        var gone = logs.FirstToKeep(had) is { } first ? logs.Logs.TakeWhile(l => l.Path != first).ToList() : [];
+        var gone = logs.FirstToKeep(had, wanted) is { } first ? logs.Logs.TakeWhile(l => l.Path != first).ToList() : [];
         foreach (var (path, _, _) in gone)
         {
             File.Delete(path);

@@ -1,8 +1,9 @@
+using MySqlHa.Core;
 using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>The rows of R17 and R18.</summary>
+/// <summary>The rows of R17, R18 and R27.</summary>
 internal static partial class RuleTable
 {
     private static RuleRow[] RepairRows =>
@@ -40,5 +41,8 @@ internal static partial class RuleTable
             new() { Controller = new ControllerRules { LeaveSlowDisks = false } }, "Answered"),
         new("R18", WayOutScenarios.SlowDisk, "each slow leader hands over",
             new() { Controller = new ControllerRules { LeaveSlowDisksRarely = false } }, "Undisturbed"),
+
+        new("R27", RemedyScenarios.Laggard, "logs stay until every member that is heard has executed them",
+            new() { Core = new NodeRules { PurgeBeyondLaggards = false } }, "RoomReturns"),
     ];
 }

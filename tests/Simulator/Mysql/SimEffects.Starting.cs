@@ -116,7 +116,7 @@ internal static partial class SimEffects
 
         if (effect is PurgeLogs purge)
         {
-            return new EffectResult { Freed = node.Mysqld.PurgeLogs(purge.Had) };
+            return new EffectResult { Freed = node.Mysqld.PurgeLogs(purge.Had.Union(purge.IfScarce)) };
         }
 
         if (effect is RequireAcks require)
