@@ -1,5 +1,4 @@
-using System.Diagnostics;
-using System.Globalization;
+using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Supervision;
@@ -9,18 +8,18 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A source that dies while it sends a transaction larger than the socket buffers.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper output) : IClassFixture<MysqldTemplate>
 {
-    private const int Length = 40_000_000;
+    private const string RollsBack = "SELECT COUNT(*) AS n FROM information_schema.INNODB_TRX WHERE trx_state = 'ROLLING BACK'";
 
     [Fact]
-    public async Task A_follower_with_half_a_transaction_is_promoted_at_once()
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_follower_with_half_a_transaction_takes_writes_while_it_rolls_that_back()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
         await leader.LeadAsync(acknowledgements: 0);
-        await leader.ClientDoesAsync("CREATE DATABASE t", "CREATE TABLE t.big (id INT PRIMARY KEY, body LONGTEXT)");
+        await leader.ClientDoesAsync(["CREATE DATABASE t", .. SlowRollback.Tables]);
         _ = await follower.FollowAsync(leader);
         _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(40))).OrThrow();
         await leader.ClientDoesAsync("INSERT INTO t.big VALUES (0, 'acknowledged')");
@@ -30,8 +29,9 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         Signals.Send(follower.Mysqld.Pid, Signal.Stop);
         try
         {
-            var commit = leader.ClientDoesAsync($"INSERT INTO t.big VALUES (1, REPEAT('x', {Length}))");
-            _ = await leader.UntilAsync("the commit waits", status => status.SemiSync.WaitSessions > 0);
+            var commit = leader.ClientDoesAsync([.. SlowRollback.Transaction, "COMMIT"]);
+            _ = await leader.UntilAsync("the commit waits", status => status.SemiSync.WaitSessions > 0, seconds: 120);
+            await Task.Delay(SlowRollback.TimeToSend, TestContext.Current.CancellationToken);
             await leader.KillAsync();
             _ = await Assert.ThrowsAnyAsync<System.Data.Common.DbException>(() => commit);
         }
@@ -40,14 +40,58 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
             Signals.Send(follower.Mysqld.Pid, Signal.Continue);
         }
 
-        _ = await follower.UntilAsync("the source is seen to be gone", s => s.Receiver.State != MySqlHa.Replication.ReplicationState.On);
+        await using var agent = await follower.AgentAsync();
+        await Eventually.HoldsAsync(
+            "the first part is applied", async () => (await agent.RowAsync(SlowRollback.IsApplied)).Flag("applied"), seconds: 120);
         Assert.Equal(all, (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow());
-        var started = Stopwatch.GetTimestamp();
-        // Promotion times out after ten seconds; an applier that waited for the rest would take a minute.
         await follower.LeadAsync(acknowledgements: 0);
-        var took = Stopwatch.GetElapsedTime(started).TotalSeconds;
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"promoted in {took:0.000} s"));
         await follower.ClientDoesAsync("INSERT INTO t.big VALUES (1, 'another')");
+
+        var forgetting = await follower.Server.ForgetSourceAsync(TestNode.Within(40));
+        output.WriteLine($"{forgetting}");
+        Assert.True(forgetting is Outcome<Nothing>.Refused { Refusal.Reason: RefusalReason.RollsBack }, $"{forgetting}");
+        var atWork = (await follower.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(40))).OrThrow();
+        _ = Assert.Single(atWork.Appliers);
+        await Eventually.HoldsAsync(
+            "the source is removed", async () => await follower.Server.ForgetSourceAsync(TestNode.Within(40)) is Outcome<Nothing>.Done,
+            seconds: 120);
+        Assert.Equal("0", await follower.ClientReadsAsync("COUNT(*) FROM t.many"));
         Assert.Equal("another", await follower.ClientReadsAsync("body FROM t.big WHERE id = 1"));
+    }
+
+    /// <summary>Such a lock has no session, like that of a prepared transaction, for which the agent restarts mysqld.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task An_applier_that_waits_for_the_rollback_after_a_crash_needs_no_restart()
+    {
+        await using var nodes = await TestNodes.StartAsync(template, 2);
+        var (next, crashed) = (nodes[0], nodes[1]);
+        await crashed.LeadAsync(acknowledgements: 0);
+        await crashed.ClientDoesAsync(["CREATE DATABASE t", .. SlowRollback.Tables]);
+        _ = await next.FollowAsync(crashed);
+        _ = (await next.Server.WaitForAsync((await crashed.StatusAsync()).Executed, TestNode.Within(40))).OrThrow();
+        await using (var client = await crashed.ClientAsync())
+        {
+            await client.ExecuteAsync("BEGIN");
+            for (var part = 0; part < 5; part++)
+            {
+                await client.ExecuteAsync(SlowRollback.Insert(part));
+            }
+
+            await crashed.AgentDoesAsync("FLUSH LOCAL ENGINE LOGS");
+            await crashed.KillAsync();
+        }
+
+        await next.LeadAsync(acknowledgements: 0);
+        await next.ClientDoesAsync("INSERT INTO t.many VALUES (0)");
+        await crashed.StartAgainAsync();
+        _ = await crashed.FollowAsync(next);
+        await using var agent = await crashed.AgentAsync();
+        const string Waits = "SELECT COUNT(*) AS n FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'";
+        await Eventually.HoldsAsync("the applier waits", async () => (await agent.RowAsync(Waits)).Number("n") == 1);
+        var holders = (await crashed.Server.FreeApplierAsync(ends: true, crashed.LoggedBranches, TestNode.Within(40))).OrThrow();
+        Assert.Equal(1, (await agent.RowAsync(RollsBack)).Number("n"));
+        Assert.False(holders.Unknown);
+        _ = (await crashed.Server.WaitForAsync((await next.StatusAsync()).Executed, TestNode.Within(300))).OrThrow();
     }
 }

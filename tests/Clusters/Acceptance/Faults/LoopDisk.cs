@@ -53,6 +53,8 @@ internal sealed partial class LoopDisk : IDisposable
 
     private string Ballast => Path.Combine(_directory, "ballast");
 
+    private string UsedReserve => Ballast + "-reserve";
+
     private static string Throttle => "/sys/fs/cgroup/blkio" + OwnGroup() + "/blkio.throttle.write_iops_device";
 
     /// <summary>Unmounts everything that an earlier run left under a directory.</summary>
@@ -65,15 +67,22 @@ internal sealed partial class LoopDisk : IDisposable
         }
     }
 
-    /// <summary>Fills the disk completely.</summary>
+    /// <summary>Fills the disk completely, as if the agent had used its reserve already.</summary>
     public void Fill()
     {
+        var reserve = Path.Combine(_directory, "reserve");
         long at = 0;
         for (var chunk = 1L << 30; chunk >= 4096; chunk /= 4)
         {
             while (Try("fallocate", "-o", Text(at), "-l", Text(chunk), Ballast) == 0)
             {
                 at += chunk;
+            }
+
+            // The agent creates a new reserve only while there is room.
+            if (File.Exists(reserve))
+            {
+                File.Move(reserve, UsedReserve, overwrite: true);
             }
         }
     }
@@ -135,6 +144,7 @@ internal sealed partial class LoopDisk : IDisposable
         if (!Broken)
         {
             File.Delete(Ballast);
+            File.Delete(UsedReserve);
         }
     }
 
