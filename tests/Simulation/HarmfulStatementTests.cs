@@ -39,11 +39,11 @@ public sealed class HarmfulStatementTests(ITestOutputHelper output)
         MutantHunt.Catch($"{mutant} ({checker})", checker, seed => Run(seed, Mutants[mutant]), output);
 
     [Fact]
-    public void Sound_servers_live_and_writes_return() => Play(1, 40);
+    public void Sound_servers_live_and_writes_return() => Play(1, 16);
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public void Sound_servers_live_and_writes_return_for_more_seeds() => Play(41, Scale.Of(nightly: 600, soak: 4000));
+    public void Sound_servers_live_and_writes_return_for_more_seeds() => Play(17, Scale.Of(nightly: 600, soak: 4000));
 
     [Fact]
     public void A_harmful_statement_can_be_replayed()
