@@ -32,6 +32,9 @@ public sealed record Explanation
     /// <summary>How much the next leader would have to apply first, in seconds; null: unknown, or there is none.</summary>
     public double? NextBehindSeconds { get; init; }
 
+    /// <summary>A long statement that all followers still apply, with the expected wait; null: there is none, or no leader.</summary>
+    public Reason? Delay { get; init; }
+
     /// <summary>What would be lost.</summary>
     public required Reason Loss { get; init; }
 

@@ -27,7 +27,7 @@ public static class ExplanationText
             Line(0, explained.Leader is null ? "nobody can lead yet:" : "if it were lost now, no failover could happen:");
         }
 
-        foreach (var obstacle in explained.Obstacles)
+        foreach (var obstacle in explained.Obstacles.Append(explained.Delay).OfType<Reason>())
         {
             Line(1, $"- {obstacle.Text}");
         }

@@ -57,6 +57,9 @@ public sealed record MemberView
 
     /// <summary>A long operation that is under way: "cloning from 127.0.0.12: 40 %"; empty: none.</summary>
     public string Activity { get; init; } = "";
+
+    /// <summary>The long statement that its applier runs: "ALTER TABLE shop.orders (about 40 s more)"; null: none.</summary>
+    public string? Applying { get; init; }
     public ImmutableArray<Reason> Problems { get; init; } = [];
 
     /// <summary>The tags in its configuration: <c>nofailover</c>, <c>priority=200</c>; empty too if an older agent answers.</summary>

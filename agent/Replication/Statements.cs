@@ -81,7 +81,8 @@ public static class Statements
         SELECT a.SERVICE_STATE AS state, COALESCE(NULLIF(w.error_number, 0), c.LAST_ERROR_NUMBER, 0) AS error_number,
           COALESCE(NULLIF(w.error_text, ''), c.LAST_ERROR_MESSAGE, '') AS error_text,
           TIMESTAMPDIFF(MICROSECOND, c.PROCESSING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6)) AS queued_age,
-          w.applying_age, w.applied_age, IF(w.applying_age > 1000000, (SELECT CONCAT(COALESCE(PROCESSLIST_DB, ''), '\0', PROCESSLIST_INFO)
+          w.applying_age, w.applied_age, w.working_for, IF(w.applying_age > 1000000,
+            (SELECT CONCAT(COALESCE(PROCESSLIST_TIME, 0), '\0', COALESCE(PROCESSLIST_DB, ''), '\0', PROCESSLIST_INFO)
             FROM performance_schema.threads WHERE NAME = 'thread/sql/replica_worker'
               AND PROCESSLIST_INFO NOT IN ('BEGIN', 'COMMIT') LIMIT 1), NULL) AS applying
           FROM performance_schema.replication_applier_status a
@@ -89,6 +90,7 @@ public static class Statements
           LEFT JOIN (SELECT CHANNEL_NAME, MAX(IF(LAST_ERROR_NUMBER = 3030, 0, LAST_ERROR_NUMBER)) AS error_number,
               MAX(IF(LAST_ERROR_NUMBER = 3030, '', LAST_ERROR_MESSAGE)) AS error_text, -- 3030: it stopped for the error of another worker
               MAX(TIMESTAMPDIFF(MICROSECOND, APPLYING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6))) AS applying_age,
+              MAX(TIMESTAMPDIFF(MICROSECOND, APPLYING_TRANSACTION_START_APPLY_TIMESTAMP, NOW(6))) AS working_for,
               MIN(TIMESTAMPDIFF(MICROSECOND, LAST_APPLIED_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6))) AS applied_age
             FROM performance_schema.replication_applier_status_by_worker WHERE CHANNEL_NAME = ''
             GROUP BY CHANNEL_NAME) w USING (CHANNEL_NAME)

@@ -168,7 +168,8 @@ function answers(view) {
     const nothing = explained.loss.code === "nothing-acknowledged";
     const loss = nothing ? "no acknowledged commit would be lost" : `possible loss: ${explained.loss.text}`;
     // 'mysqlha explain' names the lag from the same limit on.
-    const first = explained.nextBehindSeconds >= 2 ? `, after it has applied ${span(explained.nextBehindSeconds)} of work` : "";
+    const behind = explained.nextBehindSeconds >= 2 ? `, after it has applied ${span(explained.nextBehindSeconds)} of work` : "";
+    const first = explained.delay ? `; ${explained.delay.text}` : behind;
     if (isAlone(view)) {
       const stops = "recovery is paused: if mysqld crashes, writes stop until an operator acts", self = nameOf(view, view.self);
       const again = `${self} is alone (topology standalone): after a crash it leads again, with all acknowledged commits`;

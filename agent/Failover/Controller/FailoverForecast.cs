@@ -62,6 +62,7 @@ public static class FailoverForecast
             Leader = open.Leader,
             Why = WhyItLeads(input, open, alone: ownLimits.Length > 0),
             Since = At(open),
+            Delay = FailoverDelay.Of(input, open),
             Before = Predecessor(input)?.Leader,
             Obstacles = [.. obstacles.Distinct()], // several epochs may wait for the same nodes
         };
@@ -280,10 +281,9 @@ public static class FailoverForecast
                     + $" what blocks it is ended when {name} has to lead");
         }
 
-        if (report?.Status?.Applying is { } statement)
+        foreach (var delay in FailoverDelay.Remarks(name, report?.Status, closed.Ackers.Contains(node)))
         {
-            yield return new Reason(
-                "applying", $"{name} is applying {statement}, and can lead only after that");
+            yield return delay;
         }
 
         if (OperatorPreferences.AgainstLeading(known, node) is { } unwanted)

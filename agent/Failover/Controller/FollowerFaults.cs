@@ -50,7 +50,7 @@ internal static class FollowerFaults
 
         if (report.Status?.LagSeconds is > 5 and var lag)
         {
-            yield return new Reason("lag", $"{name} is {lag:0.0} s behind; at most 5 s");
+            yield return new Reason("lag", $"{name} is {lag:0.0} s behind{FailoverDelay.Cause(report.Status)}; at most 5 s");
         }
     }
 }

@@ -58,10 +58,10 @@ internal static class LeaderSelection
         {
             var behind = candidates.Select(r => $"{input.NameOf(r.Node)} has"
                 + $" {promises[r.Node].Set.Minus(r.Status!.Executed).Count} transactions to apply{ApplierTrouble(r)}");
-            return ControllerDecision.Wait(
-                new Reason(
-                    "applying",
-                    $"the next leader applies what it received: {string.Join("; ", behind)}"));
+            var lacking = promises.Values.Where(p => !Covers(input, promises, p))
+                .Select(p => $"{input.NameOf(p.Node)} lacks commits that may have been acknowledged");
+            return ControllerDecision.Wait(new Reason(
+                "applying", $"the next leader applies what it received: {string.Join("; ", behind.Concat(lacking))}"));
         }
 
         var best = Rank(input, closed, applied).First();
@@ -327,7 +327,7 @@ internal static class LeaderSelection
     private static string ApplierTrouble(MemberReport report) => report.Status switch
     {
         _ when Readers.InTheWayOf(report) is { Length: > 0 } blocking => $", blocked by {blocking}",
-        { Applying: { } statement } => $", among them {statement}",
+        { Applying: not null } status => $", among them {status.ApplyingWithWait()}",
         null or { ApplierRunning: true } => "",
         { ApplierError: "" } => " and its applier does not run",
         { ApplierError: var error } => $" and its applier does not run: {error}",

@@ -163,7 +163,7 @@ public static class SwitchoverPreparation
             return null;
         }
 
-        var why = $"{input.NameOf(next)} is still {lag:0.0} s behind,"
+        var why = $"{input.NameOf(next)} is still {lag:0.0} s behind{FailoverDelay.Cause(status)},"
             + " and nobody could write until it has applied that; writes continued";
         return lag > LongestPause
             ? new DropSwitchover(open.Number, why) { When = input.WallClock }

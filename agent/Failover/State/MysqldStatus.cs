@@ -38,6 +38,9 @@ public sealed record MysqldStatus
     /// <summary>The long statement that the applier runs, like <c>ALTER TABLE shop.orders</c>; null: none.</summary>
     public string? Applying { get; init; }
 
+    /// <summary>How long that still needs if it is as fast as on the leader; null: unknown.</summary>
+    public int? ApplyingSecondsLeft { get; init; }
+
     /// <summary>
     /// Why the rest of the relay log cannot be read, and so will never be applied. Empty: it can, or an older agent reports.
     /// </summary>
@@ -75,6 +78,15 @@ public sealed record MysqldStatus
     public CloneFacts? ForClone { get; init; }
 
     public bool AllApplied => Executed.Contains(Received);
+
+    /// <summary><see cref="Applying"/> with the expected wait, for messages.</summary>
+    public string? ApplyingWithWait() => (Applying, ApplyingSecondsLeft) switch
+    {
+        (null, _) => null,
+        (_, null) => Applying,
+        (_, < 120) => $"{Applying} (about {ApplyingSecondsLeft} s more)",
+        _ => $"{Applying} (about {ApplyingSecondsLeft / 60} min more)",
+    };
 
     /// <summary>The receiver has stopped with an error. Those from 2000 to 2999 are the network's, and do not count.</summary>
     public bool ReceiverHasFailed() =>

@@ -83,6 +83,11 @@ public sealed record ClusterVerdict(VerdictLevel Level, string Summary, Immutabl
             };
         }
 
+        if (view.Explanation is { FailoverPossible: true, Delay: { } delay })
+        {
+            return delay.Text;
+        }
+
         bool IsAway(MemberView m) => m.Maintenance is not null || planned.Any(p => p.Member == m.Id);
         var unwell = view.Members.Where(m => m.Voter && m.Health != MemberHealth.Ok).ToList();
         var paused = ClusterAlarms.IsAlone(view) ? "automatic recovery is paused" : "failover is paused";

@@ -46,9 +46,12 @@ public static class MemberAlarms
 
     private static string? Problem(MemberView member, string code) => member.Problems.FirstOrDefault(p => p.Code == code)?.Text;
 
-    private static string? Lag(MemberView member) => member is { Role: MemberRole.Follower, LagSeconds: > MostLagSeconds }
-        ? $"is {member.LagSeconds:0} s behind; look for long transactions, a slow disk and tables without a primary key"
-        : null;
+    private static string? Lag(MemberView member) => member switch
+    {
+        not { Role: MemberRole.Follower, LagSeconds: > MostLagSeconds } => null,
+        { Applying: { } statement } => $"is {member.LagSeconds:0} s behind, in {statement}; wait for its end",
+        _ => $"is {member.LagSeconds:0} s behind; look for long transactions, a slow disk and tables without a primary key",
+    };
 
     private static string? SlowSync(MemberView member) => member.SyncMilliseconds > MemberView.SlowSyncMilliseconds
         ? $"a sync of its disk takes {member.SyncMilliseconds} ms; check the volume's limits"

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Diagnostics;
+using System.Globalization;
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
 using MySqlHa.SqlText;
@@ -133,10 +134,25 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
         return new(State(row.Text("state")), number, MysqlWords.OfApplier(number, row.Text("error_text")))
         {
             Table = ApplierMessage.TableIn(row.Text("error_text")) is { } table && UserSchemas.Include(table.Schema) ? table : null,
-            Applying = row["applying"]?.Split('\0', 2) is [var schema, var text] && TableStatement.Read(schema, text) is { } statement
-                ? $"{statement.Verb} {statement.Table}"
-                : null,
+            Applying = Applying(row),
         };
+    }
+
+    /// <summary>
+    /// A worker's time counts from the statement's beginning on the leader, and the age from its commit there. So their difference is how
+    /// long the leader needed, whatever the two clocks show.
+    /// </summary>
+    private static AppliedStatement? Applying(Row row)
+    {
+        if (row["applying"]?.Split('\0', 3) is not [var time, var schema, var text] || TableStatement.Read(schema, text) is not { } statement)
+        {
+            return null;
+        }
+
+        var sinceBeginning = TimeSpan.FromSeconds(long.Parse(time, CultureInfo.InvariantCulture));
+        var onLeader = sinceBeginning - TimeSpan.FromMicroseconds(row.Number("applying_age"));
+        var left = onLeader - TimeSpan.FromMicroseconds(row.Number("working_for"));
+        return new AppliedStatement($"{statement.Verb} {statement.Table}", left > TimeSpan.FromSeconds(1) ? left : null);
     }
 
     /// <summary>In microseconds. MySQL has no times for a transaction that it did not receive since it started.</summary>

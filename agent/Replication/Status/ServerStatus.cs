@@ -33,9 +33,13 @@ public sealed record ApplierStatus(ReplicationState State, int ErrorNumber, stri
     /// <summary>The user's table at which it stopped; null: unknown.</summary>
     public TableName? Table { get; init; }
 
-    /// <summary>The DDL that it has run for a second or more, without its text; null: none.</summary>
-    public string? Applying { get; init; }
+    /// <summary>The DDL that it has run for a second or more; null: none.</summary>
+    public AppliedStatement? Applying { get; init; }
 }
+
+/// <param name="What">Like <c>ALTER TABLE shop.orders</c>, without the rest of its text.</param>
+/// <param name="Left">How long it still needs if it is as fast as on the leader; null: that time is over.</param>
+public sealed record AppliedStatement(string What, TimeSpan? Left);
 
 /// <summary>
 /// Both sides of semi-synchronous replication: what is configured, and what is active (they differ until a thread is restarted).

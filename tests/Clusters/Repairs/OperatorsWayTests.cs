@@ -106,16 +106,28 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
     }
 
     [Fact]
-    public async Task Explain_names_the_statement_that_a_follower_is_applying()
+    public async Task The_verdict_the_forecast_and_a_refused_switchover_name_a_long_ALTER_and_the_wait()
     {
-        var (l, f, _) = await cluster.RolesAsync();
+        const int Seconds = 20;
+        var (l, f, g) = await cluster.RolesAsync();
         await cluster.SqlAsync(l, "CREATE SCHEMA slow; CREATE TABLE slow.t (id SERIAL)");
         await cluster.AllHaveAsync(await cluster.ContentsAsync(l, "slow"), "slow");
-        await using var reader = await cluster.ConnectAsync(f, Patience);
-        await reader.ExecuteAsync("LOCK TABLES slow.t READ");
-        await cluster.SqlAsync(l, "USE slow; ALTER TABLE t ADD v INT");
-        await cluster.UntilAsync("it is named", l, view =>
-            ExplanationText.Of(view.Explanation!).Contains("is applying ALTER TABLE slow.t", StringComparison.Ordinal));
+
+        // Locks make the ALTER slow, first on the leader and then on the followers.
+        await using var onLeader = await cluster.ConnectAsync(l, Patience);
+        await using var onF = await cluster.ConnectAsync(f, Patience);
+        await using var onG = await cluster.ConnectAsync(g, Patience);
+        await Task.WhenAll(new[] { onLeader, onF, onG }.Select(reader => reader.ExecuteAsync("LOCK TABLES slow.t READ")));
+        await Task.WhenAll(
+            cluster.SqlAsync(l, "USE slow; ALTER TABLE t ADD v INT"), onLeader.ExecuteAsync($"DO SLEEP({Seconds}); UNLOCK TABLES"));
+        const string Named = @"ALTER TABLE slow\.t \(about [12]?\d s more\)";
+        await cluster.UntilAsync("the verdict and the forecast name it", l, view =>
+            Regex.IsMatch(ClusterVerdict.Of(view).Summary, $"a failover would wait for {Named}")
+            && Regex.IsMatch(ExplanationText.Of(view.Explanation!), $"is applying {Named}"));
+        await cluster.UntilAsync("both lag", l, view => view.Members.Count(m => m.LagSeconds > 6) == 2);
+        var (exit, printed, errors) = await TryAsync("switchover");
+        Assert.NotEqual(0, exit);
+        Assert.Matches($"s behind, in {Named}", printed + errors);
     }
 
     /// <summary>
