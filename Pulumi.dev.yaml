@@ -95,9 +95,9 @@ config:
   # Additional mysqld settings, except those that the cluster's safety depends on. Changes are rolled out node by node. The buffer pool
   # defaults to three fifths of the machine's memory, and to less on machines with up to 4 GiB.
   mysql-ha-stack:mysqlSettings: {}
-  # Additional agent configuration, as in agent.yaml: hooks, log-level, proxy (max-connections, threads, max-lag, wait, lost-lock),
-  # telemetry, webhooks, api (read, tls, tokens: a list of the lines that `mysqlha token new` prints). If it refers to other files, copy
-  # them to the machines yourself. To set the API key of a collector or webhook, run
+  # Additional agent configuration, as in agent.yaml: hooks, log-level, proxy (max-connections, threads, max-lag, close-lag, wait,
+  # lost-lock), telemetry, webhooks, api (read, tls, tokens: a list of the lines that `mysqlha token new` prints). If it refers to other
+  # files, copy them to the machines yourself. To set the API key of a collector or webhook, run
   # `pulumi config set --secret --path 'agent.telemetry.headers["x-api-key"]' KEY`.
   mysql-ha-stack:agent: {}
   # Backups. `to` is new (the stack creates a bucket), none, or an existing bucket like s3://my-backups/mysql, which needs an

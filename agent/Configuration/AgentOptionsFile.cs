@@ -130,7 +130,7 @@ public static class AgentOptionsFile
     private static ProxySettings? ProxyOf(OptionsReader read, string listen, NodePorts others, List<ConfigurationProblem> problems)
     {
         const string Allowed = "false, or a mapping with optional keys listen, read-write, read-only, max-connections, threads, "
-            + "max-lag, sessions, wait, lost-lock";
+            + "max-lag, close-lag, sessions, wait, lost-lock";
         var standard = new ProxySettings(listen, 6446, 6447, 10_000, Math.Min(Environment.ProcessorCount, 4), TimeSpan.FromSeconds(10));
         int[] taken = [others.Ring, others.Http, others.Mysql];
         // A configuration of an earlier release may use the default port of sessions otherwise.
@@ -153,8 +153,15 @@ public static class AgentOptionsFile
             {
                 Sessions = given.Optional("sessions", ValueText.TryPortOrOff, $"false, or {ValueText.Ports}", standard.Sessions),
                 Wait = given.Optional("wait", ValueText.TryLag, ValueText.Lags, standard.Wait),
+                CloseLag = given.Has("close-lag") ? given.Optional("close-lag", ValueText.TryLag, ValueText.Lags, TimeSpan.MaxValue) : null,
                 LostLockSparesJob = given.Optional("lost-lock", ValueText.TryLostLock, ValueText.LostLocks, standard.LostLockSparesJob),
             };
+        if (proxy.CloseLag < proxy.MaxLag)
+        {
+            var lags = $"has a close-lag ({proxy.CloseLag.Value.TotalSeconds:0.#}s) below its max-lag ({proxy.MaxLag.TotalSeconds:0.#}s)";
+            read.Refuse("proxy", lags, "a close-lag of at least max-lag");
+        }
+
         if (proxy.Sessions is { } sessions && taken.Append(proxy.ReadWrite).Append(proxy.ReadOnly).Contains(sessions))
         {
             if (sessions != ProxySettings.SessionsPort)

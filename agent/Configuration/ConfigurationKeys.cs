@@ -37,6 +37,7 @@ internal static class ConfigurationKeys
             "Largest number of clients on 6446 and 6447 together, and again on 6450"),
         new("proxy.threads", "as many as cores, at most 4", "Threads that forward clients' data"),
         new("proxy.max-lag", "`10s`", "A follower with a higher lag gets no new readers"),
+        new("proxy.close-lag", "none", "Readers of a follower with a higher lag are disconnected, so that pools move to another server"),
         new("proxy.sessions", "`6450`",
             "The port for applications, served by the session proxy; `false`: none",
             "applications/proxy.md"),

@@ -58,6 +58,9 @@ public sealed record CoreOptions
     /// <summary>A follower that lags more than this gets no new readers from the proxy.</summary>
     public TimeSpan MostLag { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>A follower that lags more loses the readers that it has; null: it keeps them.</summary>
+    public TimeSpan? CloseLag { get; init; }
+
     /// <summary>How far the best follower may lag before the leader slows its commits down; zero: without limit.</summary>
     public TimeSpan FlowControl { get; init; } = TimeSpan.FromSeconds(5);
 

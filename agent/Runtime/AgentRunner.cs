@@ -322,6 +322,7 @@ public static class AgentRunner
         NewClusterId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)),
         NewClusterSecret = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)),
         MostLag = options.Proxy?.MaxLag ?? TimeSpan.FromSeconds(10),
+        CloseLag = options.Proxy?.CloseLag,
         FlowControl = options.FlowControl,
         ReaderPatience = options.ReaderPatience,
         Tags = options.Tags,

@@ -63,6 +63,9 @@ internal sealed class SimNode
     public bool Standalone { get; set; }
     public int Voters { get; set; }
 
+    /// <summary>Takes effect at the agent's next start.</summary>
+    public TimeSpan? CloseLag { get; set; }
+
     public Timing Timing { get; set; } = Weights.Timing;
 
     /// <summary>The node is configured without any peer.</summary>
@@ -133,6 +136,7 @@ internal sealed class SimNode
             SnapshotEvery = SnapshotEvery,
             Adopts = Mysqld.RowToAdopt != 0,
             Tags = Tags,
+            CloseLag = CloseLag,
             OwnSettings = OwnSettings,
             ReaderPatience = TimeSpan.FromSeconds(8),
             MysqldRules = _world.Mutation.Mysqld,

@@ -151,7 +151,8 @@ internal sealed class ClientRouting(NodeContext node)
             return false;
         }
 
-        var hasValidRows = report.Defect is null || report.Leading;
+        var isFarBehind = report.Status?.LagSeconds > node.Options.CloseLag?.TotalSeconds;
+        var hasValidRows = (report.Defect is null && !isFarBehind) || report.Leading;
         return hasValidRows
             && node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
     }

@@ -38,6 +38,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("proxy: {listen: db1}", "proxy.listen", "db1", "0.0.0.0")]
     [InlineData("proxy: {max-connections: 0}", "proxy.max-connections", "0", "a number from 1 to 100000")]
     [InlineData("proxy: {lost-lock: pool}", "proxy.lost-lock", "pool", "job or session")]
+    [InlineData("proxy: {close-lag: soon}", "proxy.close-lag", "soon", "a duration from 100ms to 1h, like 10s")]
     [InlineData("proxy: {threads: 65}", "proxy.threads", "65", "a number from 1 to 64")]
     [InlineData("proxy: {max-lag: 10}", "proxy.max-lag", "10", "a duration from 100ms to 1h")]
     [InlineData("proxy: {max-lag: 2h}", "proxy.max-lag", "2h", "a duration from 100ms to 1h")]

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Acceptance;

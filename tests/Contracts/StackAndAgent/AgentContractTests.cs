@@ -67,7 +67,8 @@ public sealed partial class AgentContractTests
             ("agent",
                 """
                 {"log-level": "debug", "api": {"read": "token", "tls": "required", "tokens": ["a read sha256:HASH"]},
-                 "proxy": {"threads": 2, "max-lag": "3s", "lost-lock": "session"}, "hooks": {"directory": "/etc/mysqlha/hooks"},
+                 "proxy": {"threads": 2, "max-lag": "3s", "close-lag": "30s", "lost-lock": "session"},
+                 "hooks": {"directory": "/etc/mysqlha/hooks"},
                  "webhooks": [{"url": "https://chat.example/ä?a=\"b\"", "events": ["epoch-opened"]}]}
                 """.Replace("HASH", new string('a', 64), StringComparison.Ordinal)),
             ("maintenanceWindow", "sat:23:30-sun:00:30"),

@@ -33,6 +33,20 @@ public sealed class FailoverForecastTests
         Assert.Equal(1, result.Members[2].Missing);
     }
 
+    [Theory]
+    [InlineData(40, 50, "a failover would wait for ALTER TABLE shop.orders (about 40 s more)")]
+    [InlineData(7200, 9000, "a failover would wait for ALTER TABLE shop.orders (about 120 min more)")]
+    [InlineData(3, 50, null)]
+    public void An_ALTER_delays_a_failover_if_every_follower_needs_long_for_it(int leftOnB, int leftOnC, string? delay)
+    {
+        static MemberReport Altering(MemberReport report, int left) =>
+            report with { Status = report.Status! with { Applying = "ALTER TABLE shop.orders", ApplyingSecondsLeft = left } };
+        var (b, c) = (Follower(B, 10), Altering(Follower(C, 10), leftOnC));
+
+        Assert.Equal(delay, FailoverForecast.Of(Input([A, B, C], Leader(10), Altering(b, leftOnB), c)).Delay?.Text);
+        Assert.Null(FailoverForecast.Of(Input([A, B, C], Leader(10), b, c)).Delay);
+    }
+
     [Fact]
     public void A_follower_that_reported_later_than_the_leader_does_not_make_the_leader_lack_anything()
     {
