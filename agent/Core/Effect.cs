@@ -174,7 +174,7 @@ public sealed record ProbeClients(long Id, ClientGrace Grace, bool Ends) : Effec
 /// <summary>Find out which clients may be filling the disk.</summary>
 public sealed record FindRoomUsers(long Id) : Effect(Id);
 
-/// <summary>End statements and sessions of clients. The effect does not wait for their rollbacks.</summary>
+/// <summary>End statements and sessions of clients, and use the reserve. The effect does not wait for their rollbacks.</summary>
 public sealed record EndClients(long Id, RoomRemedy Remedy) : Effect(Id);
 
 /// <summary>Commit a marker. The effect ends when W followers have acknowledged it.</summary>

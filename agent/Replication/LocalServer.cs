@@ -173,7 +173,8 @@ public sealed class LocalServer : IAsyncDisposable
         RunAsync(_busy, DiskUser.AllAsync, cancellation);
 
     /// <summary>Ends the statements of some sessions, and other sessions altogether. It does not wait for their rollbacks.</summary>
-    public Task<Outcome<Nothing>> EndClientsAsync(IEnumerable<long> statements, IEnumerable<long> sessions, CancellationToken cancellation) =>
+    public Task<Outcome<Nothing>> EndClientsAsync(
+        IEnumerable<long> statements, IEnumerable<long> sessions, CancellationToken cancellation) =>
         RunAsync(_busy, async connection =>
         {
             foreach (var id in statements)

@@ -394,5 +394,6 @@ public static class Statements
         """;
 
     public static string WaitFor(GtidSet set, TimeSpan most) => string.Create(
-        CultureInfo.InvariantCulture, $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, {most.TotalSeconds:0.000}) AS late");
+        CultureInfo.InvariantCulture,
+        $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, {most.TotalSeconds:0.000}) AS late");
 }

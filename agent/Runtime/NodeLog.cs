@@ -48,7 +48,7 @@ internal static partial class NodeLog
     [LoggerMessage(4021, LogLevel.Error, "The disk is full, and purging binary logs failed: {Why}")]
     public static partial void NotPurged(ILogger logger, string why);
 
-    [LoggerMessage(4022, LogLevel.Warning, "The disk of {Data} is full: the agent has deleted its reserve, so that this node can start")]
+    [LoggerMessage(4022, LogLevel.Warning, "The disk of {Data} is full: the agent has deleted its reserve; enlarge the disk")]
     public static partial void ReserveUsed(ILogger logger, string data);
 
     [LoggerMessage(4011, LogLevel.Error, "The agent could not check {What}, and tries again: {Why}")]

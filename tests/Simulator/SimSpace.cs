@@ -95,6 +95,11 @@ internal sealed class SimSpace
         {
             EndSession();
         }
+
+        if (remedy.UsesReserve)
+        {
+            UseReserve();
+        }
     }
 
     public void UseReserve() => _reserve = Free < Enough ? 0 : _reserve;

@@ -84,7 +84,8 @@ internal sealed class MysqldEffects(NodeContext node)
         }
 
         var before = Reported(node.Mysqld.Status);
-        var isKnownRollback = node.Mysqld.Problem?.Code == EffectResult.RollingBack && done.Result.Failure?.Code == EffectResult.RollingBack;
+        var isKnownRollback = node.Mysqld.Problem?.Code == EffectResult.RollingBack
+            && done.Result.Failure?.Code == EffectResult.RollingBack;
         var ended = node.Mysqld.Ended(done.Id, done.Result, node.Now);
         WatchCatchingUp();
         if (ended is not null || before != Reported(node.Mysqld.Status)

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Core;
 
-/// <summary>R27: ends the work of clients that fills the disk, as <see cref="RoomPolicy"/> decides, and waits until the room returns.</summary>
+/// <summary>R27: ends the work of clients that fills the disk, as <see cref="RoomPolicy"/> decides, and waits for the room.</summary>
 internal sealed class RoomKeeper(NodeContext node)
 {
     private readonly SortedDictionary<long, Instant> _endedAt = [];
@@ -79,7 +79,7 @@ internal sealed class RoomKeeper(NodeContext node)
     {
         var ended = _endedAt.ToDictionary(e => e.Key, e => node.Now - e.Value);
         var remedy = RoomPolicy.Decide(use, fills, ended, node.Timing);
-        var ending = use.Users.Where(user => RoomPolicy.IsEnding(user, ended, node.Timing)).Select(user => user.Session.Id);
+        var ending = use.Users.Where(user => RoomPolicy.IsEnding(user, ended, node.Timing.Lease)).Select(user => user.Session.Id);
         foreach (var over in ended.Where(e => e.Value >= node.Timing.Lease).Select(e => e.Key).Except(ending))
         {
             _ = _endedAt.Remove(over);
@@ -88,7 +88,7 @@ internal sealed class RoomKeeper(NodeContext node)
         var why = $"the disk had only {use.Free / DiskSpace.MiB} MiB free; enlarge it, or do this work in smaller parts";
         Record(remedy.Statements, "statement-ended", $"its statement was ended, because {why}");
         Record(remedy.Sessions, "session-ended", $"ended, because {why}");
-        if (!remedy.Statements.IsEmpty || !remedy.Sessions.IsEmpty)
+        if (!remedy.IsEmpty)
         {
             _ending = node.Mysqld.NextId();
             node.Out.Begin(new EndClients(_ending, remedy));

@@ -277,7 +277,9 @@ public static class ControllerPolicy
         var able = AbleFollowers(input, open).Count();
         if (able < open.AcksNeeded || able == 0)
         {
-            var why = open.Ackers.Where(a => a != target).SelectMany(a => FollowerRefusals(input, open, a).Take(1)).Select(r => $"; {r.Text}");
+            var why = open.Ackers.Where(a => a != target)
+                .SelectMany(a => FollowerRefusals(input, open, a).Take(1))
+                .Select(r => $"; {r.Text}");
             reasons.Add(new Reason("no-candidate", $"{able} followers are attached and ready;"
                 + $" a leader needs {Math.Max(1, open.AcksNeeded)} to acknowledge its commits{string.Concat(why)}"));
         }

@@ -35,7 +35,8 @@ internal static class FailoverDelay
         if (acknowledges && status is { ReceiverRunning: true, LagSeconds: > LongWait })
         {
             yield return new Reason(
-                "applying", $"if only {name} has received the leader's last commit, a failover waits until it has applied its whole backlog");
+                "applying",
+                $"if only {name} has received the leader's last commit, a failover waits until it has applied its whole backlog");
         }
     }
 

@@ -157,7 +157,7 @@ internal static class LeaderPolicy
     }
 
     /// <summary>
-    /// The last commits may take any time to apply. The promotion begins only afterwards, because its failure would cost this node its mysqld.
+    /// The last commits may take any time to apply. The promotion begins only afterwards, because mysqld is killed if that fails.
     /// </summary>
     private static MysqldAction? ApplyFinalSet(MysqldInput input, GtidSet final)
     {

@@ -18,6 +18,7 @@ public enum RoomEvidence
 /// <summary>A client's session that may take room on the disk. Sessions that are committing never count.</summary>
 public sealed record RoomUser(ClientSession Session, RoomEvidence Evidence)
 {
+    /// <summary>It runs a statement that is long enough to be the cause. Ending one of many short ones would not stop the next.</summary>
     public bool HasStatement { get; init; }
 
     /// <summary>It has temporary tables or a transaction, whose files stay when a statement is ended.</summary>
@@ -30,9 +31,17 @@ public sealed record RoomUser(ClientSession Session, RoomEvidence Evidence)
 public sealed record RoomUse(long Free, ImmutableArray<RoomUser> Users);
 
 /// <summary>The clients whose statement, and those whose session is to be ended.</summary>
-public sealed record RoomRemedy(ImmutableArray<ClientSession> Statements, ImmutableArray<ClientSession> Sessions);
+public sealed record RoomRemedy(ImmutableArray<ClientSession> Statements, ImmutableArray<ClientSession> Sessions)
+{
+    /// <summary>The agent's reserve is deleted, so that other clients can commit until a rollback has ended.</summary>
+    public bool UsesReserve { get; init; }
 
-/// <summary>R27: what is ended when a disk is about to be full. A statement goes before its session, and a certain cause before a guess.</summary>
+    public bool IsEmpty => Statements.IsEmpty && Sessions.IsEmpty && !UsesReserve;
+}
+
+/// <summary>
+/// R27: what is ended when a disk is about to be full. A statement goes before its session, and a certain cause before a guess.
+/// </summary>
 public static class RoomPolicy
 {
     /// <summary>With so many free bytes, the room has returned.</summary>
@@ -42,16 +51,21 @@ public static class RoomPolicy
     /// <param name="ended">For each session that got a remedy: how long ago.</param>
     public static RoomRemedy Decide(RoomUse use, bool fills, IReadOnlyDictionary<long, TimeSpan> ended, Timing timing)
     {
-        var open = use.Users.Where(user => !IsEnding(user, ended, timing)).ToList();
+        var open = use.Users.Where(user => !IsEnding(user, ended, timing.Heartbeat)).ToList();
         var suspects = fills ? Suspects(open, ended, timing) : [];
         var interruptible = suspects.Where(user => user.HasStatement && !ended.ContainsKey(user.Session.Id)).ToList();
-        var stillHold = open.Where(user => ended.ContainsKey(user.Session.Id) && user.KeepsRoom && use.Free < Returned);
+        var stillHold = open.Where(user => user.KeepsRoom && use.Free < Returned)
+            .Where(user => ended.GetValueOrDefault(user.Session.Id) >= timing.Lease);
         var sessions = suspects.Except(interruptible).Union(stillHold);
-        return new RoomRemedy([.. interruptible.Select(user => user.Session)], [.. sessions.Select(user => user.Session)]);
+        var roomWillReturn = use.Users.Any(user => user.Evidence == RoomEvidence.Certain || user.RollsBack);
+        return new RoomRemedy([.. interruptible.Select(user => user.Session)], [.. sessions.Select(user => user.Session)])
+        {
+            UsesReserve = roomWillReturn && use.Free < DiskSpace.MinFree,
+        };
     }
 
-    /// <summary>A remedy gets a lease, and then the time that the session needs to clean up.</summary>
-    public static bool IsEnding(RoomUser user, IReadOnlyDictionary<long, TimeSpan> ended, Timing timing)
+    /// <summary>A remedy gets the least time, and then the time that the session needs to clean up.</summary>
+    public static bool IsEnding(RoomUser user, IReadOnlyDictionary<long, TimeSpan> ended, TimeSpan least)
     {
         if (!ended.TryGetValue(user.Session.Id, out var ago))
         {
@@ -59,7 +73,7 @@ public static class RoomPolicy
         }
 
         var isSameStatement = user.HasStatement && user.Session.Milliseconds > ago.TotalMilliseconds;
-        return user.RollsBack || isSameStatement || ago < timing.Lease;
+        return user.RollsBack || isSameStatement || ago < least;
     }
 
     private static List<RoomUser> Suspects(List<RoomUser> users, IReadOnlyDictionary<long, TimeSpan> ended, Timing timing)

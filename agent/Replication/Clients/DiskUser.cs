@@ -12,8 +12,8 @@ public sealed record DiskUser(
     long TemporaryBytes)
 {
     /// <summary>
-    /// Works without performance_schema too. Then times are known only in seconds of the clock, which may be one too many. A commit cannot be
-    /// ended, so it is left out.
+    /// Works without performance_schema too. Then times are known only in seconds of the clock, which may be one too many. A commit
+    /// cannot be ended, so it is left out.
     /// </summary>
     private const string All =
         """

@@ -144,7 +144,8 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
     /// </summary>
     private static AppliedStatement? Applying(Row row)
     {
-        if (row["applying"]?.Split('\0', 3) is not [var time, var schema, var text] || TableStatement.Read(schema, text) is not { } statement)
+        if (row["applying"]?.Split('\0', 3) is not [var time, var schema, var text]
+            || TableStatement.Read(schema, text) is not { } statement)
         {
             return null;
         }

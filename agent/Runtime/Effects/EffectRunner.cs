@@ -44,7 +44,8 @@ internal sealed class EffectRunner : IAsyncDisposable
         Backups = new BackupKeeper(node, () => Verifier.Requested.CompareAllAsync(self, node.Life), logger);
         _link = new LinkRunner(node);
         Standby = new StandbyRunner(node, Backups, _data.Staged);
-        _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
+        Reserve = new DiskReserve(options.Data, logger);
+        _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier, Reserve);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
         ProxyAnswers = new ProxyAnswers(options, self, _setup, _host, Upkeep.Notes);
         UpgradeChecks = new UpgradeChecks(options, _setup, Backups, loop);
@@ -54,6 +55,8 @@ internal sealed class EffectRunner : IAsyncDisposable
     public ServerUpkeep Upkeep { get; }
 
     public ProxyAnswers ProxyAnswers { get; }
+
+    public DiskReserve Reserve { get; }
 
     public LeaderLifeWatch Leading => _host.Leading;
 
@@ -299,10 +302,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         }
         finally
         {
-            if (new DiskReserve(_options.Data).UseIfFull())
-            {
-                NodeLog.ReserveUsed(_logger, _options.Data);
-            }
+            Reserve.UseIfFull();
         }
     }
 

@@ -12,7 +12,7 @@ using static MySqlHa.Runtime.EffectResults;
 namespace MySqlHa.Runtime;
 
 /// <summary>Effects that make room on the disk of a running server.</summary>
-internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups)
+internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups, DiskReserve reserve)
 {
     private const long WorthRotating = 16 * DiskSpace.MiB;
 
@@ -35,9 +35,17 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups)
             : Of(outcome);
     }
 
-    public async Task<EffectResult> EndAsync(LocalServer server, RoomRemedy remedy, CancellationToken life) => Of(
-        await server.EndClientsAsync(
-            remedy.Statements.Select(s => s.Id), remedy.Sessions.Select(s => s.Id), Within(options.Timing.Lease * 2, life)));
+    public async Task<EffectResult> EndAsync(LocalServer server, RoomRemedy remedy, CancellationToken life)
+    {
+        var outcome = await server.EndClientsAsync(
+            remedy.Statements.Select(s => s.Id), remedy.Sessions.Select(s => s.Id), Within(options.Timing.Lease * 2, life));
+        if (remedy.UsesReserve)
+        {
+            reserve.UseIfFull();
+        }
+
+        return Of(outcome);
+    }
 
     public async Task<EffectResult> PurgeAsync(LocalServer server, PurgeLogs purge, CancellationToken life)
     {
@@ -64,7 +72,7 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups)
 
     internal static RoomUser UserOf(DiskUser user) => new(ServerEffects.SessionOf(user.Session), EvidenceOf(user))
     {
-        HasStatement = user.HasStatement,
+        HasStatement = HasLongStatement(user),
         KeepsRoom = user.TemporaryBytes >= LargeTemporaryTables || user.TransactionState.Length > 0,
         RollsBack = user.RollsBack,
     };
@@ -82,15 +90,17 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups)
         }
     }
 
+    private static bool HasLongStatement(DiskUser user) =>
+        user.RebuildsTable || (user.HasStatement && user.Session.Milliseconds >= LongStatement);
+
     private static RoomEvidence EvidenceOf(DiskUser user)
     {
-        var isLong = user.HasStatement && user.Session.Milliseconds >= LongStatement;
         if (user.RebuildsTable || user.TemporaryBytes >= LargeTemporaryTables || user.ChangedRows >= ManyRows)
         {
             return RoomEvidence.Certain;
         }
 
         var writesForLong = user.ChangedRows > 0 && user.TransactionMilliseconds >= LongTransaction;
-        return (isLong && !user.Waits) || writesForLong ? RoomEvidence.Possible : RoomEvidence.None;
+        return (HasLongStatement(user) && !user.Waits) || writesForLong ? RoomEvidence.Possible : RoomEvidence.None;
     }
 }

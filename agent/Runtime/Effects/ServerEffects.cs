@@ -15,7 +15,7 @@ namespace MySqlHa.Runtime;
 /// <summary>Effects on the running server. Before a statement that makes it writable, the lease is read once more.</summary>
 internal sealed class ServerEffects(
     AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, ServerProbe prober, DeferredLoop loop, GuardClient guard,
-    BackupKeeper backups, Verifier verifier)
+    BackupKeeper backups, Verifier verifier, DiskReserve reserve)
 {
     /// <summary>
     /// How many errant transactions are committed at a time. Each waits for its acknowledgement, and the next status query names the rest.
@@ -26,7 +26,7 @@ internal sealed class ServerEffects(
     private static readonly TimeSpan RotateTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private readonly SettingsEffects _settings = new(setup);
-    private readonly RoomEffects _room = new(options, backups);
+    private readonly RoomEffects _room = new(options, backups, reserve);
     private readonly ApplierThreads _appliers = new();
 
     private TimeSpan Lease => options.Timing.Lease;

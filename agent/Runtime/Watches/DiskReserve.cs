@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using static MySqlHa.Failover.DiskSpace;
 
 namespace MySqlHa.Runtime;
@@ -6,7 +7,7 @@ namespace MySqlHa.Runtime;
 /// A file that only takes room. A server that died on a full disk leaves files that only its next start deletes, such as the half copy of
 /// an ALTER. That start needs room, and so does the agent's own state.
 /// </summary>
-internal sealed class DiskReserve(string data)
+internal sealed class DiskReserve(string data, ILogger logger)
 {
     /// <summary>Even a disk without a free byte no longer counts as full without it.</summary>
     private const long Size = Enough + MinFree;
@@ -26,15 +27,12 @@ internal sealed class DiskReserve(string data)
         return true;
     }
 
-    /// <summary>Deletes the file if the disk is full. Returns whether it did.</summary>
-    public bool UseIfFull()
+    public void UseIfFull()
     {
-        if (DiskWatch.Measure(data).Free >= Enough || !File.Exists(_path))
+        if (DiskWatch.Measure(data).Free < Enough && File.Exists(_path))
         {
-            return false;
+            File.Delete(_path);
+            NodeLog.ReserveUsed(logger, data);
         }
-
-        File.Delete(_path);
-        return true;
     }
 }

@@ -10,13 +10,12 @@ namespace MySqlHa.Runtime;
 /// So the agent has to notice it early, and not only when a write of its own fails, which may be hours later.
 /// Low room is reported long before that, so that old logs can be purged in time.
 /// </summary>
-internal sealed class DiskWatch(string directory, Func<string, DiskSpace> measure, Action<CoreInput> report)
+internal sealed class DiskWatch(string directory, DiskReserve reserve, Action<CoreInput> report)
 {
     private const int NoSpace = 28;
     private const int QuotaExceeded = 122;
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
     private readonly DiskGauge _gauge = new(directory);
-    private readonly DiskReserve _reserve = new(directory);
 
     /// <summary>Throws <see cref="IOException"/> if there is too little space to start a mysqld.</summary>
     public static void RequireRoom(string data)
@@ -65,13 +64,13 @@ internal sealed class DiskWatch(string directory, Func<string, DiskSpace> measur
 
     private void Check()
     {
-        var disk = measure(directory);
+        var disk = Measure(directory);
         foreach (var change in _gauge.Read(disk))
         {
             report(change);
         }
 
-        if (_reserve.Keep(disk.Free))
+        if (reserve.Keep(disk.Free))
         {
             _gauge.ForgetLastReading();
         }

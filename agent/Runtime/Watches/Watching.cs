@@ -17,7 +17,8 @@ internal static class Watching
         UntilCancelledAsync(what, () => every, check, logger, cancellation);
 
     /// <summary>The same with pauses that change.</summary>
-    public static Task UntilCancelledAsync(string what, Func<TimeSpan> every, Action check, ILogger logger, CancellationToken cancellation) =>
+    public static Task UntilCancelledAsync(
+        string what, Func<TimeSpan> every, Action check, ILogger logger, CancellationToken cancellation) =>
         RepeatAsync(what, every, () =>
         {
             check();
@@ -28,7 +29,8 @@ internal static class Watching
     public static Task RepeatAsync(string what, TimeSpan every, Func<Task> check, ILogger logger, CancellationToken cancellation) =>
         RepeatAsync(what, () => every, check, logger, cancellation);
 
-    private static async Task RepeatAsync(string what, Func<TimeSpan> every, Func<Task> check, ILogger logger, CancellationToken cancellation)
+    private static async Task RepeatAsync(
+        string what, Func<TimeSpan> every, Func<Task> check, ILogger logger, CancellationToken cancellation)
     {
         var logged = "";
         while (!cancellation.IsCancellationRequested)

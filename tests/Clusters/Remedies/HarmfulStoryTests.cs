@@ -170,11 +170,12 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
         _ = await Assert.ThrowsAnyAsync<DbException>(() => commit);
         foreach (var node in followers)
         {
-            await node.UntilAsync("the first part is applied", async () => await node.ReadAsync(SlowRollback.IsApplied) is ["1"], within: 120);
+            await node.UntilAsync(
+                "the first part is applied", async () => await node.ReadAsync(SlowRollback.IsApplied) is ["1"], within: 120);
         }
 
         await followers[0].RunCliAsync("resume");
-        var shown = followers[0].UntilAsync("the status names the rollback", () => HasProblemAsync(followers[0], "rolling-back"), within: 60);
+        var shown = followers[0].UntilAsync("the rollback is shown", () => HasProblemAsync(followers[0], "rolling-back"), within: 60);
         await WriteAsync(followers[0]);
         await shown;
         await followers[0].UntilAsync("the rollback ends", async () => !await HasProblemAsync(followers[0], "rolling-back"), within: 120);

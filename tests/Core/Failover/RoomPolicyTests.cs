@@ -40,12 +40,27 @@ public sealed class RoomPolicyTests
         Assert.Equal("", Decide([Alter with { KeepsRoom = true }], ended: (1, 30)));
     }
 
+    [Fact]
+    public void A_client_that_goes_on_after_its_error_loses_its_session()
+    {
+        var next = Idle with { HasStatement = true, Session = Idle.Session with { Milliseconds = 260 } };
+        Assert.Equal("session 4", Decide([next], ended: (4, 0.4)));
+    }
+
+    [Fact]
+    public void The_reserve_is_used_only_for_a_full_disk_whose_room_will_return()
+    {
+        Assert.Equal("reserve", Decide([Idle with { RollsBack = true }], ended: (4, 2), freeMiB: 10));
+        Assert.Equal("statement 2", Decide([Report, Ordinary], freeMiB: 10));
+    }
+
     private static RoomUser User(long id, RoomEvidence evidence) => new(new ClientSession(id, "app@host", "", 60_000), evidence);
 
     private static string Decide(RoomUser[] users, bool fills = true, (long Id, double SecondsAgo)? ended = null, long freeMiB = 50)
     {
         Dictionary<long, TimeSpan> earlier = ended is var (id, ago) ? new() { [id] = TimeSpan.FromSeconds(ago) } : [];
         var remedy = RoomPolicy.Decide(new RoomUse(freeMiB << 20, [.. users]), fills, earlier, Timing.Lan);
-        return string.Join(", ", remedy.Statements.Select(s => $"statement {s.Id}").Concat(remedy.Sessions.Select(s => $"session {s.Id}")));
+        var kills = remedy.Statements.Select(s => $"statement {s.Id}").Concat(remedy.Sessions.Select(s => $"session {s.Id}"));
+        return string.Join(", ", remedy.UsesReserve ? kills.Append("reserve") : kills);
     }
 }

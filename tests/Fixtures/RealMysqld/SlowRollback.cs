@@ -20,7 +20,8 @@ internal static class SlowRollback
     public static string[] Transaction => ["BEGIN", Insert(part: 0), "INSERT INTO t.big VALUES (1, REPEAT('x', 40000000))"];
 
     /// <summary>The last rows share an event with the end of their statement, which the follower may not have.</summary>
-    public static string IsApplied => $"SELECT COUNT(*) AS applied FROM information_schema.INNODB_TRX WHERE trx_rows_modified >= {Rows * 9 / 10}";
+    public static string IsApplied =>
+        $"SELECT COUNT(*) AS applied FROM information_schema.INNODB_TRX WHERE trx_rows_modified >= {Rows * 9 / 10}";
 
     public static string Insert(int part, string table = "t.many") =>
         $"""

@@ -8,7 +8,8 @@ namespace MySqlHa.Tests.Simulator;
 internal static partial class SimEffects
 {
     private static bool NeedsServer(Effect effect) =>
-        effect is not (InitialiseData or DiscardData or CloseData or StartMysqld or RewindBinlog or ReadOwnLog or PurgeLogs { Stopped: true });
+        effect is not (InitialiseData or DiscardData or CloseData or StartMysqld or RewindBinlog or ReadOwnLog
+            or PurgeLogs { Stopped: true });
 
     private static EffectResult Start(SimNode node, StartMysqld start, long life)
     {

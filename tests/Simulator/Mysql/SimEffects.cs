@@ -71,7 +71,8 @@ internal static partial class SimEffects
 
         // A mutant may read the sets before the receiver is off.
         var early = effect is StopReceiving && world.Mutation.Effects.ReadsSetsFirst ? node.Mysqld.Holds : null;
-        var slowdown = node.Mysqld.SlowStatements + (effect is StartMysqld ? node.Mysqld.SlowStart + node.Mysqld.Large.Recovery : TimeSpan.Zero);
+        var recovery = effect is StartMysqld ? node.Mysqld.SlowStart + node.Mysqld.Large.Recovery : TimeSpan.Zero;
+        var slowdown = node.Mysqld.SlowStatements + recovery;
         After(world.Random.Next(least, most) + (int)slowdown.TotalMicroseconds, () =>
         {
             // An effect of a dead agent may still run to its end: a statement does run after its connection closed. None outlives its host.
