@@ -153,7 +153,7 @@ public static class Statements
     public const string ApplierAtWork =
         """
         SELECT t.PROCESSLIST_ID AS id FROM performance_schema.replication_applier_status_by_coordinator c
-          JOIN performance_schema.threads t USING (THREAD_ID) WHERE c.CHANNEL_NAME = '' AND (c.PROCESSING_TRANSACTION <> ''
+          JOIN performance_schema.threads t ON t.THREAD_ID = c.THREAD_ID + 0 WHERE c.CHANNEL_NAME = '' AND (c.PROCESSING_TRANSACTION <> ''
             OR EXISTS (SELECT 1 FROM performance_schema.replication_applier_status_by_worker w
               WHERE w.CHANNEL_NAME = '' AND w.APPLYING_TRANSACTION <> ''))
         """;

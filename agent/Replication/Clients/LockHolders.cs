@@ -10,10 +10,13 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
     /// <summary>Prepared XA transactions of readers that were rolled back.</summary>
     public ImmutableArray<string> Branches { get; init; } = [];
 
+    /// <summary>
+    /// <c>+ 0</c> keeps MySQL from using the index on THREAD_ID. That crashes it if one worker has ended while another still rolls back.
+    /// </summary>
     private const string Appliers =
         """
-        SELECT THREAD_ID FROM performance_schema.replication_applier_status_by_worker WHERE THREAD_ID IS NOT NULL
-          UNION SELECT THREAD_ID FROM performance_schema.replication_applier_status_by_coordinator WHERE THREAD_ID IS NOT NULL
+        SELECT THREAD_ID + 0 FROM performance_schema.replication_applier_status_by_worker WHERE THREAD_ID + 0 > 0
+          UNION SELECT THREAD_ID + 0 FROM performance_schema.replication_applier_status_by_coordinator WHERE THREAD_ID + 0 > 0
         """;
 
     /// <summary>After FLUSH TABLES, the applier waits for sessions that use an old version of the table; these wait for nobody.</summary>

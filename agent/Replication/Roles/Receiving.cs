@@ -14,7 +14,8 @@ internal static class Receiving
           WHERE trx_mysql_thread_id IN (SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user')
         """;
 
-    private static readonly TimeSpan ShortRollback = TimeSpan.FromMilliseconds(100);
+    /// <summary>MySQL refreshes INNODB_TRX only if nobody has read it for a tenth of a second.</summary>
+    private static readonly TimeSpan ShortRollback = TimeSpan.FromMilliseconds(120);
 
     /// <summary>
     /// The order matters (R1): stop the receiver and check that it has stopped, switch acknowledgements off, and only then read the sets.
@@ -128,15 +129,24 @@ internal static class Receiving
         var patience = Task.Delay(ShortRollback);
         while (await ChannelAsync(connection) is { } channel && channel.Text("applier") != "OFF")
         {
-            var rows = patience.IsCompleted ? (await connection.RowAsync(RowsOfApplier)).Number("changed") : 0;
-            if (rows > 0)
+            if (patience.IsCompleted)
             {
-                throw new RefusedException(RefusalReason.RollsBack, string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"mysqld rolls back a transaction that it received only in part, with {rows:N0} rows left; writes to these rows wait"));
+                await RefuseLongRollbackAsync(connection);
+                patience = Task.Delay(ShortRollback);
             }
 
             await Task.Delay(1);
+        }
+    }
+
+    private static async Task RefuseLongRollbackAsync(DbConnection connection)
+    {
+        var rows = (await connection.RowAsync(RowsOfApplier)).Number("changed");
+        if (rows > 0)
+        {
+            throw new RefusedException(RefusalReason.RollsBack, string.Create(
+                CultureInfo.InvariantCulture,
+                $"mysqld rolls back a transaction that it received only in part, with {rows:N0} rows left; writes to these rows wait"));
         }
     }
 

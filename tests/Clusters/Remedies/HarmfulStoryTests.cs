@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
@@ -42,6 +43,11 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
         foreach (var (node, disk) in _disks)
         {
             await node.DisposeAsync();
+            if (TestContext.Current.TestState?.Result == TestResult.Failed)
+            {
+                output.WriteLine(string.Join('\n', File.ReadLines(Path.Combine(node.Data, "mysqld.log")).TakeLast(60)));
+            }
+
             disk.Dispose();
         }
 
@@ -70,7 +76,7 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
 
         foreach (var node in Nodes.Where(n => n != second))
         {
-            Assert.DoesNotContain("killing mysqld", node.Printed, StringComparison.Ordinal);
+            Assert.DoesNotMatch(@"killing mysqld|exited with \d", node.Printed);
             await UntilItHasAllRowsAsync(node);
         }
 
@@ -160,18 +166,23 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
             await client.ExecuteAsync(statement);
         }
 
+        async Task<List<long>> SentAsync() =>
+            [.. (await leader.ReadAsync(SlowRollback.Sent)).Select(bytes => long.Parse(bytes, CultureInfo.InvariantCulture))];
+        var before = await SentAsync();
         followers.ForEach(node => SignalMysqld(node, Signal.Stop));
         var commit = client.ExecuteAsync("COMMIT");
-        const string Waits = "SELECT STATE FROM information_schema.PROCESSLIST WHERE INFO = 'COMMIT' AND STATE LIKE '%semi-sync%'";
-        await leader.UntilAsync("the commit waits", async () => (await leader.ReadAsync(Waits)).Count == 1, within: 60);
-        await Task.Delay(SlowRollback.TimeToSend);
-        await leader.KillAsync();
+        async Task<bool> IsSentAsync() => (await SentAsync()).Zip(before).Count(b => b.First - b.Second > SlowRollback.FirstBytes) == 2;
+        await leader.UntilAsync("the first part is sent", IsSentAsync, within: 60);
+        SignalMysqld(leader, Signal.Stop); // a kill could discard what is in the sockets
         followers.ForEach(node => SignalMysqld(node, Signal.Continue));
+        await Task.WhenAll(followers.Select(node => node.UntilAsync(
+            "the first part has arrived", () => Task.FromResult(SlowRollback.HasArrived(node.MysqlDirectory)), within: 60)));
+        await leader.KillAsync();
         _ = await Assert.ThrowsAnyAsync<DbException>(() => commit);
         foreach (var node in followers)
         {
-            await node.UntilAsync(
-                "the first part is applied", async () => await node.ReadAsync(SlowRollback.IsApplied) is ["1"], within: 120);
+            await Eventually.HoldsAsync(
+                "the first part is applied", async () => await node.ReadAsync(SlowRollback.IsApplied) is ["1"], 120, SlowRollback.Pause);
         }
 
         await followers[0].RunCliAsync("resume");

@@ -6,9 +6,20 @@ namespace MySqlHa.Tests.Fixtures.RealMysqld;
 /// </summary>
 internal static class SlowRollback
 {
-    public const int Rows = 100_000;
+    public const int Rows = 50_000;
 
-    public static readonly TimeSpan TimeToSend = TimeSpan.FromSeconds(0.5);
+    /// <summary>The first part, and some rows of the second.</summary>
+    public const int FirstBytes = (Rows * 6) + 100_000;
+
+    /// <summary>The bytes that the leader has sent to each follower.</summary>
+    public const string Sent =
+        """
+        SELECT VARIABLE_VALUE AS sent FROM performance_schema.status_by_thread JOIN performance_schema.threads USING (THREAD_ID)
+          WHERE VARIABLE_NAME = 'Bytes_sent' AND PROCESSLIST_COMMAND LIKE 'Binlog Dump%' ORDER BY THREAD_ID
+        """;
+
+    /// <summary>MySQL refreshes INNODB_TRX only if nobody has read it for a tenth of a second.</summary>
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.25);
 
     public static string[] Tables =>
     [
@@ -17,11 +28,16 @@ internal static class SlowRollback
     ];
 
     /// <summary>Without its COMMIT.</summary>
-    public static string[] Transaction => ["BEGIN", Insert(part: 0), "INSERT INTO t.big VALUES (1, REPEAT('x', 40000000))"];
+    public static string[] Transaction =>
+        ["BEGIN", Insert(part: 0), "INSERT INTO t.big SELECT id + 1, REPEAT('x', 40000) FROM t.many WHERE id < 1000"];
 
     /// <summary>The last rows share an event with the end of their statement, which the follower may not have.</summary>
     public static string IsApplied =>
         $"SELECT COUNT(*) AS applied FROM information_schema.INNODB_TRX WHERE trx_rows_modified >= {Rows * 9 / 10}";
+
+    /// <summary>Whether the newest relay log in a data directory has reached the second part.</summary>
+    public static bool HasArrived(string directory) =>
+        File.ReadAllBytes(Directory.GetFiles(directory, "relay*.0*").Max()!).AsSpan().IndexOf("xxxxxxxxxxxxxxxx"u8) >= 0;
 
     public static string Insert(int part, string table = "t.many") =>
         $"""

@@ -26,23 +26,23 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         var all = (await leader.StatusAsync()).Executed;
         _ = (await follower.Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
 
+        await using var client = await leader.ClientAsync();
+        await client.ExecuteAsync(string.Join("; ", SlowRollback.Transaction));
+        await using var source = await leader.AgentAsync();
+        async Task<long> SentAsync() => (await source.RowAsync(SlowRollback.Sent)).Number("sent");
+        var enough = await SentAsync() + SlowRollback.FirstBytes;
         Signals.Send(follower.Mysqld.Pid, Signal.Stop);
-        try
-        {
-            var commit = leader.ClientDoesAsync([.. SlowRollback.Transaction, "COMMIT"]);
-            _ = await leader.UntilAsync("the commit waits", status => status.SemiSync.WaitSessions > 0, seconds: 120);
-            await Task.Delay(SlowRollback.TimeToSend, TestContext.Current.CancellationToken);
-            await leader.KillAsync();
-            _ = await Assert.ThrowsAnyAsync<System.Data.Common.DbException>(() => commit);
-        }
-        finally
-        {
-            Signals.Send(follower.Mysqld.Pid, Signal.Continue);
-        }
-
+        var commit = client.ExecuteAsync("COMMIT");
+        await Eventually.HoldsAsync("the first part is sent", async () => await SentAsync() > enough, seconds: 60);
+        Signals.Send(leader.Mysqld.Pid, Signal.Stop); // a kill could discard what is in the socket
+        Signals.Send(follower.Mysqld.Pid, Signal.Continue);
         await using var agent = await follower.AgentAsync();
         await Eventually.HoldsAsync(
-            "the first part is applied", async () => (await agent.RowAsync(SlowRollback.IsApplied)).Flag("applied"), seconds: 120);
+            "the first part is applied", async () => (await agent.RowAsync(SlowRollback.IsApplied)).Flag("applied"), seconds: 60,
+            SlowRollback.Pause);
+        await leader.KillAsync();
+        _ = await Assert.ThrowsAnyAsync<System.Data.Common.DbException>(() => commit);
+
         Assert.Equal(all, (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow());
         await follower.LeadAsync(acknowledgements: 0);
         await follower.ClientDoesAsync("INSERT INTO t.big VALUES (1, 'another')");
@@ -52,9 +52,10 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         Assert.True(forgetting is Outcome<Nothing>.Refused { Refusal.Reason: RefusalReason.RollsBack }, $"{forgetting}");
         var atWork = (await follower.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(40))).OrThrow();
         _ = Assert.Single(atWork.Appliers);
-        await Eventually.HoldsAsync(
-            "the source is removed", async () => await follower.Server.ForgetSourceAsync(TestNode.Within(40)) is Outcome<Nothing>.Done,
-            seconds: 120);
+        Assert.False((await follower.Server.FreeApplierAsync(ends: false, follower.LoggedBranches, TestNode.Within(40))).OrThrow().Unknown);
+        await Eventually.HoldsAsync("the rollback ends", async () =>
+            (forgetting = await follower.Server.ForgetSourceAsync(TestNode.Within(40))) is not Outcome<Nothing>.Refused, seconds: 120);
+        Assert.True(forgetting is Outcome<Nothing>.Done, $"{forgetting}\n{await File.ReadAllTextAsync(follower.Options.ErrorLog)}");
         Assert.Equal("0", await follower.ClientReadsAsync("COUNT(*) FROM t.many"));
         Assert.Equal("another", await follower.ClientReadsAsync("body FROM t.big WHERE id = 1"));
     }
@@ -88,7 +89,8 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         _ = await crashed.FollowAsync(next);
         await using var agent = await crashed.AgentAsync();
         const string Waits = "SELECT COUNT(*) AS n FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'";
-        await Eventually.HoldsAsync("the applier waits", async () => (await agent.RowAsync(Waits)).Number("n") == 1);
+        await Eventually.HoldsAsync("the applier waits", async () => (await agent.RowAsync(Waits)).Number("n") == 1,
+            every: SlowRollback.Pause);
         var holders = (await crashed.Server.FreeApplierAsync(ends: true, crashed.LoggedBranches, TestNode.Within(40))).OrThrow();
         Assert.Equal(1, (await agent.RowAsync(RollsBack)).Number("n"));
         Assert.False(holders.Unknown);
