@@ -22,6 +22,11 @@ public sealed class SqlError(byte[] payload)
     public static readonly SqlError WasCommitted = Of(
         1180, "HY000", "The statement was committed, but the leader failed before it answered; do not repeat it");
 
+    /// <summary>Not 1213, after which a library would repeat the work on a new connection, without the lock.</summary>
+    public static readonly SqlError LockLost = Of(
+        1815, "HY000", "The statement and its transaction were rolled back, and the connection is closed, because its job has lost a "
+            + "lock of GET_LOCK; take the lock again before you repeat it");
+
     public static readonly SqlError ValueLost = Of(
         1105, "HY000", "A change of leader has lost the last statement's warnings, row count or insert id; query the rows instead");
 

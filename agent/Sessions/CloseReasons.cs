@@ -36,4 +36,6 @@ internal sealed class SessionClosedException(string? reason, SqlError? error = n
     public string? Reason => reason;
 
     public SqlError? Error => error;
+
+    public bool IsForLostLock => reason is CloseReasons.UserLock or CloseReasons.JobLock;
 }

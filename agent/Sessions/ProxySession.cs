@@ -51,6 +51,10 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         catch (SessionClosedException e)
         {
             await CloseAsync(e.Reason, greeted ? e.Error?.WithState() : e.Error);
+            if (e.IsForLostLock)
+            {
+                await FlushLastAsync();
+            }
         }
         catch (RefusedException e)
         {
@@ -163,9 +167,20 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
             }
 
             var command = Parse(code, _message.Written, attachment.State);
-            if (command is not null)
+            if (command is null)
+            {
+                continue;
+            }
+
+            var sequence = client.Output.Sequence;
+            try
             {
                 await DispatchAsync(command, attachment, runner);
+            }
+            catch (SessionClosedException closing)
+            {
+                await runner.EndAsync(command, sequence, closing);
+                throw;
             }
         }
     }
@@ -334,7 +349,9 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         if (error is not null)
         {
             client.Output.Whole(error.Payload);
-            await client.FlushAsync().AsTask().WaitAsync(LoginTimeout).WithoutThrowing();
+            await FlushLastAsync();
         }
     }
+
+    private async Task FlushLastAsync() => await client.FlushAsync().AsTask().WaitAsync(LoginTimeout).WithoutThrowing();
 }

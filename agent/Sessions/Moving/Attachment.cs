@@ -91,7 +91,7 @@ internal sealed class Attachment : IDisposable
     {
         if (DependsOnJob && Login.FirstTerm <= claim.Term && Login.Job.IsRelatedTo(claim.Job))
         {
-            Locks.JobLostOne = true;
+            Locks.NoteJobLostOne();
             Wake();
         }
     }
@@ -122,6 +122,9 @@ internal sealed class Attachment : IDisposable
     /// <param name="command">Null: the first login.</param>
     public ValueTask<ServerLink> ReadyAsync(ClientCommand? command, Instant deadline) =>
         _wait.ReadyAsync(command, deadline);
+
+    /// <summary>See <see cref="LeaderWait.StillServesAsync"/>.</summary>
+    public Task<bool> StillServesAsync(ServerLink link) => _wait.StillServesAsync(link);
 
     /// <summary>See <see cref="NamedLocks.AwaitsJob"/>.</summary>
     public bool AwaitsJob() => DependsOnJob && Locks.AwaitsJob(_term);
@@ -201,7 +204,6 @@ internal sealed class Attachment : IDisposable
     public async Task LoseAsync(SqlError? lastWord = null)
     {
         var link = _link!;
-        var gate = _proxy.Cluster.Gate;
         Locks.ThrowIfJobLostOne();
         if (link.UnaskedError() is { Number: SqlError.IdleTooLong } timeout)
         {
@@ -211,13 +213,10 @@ internal sealed class Attachment : IDisposable
 
         // If the same leader still serves, the session was ended on purpose, and must not come back.
         _brokeIn = link.Term;
-        if (gate.Term == link.Term && !gate.Closing.IsCancellationRequested)
+        var stillServes = await _wait.StillServesAsync(link);
+        if (stillServes)
         {
-            using var probe = await Login.AttachAsync(gate, state: null);
-            if (probe is not null)
-            {
-                throw new SessionClosedException(CloseReasons.EndedByServer, lastWord);
-            }
+            throw new SessionClosedException(CloseReasons.EndedByServer, lastWord);
         }
 
         Detach(link);
@@ -250,7 +249,7 @@ internal sealed class Attachment : IDisposable
     {
         if (State.Hidden.MayHoldLock)
         {
-            _proxy.Jobs.Lose(Login.Job, _term);
+            Locks.Lose(_term);
         }
     }
 
@@ -283,8 +282,11 @@ internal sealed class Attachment : IDisposable
     public bool IsLost(ServerLink link, Gate gate) =>
         link.Wire.Has(1) || link.Wire.HasEnded || !gate.LeadsTo(link.Target) || Locks.JobLostOne;
 
-    private bool MustAbort(ServerLink link) =>
-        Locks.JobLostOne || (!_proxy.Cluster.Gate.LeadsTo(link.Target) && Locks.Copy is null);
+    private bool MustAbort(ServerLink link)
+    {
+        var guardsLocks = Locks.Copy is not null && !Locks.JobLostOne;
+        return Locks.StopCommand || (!_proxy.Cluster.Gate.LeadsTo(link.Target) && !guardsLocks);
+    }
 
     private void UpdateHidden(Gate gate)
     {

@@ -13,6 +13,9 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     private readonly LostCommandJudge _judge = new(proxy, client, attachment);
     private uint _lastStatement;
 
+    /// <summary>The present command, from the loss of its server until its outcome is known.</summary>
+    private LostAttempt? _unjudged;
+
     private SessionState State => attachment.State;
 
     private Capabilities Capabilities => attachment.Login.Request.Capabilities;
@@ -49,6 +52,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 var wasInTransaction = State.InTransaction;
                 var recorded = State.Records(command);
                 mark = link.Server.Newest;
+                attachment.Locks.BeginCommand(LockLoss.LetsFinish(command, enclosed));
                 answer = Begin(link, command);
                 link.Sent = new SentCommand(command, Clock.Now);
                 await link.Wire.SendAsync(command.ForServer(isRepeated: false));
@@ -92,14 +96,15 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 }
 
                 Discard(sequence);
+                _unjudged = answer is null ? null : new LostAttempt(link, command, answer, mark, enclosed, deadline);
                 await attachment.LoseAsync(answer is { HasEffect: false } ? answer.Error : null);
-                if (answer is null)
+                if (_unjudged is null)
                 {
                     continue; // the command was not sent
                 }
 
-                var isAnswered =
-                    await _judge.JudgeAsync(link, command, answer, mark, enclosed, deadline);
+                var isAnswered = await _judge.JudgeAsync(_unjudged);
+                _unjudged = null;
                 if (isAnswered)
                 {
                     break;
@@ -108,11 +113,26 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             finally
             {
                 attachment.IsRunning = false;
+                attachment.Locks.EndCommand();
                 link.Sent = null;
             }
         }
 
         attachment.CommandEnded(command);
+    }
+
+    /// <summary>Settles a command during which the session has to be closed.</summary>
+    /// <param name="sequence">The number of its answer's first packet.</param>
+    public async Task EndAsync(ClientCommand command, byte sequence, SessionClosedException closing)
+    {
+        if (closing.IsForLostLock)
+        {
+            // The job's other sessions do not wait for this outcome.
+            attachment.LoseLocks();
+            Discard(sequence);
+            var serverLives = _unjudged is { } lost && await attachment.StillServesAsync(lost.Link);
+            await new LastAnswer(proxy, client, attachment, _judge).GiveAsync(command, _unjudged, serverLives);
+        }
     }
 
     private void Discard(byte sequence)

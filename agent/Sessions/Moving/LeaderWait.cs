@@ -19,6 +19,19 @@ internal sealed class LeaderWait(SessionProxy proxy, Wire client, Attachment att
         return new(WaitAsync(command, deadline));
     }
 
+    /// <summary>Whether the server of an ended connection still leads, and lets the session in.</summary>
+    public async Task<bool> StillServesAsync(ServerLink link)
+    {
+        var gate = proxy.Cluster.Gate;
+        if (gate.Term != link.Term || gate.Closing.IsCancellationRequested)
+        {
+            return false;
+        }
+
+        using var probe = await attachment.Login.AttachAsync(gate, state: null);
+        return probe is not null;
+    }
+
     private bool IsReady(ServerLink link)
     {
         var gate = proxy.Cluster.Gate;

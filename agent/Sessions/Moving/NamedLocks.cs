@@ -12,6 +12,8 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
     private const int MostCalls = 1024;
     private volatile ServerLink? _copy;
     private volatile bool _jobLostOne;
+    private volatile bool _commandMayFinish;
+    private bool _areLost;
     private long _claimedIn;
     private Instant? _movedAt;
 
@@ -23,8 +25,33 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
 
     public bool AreClaimed => _claimedIn > 0;
 
-    /// <summary>Any thread may use it.</summary>
-    public bool JobLostOne { get => _jobLostOne; set => _jobLostOne = value; }
+    /// <summary>Any thread may read this and the next.</summary>
+    public bool JobLostOne => _jobLostOne;
+
+    public bool StopCommand => _jobLostOne && !_commandMayFinish;
+
+    /// <summary>Called by any thread.</summary>
+    public void NoteJobLostOne() => Interlocked.Exchange(ref _jobLostOne, true);
+
+    /// <summary>Throws, or else whoever notes a loss sees this command. Both exchanges are barriers for that.</summary>
+    /// <param name="mayFinish">See <see cref="LockLoss.LetsFinish"/>.</param>
+    public void BeginCommand(bool mayFinish)
+    {
+        _ = Interlocked.Exchange(ref _commandMayFinish, mayFinish);
+        ThrowIfJobLostOne();
+    }
+
+    public void EndCommand() => _commandMayFinish = false;
+
+    /// <summary>Closes the job's sessions on all proxies. A second time would also close those that it has opened since.</summary>
+    public void Lose(long term)
+    {
+        if (!_areLost)
+        {
+            _areLost = true;
+            jobs.Lose(login.Job, term);
+        }
+    }
 
     public void ThrowIfJobLostOne()
     {

@@ -16,9 +16,6 @@ public sealed class DeadlyStatementTests(SandboxCluster cluster) : SessionStory(
 {
     private const string NotSentAgain = "error 1815", RolledBack = "error 1213";
 
-    /// <summary>Sleeps on the present leader, and ends at once on the next.</summary>
-    private string SleepsHere => $"SLEEP(IF(@@bind_address = '{Leader}', 100, 0))";
-
     [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task A_statement_that_may_have_killed_its_server_is_not_sent_again()
     {

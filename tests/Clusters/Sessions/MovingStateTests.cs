@@ -120,13 +120,22 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         var repeated = failed.AskAsync("UPDATE changing SET n = n + 10");
         await UntilInStateAsync("updating");
         var committing = await AfterAsync("BEGIN", "INSERT t (v) VALUES ('confirmed')");
+        // A job ends with its lock, but learns first what it has committed.
+        var (holder, worker) = (await OpenAsync(from: "127.9.1.1"), await OpenAsync(node: 2, from: "127.9.1.1"));
+        await holder.DoAsync("DO GET_LOCK('job', 0)", "BEGIN", "INSERT t (v) VALUES ('job 1')");
         Task<string>? commit = null;
-        await CrashAsync(() =>
+        Task<string[]>? job = null;
+        await CrashAsync(async () =>
         {
             commit = committing.AskAsync("COMMIT");
-            return UntilInStateAsync("%semi-sync%");
+            await UntilInStateAsync("%semi-sync%");
+            job = Task.WhenAll(holder.AskAsync("COMMIT"), worker.AskAsync("INSERT t (v) VALUES ('job 2')"));
+            await UntilInStateAsync("waiting for handler commit", sessions: 2);
         });
 
+        Assert.Equal(["", "error 1180"], await job!);
+        Assert.Equal((Closed, Closed), (await holder.AskAsync("DO 1"), await worker.AskAsync("DO 1")));
+        Assert.Equal("job 1 job 2", await Admin.AskAsync("SELECT v FROM t WHERE v LIKE 'job%' ORDER BY v"));
         Assert.Equal(("", "", Closed), (await commit!, await repeated, await xa.AskAsync("DO 1")));
         Assert.Equal((RolledBack, ""), (await locking.AskAsync("SELECT 1"), await open.AskAsync("ping")));
         Assert.True(open.Status.HasFlag(ServerStatus.InTransaction));

@@ -12,7 +12,8 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 [Collection(ClusterCollection.Name)]
 public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluster)
 {
-    private const string Job = "127.9.0.1", Other = "127.9.0.2", Sparing = "127.9.0.3";
+    private const string Job = "127.9.0.1", Other = "127.9.0.2", Sparing = "127.9.0.3", Late = "127.9.0.4";
+    private const string NotRun = "error 1815";
     private const string Take = "SELECT GET_LOCK('Jöb', 0)", Holds = "SELECT IS_USED_LOCK('Jöb') = CONNECTION_ID()";
     private Process? _sparingProxy;
 
@@ -33,18 +34,27 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         using var sparedWorker = await RawClient.OpenAsync(Sparing, App, from: Sparing);
         Assert.Equal("1", await sparedHolder.AskAsync("SELECT GET_LOCK('spared', 0)"));
 
+        var forgetful = await OpenAsync(from: Late);
+        await forgetful.DoAsync("CREATE TABLE ids (id INT AUTO_INCREMENT PRIMARY KEY, n INT)", "INSERT ids (n) VALUES (0)");
+        var inTransaction = await OpenAsync(node: 3, from: Job);
+        await inTransaction.DoAsync("BEGIN", "INSERT t (v) VALUES ('open')");
+        RawClient[] job = [holder, worker, inTransaction];
+        var working = Task.WhenAll(job.Select(client => client.AskAsync($"INSERT t (v) VALUES ({SleepsHere})", "DO 1")));
+        await UntilInStateAsync("User sleep", sessions: job.Length);
+
         // This lock is too new for any list, and its function for any index.
         var (hider, hidersWorker) = (await OpenAsync(node: 2, from: Other), await OpenAsync(node: 3, from: Other));
         await Admin.DoAsync("CREATE FUNCTION takes_lock() RETURNS INT BEGIN DO 1; RETURN GET_LOCK('hidden', 0); END");
         await hider.DoAsync("SELECT takes_lock()");
-        var working = worker.AskAsync("DO SLEEP(2)", "INSERT t (v) VALUES ('without the lock')");
         await CrashAsync();
 
-        Assert.Equal((Closed, Closed), (await working, await holder.AskAsync("DO 1")));
+        Assert.Equal([NotRun, NotRun, NotRun], await working);
+        Assert.Equal([Closed, Closed, Closed], await Task.WhenAll(job.Select(client => client.AskAsync("DO 1"))));
         Assert.Equal((Closed, Closed), (await hider.AskAsync("DO 1"), await hidersWorker.AskAsync("DO 1")));
         Assert.Equal((Closed, "1"), (await sparedHolder.AskAsync("DO 1"), await sparedWorker.AskAsync("SELECT 1")));
         Assert.Equal("0", await Admin.AskAsync("SELECT COUNT(*) FROM t"));
         Assert.Equal("1", await (await OpenAsync(from: Job)).AskAsync(Take));
+        await JobEndsUnderALivingLeaderAsync(forgetful);
     }
 
     [Fact]
@@ -84,7 +94,8 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         var bystander = await OpenAsync(1 + (leader % 3), from: Other);
         var (_, worker) = await JobAsync(holderAt: leader);
         await SandboxCluster.RunAsync("kill", $"{leader}");
-        Assert.Equal((Closed, "1"), (await worker.AskAsync("SELECT 1"), await bystander.AskAsync("SELECT 1")));
+        Assert.Equal((NotRun, Closed), (await worker.AskAsync("SELECT 1"), await worker.AskAsync("SELECT 1")));
+        Assert.Equal("1", await bystander.AskAsync("SELECT 1"));
         _ = await Cluster.ReadyAsync(within: 120);
     }
 
@@ -119,6 +130,28 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         _sparingProxy?.Kill();
         _sparingProxy?.Dispose();
         return base.DisposeAsync();
+    }
+
+    /// <summary>Closing its connection would not stop a statement that waits for a row, so that gets its server's answer.</summary>
+    /// <param name="holder">It has lost its insert id, and is closed when it asks for that twice.</param>
+    private async Task JobEndsUnderALivingLeaderAsync(RawClient holder)
+    {
+        const string AsksForId = "DO 1; SELECT LAST_INSERT_ID()";
+        var blocker = await AfterAsync("BEGIN", "UPDATE ids SET n = n + 1");
+        var alone = await OpenAsync(node: 2, from: Late);
+        var inTransaction = await OpenAsync(node: 2, from: Late);
+        await holder.DoAsync("DO GET_LOCK('late', 0)");
+        var committing = alone.AskAsync("UPDATE ids SET n = n + 10");
+        var stopped = inTransaction.AskAsync("BEGIN", "UPDATE ids SET n = n + 100");
+        await UntilInStateAsync("updating", sessions: 2);
+
+        Assert.Equal(("error 1105", "error 1105"), (await holder.AskAsync(AsksForId), await holder.AskAsync(AsksForId)));
+        Assert.Equal((NotRun, Closed), (await stopped, await inTransaction.AskAsync("COMMIT")));
+        await blocker.DoAsync("COMMIT");
+
+        Assert.Equal("", await committing);
+        Assert.Contains(await alone.AskAsync("UPDATE ids SET n = n + 1000"), new[] { NotRun, Closed });
+        Assert.Equal("11", await Admin.AskAsync("SELECT n FROM ids"));
     }
 
     /// <summary>A proxy beside the nodes' own, on which a lost lock closes only its holder.</summary>

@@ -19,6 +19,9 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
 
     private protected string Leader => SandboxCluster.AddressOf(Status.LeaderNumber);
 
+    /// <summary>Sleeps on the present leader, and ends at once on the next.</summary>
+    private protected string SleepsHere => $"SLEEP(IF(@@bind_address = '{Leader}', 100, 0))";
+
     /// <summary>A session for preparations and checks.</summary>
     private protected RawClient Admin { get; private set; } = null!;
 

@@ -11,7 +11,9 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 internal sealed partial class ScriptJudge(ScriptClient server, SessionScript script, bool isAbrupt)
 {
     private const string RolledBack = "error 1213", ValueLost = "error 1105", Committed = "error 1180", InReadOnly = "error 1792";
+    private const string LockLost = "error 1815";
     private Excuse _excuses;
+    private bool _mustClose;
     private bool _isLost;
     private bool _wasRefused;
     private bool _defersCharacteristics;
@@ -59,6 +61,11 @@ internal sealed partial class ScriptJudge(ScriptClient server, SessionScript scr
                 var mayBeCut = !script.Waits && (hasParts || await IsOpenAsync());
                 var hasState = (_excuses & (isAbrupt ? Excuse.Pins | Excuse.ClosesInCrash : Excuse.Pins)) != 0;
                 return mayBeCut || hasState || _isLost || _wasRefused ? null : "the session has no state that cannot move";
+            case not RawClient.Closed when _mustClose:
+                return "its lock is lost";
+            case LockLost when isAbrupt && _excuses.HasFlag(Excuse.ClosesInCrash):
+                _mustClose = true;
+                return null;
             case RolledBack when _isLost || await IsOpenAsync():
                 _ = await server.RunAsync(_isLost && !server.Status.HasFlag(ServerStatus.InTransaction) ? "ping" : "ROLLBACK");
                 _isLost = sql != "COMMIT";
