@@ -130,6 +130,10 @@ public static class EventCodes
         new("statement-ended", Node,
             "A client's statement was ended because it filled the disk. Or an account statement waited for followers "
             + "and was ended before it changed anything, because it kept them from connecting"),
+        new("statement-suspected", Node,
+            "A statement on port 6450 may have killed the last leader. The message "
+            + "names it without its values, its account and the reason",
+            "applications/proxy.md#a-statement-that-may-have-killed-its-server"),
         new("suitability", Node, "The answer of the hook `suitability` changed"),
         new("switchover-dropped", Cluster, "A switchover was dropped"),
         new("switchover-planned", Cluster, "A switchover was planned"),

@@ -24,14 +24,14 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     /// <summary>Null: the client has not given its password yet.</summary>
     public Attachment? Attachment => _attachment;
 
+    public string Address => client.Remote?.ToString() ?? "localhost";
+
     public override string ToString()
     {
         var connection = _attachment?.Link?.Greeting.Connection ?? id;
         var user = Quoted.Of($"{_attachment?.Login.Request.UserName}@{Address}");
         return $"session {connection} of {user}";
     }
-
-    private string Address => client.Remote?.ToString() ?? "localhost";
 
     public async Task RunAsync()
     {

@@ -12,6 +12,8 @@ public static class Has
 
     public static bool Partitions => Root && Programs.OnPath("nft") is not null;
 
+    public static bool MemoryLimits => Linux && Root && MemoryLimit.IsPossible;
+
     public static bool Gpg => Programs.OnPath("gpg") is not null;
 
     public static bool SshKeygen => Linux && Programs.OnPath("ssh-keygen") is not null;

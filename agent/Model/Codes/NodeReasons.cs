@@ -46,6 +46,9 @@ internal static class NodeReasons
             "The session proxy has failed, usually because its port is "
             + "taken; or it does not greet clients",
             "Read `proxy.log`. Free the port, or set `proxy.sessions`. Kill a proxy that hangs"),
+        new(["statement-suspected"],
+            "A statement on port 6450 had run for long when its leader died, or has met two deaths. It may be the cause",
+            "Read the end of that node's `mysqld.log`. Try the statement on a copy before it runs again"),
         new(["api-access"],
             "The API's tokens or certificate cannot be used. The previous ones stay in force",
             "Correct the file that the message names"),

@@ -29,6 +29,9 @@ public sealed record ProxyMessage
     public IReadOnlyList<InsertTarget>? Inserts { get; init; }
 
     public AccountQuestion? Account { get; init; }
+
+    /// <summary>Asks for an event. An agent of 0.5.0 gives an empty answer.</summary>
+    public SuspectStatement? Suspect { get; init; }
 }
 
 /// <summary>A message from an agent to a session proxy: a notice, or an answer. An empty answer means that the agent cannot tell.</summary>
@@ -51,6 +54,9 @@ public sealed record AgentMessage
     public bool? GenerateIds { get; init; }
 
     public AccountFacts? Account { get; init; }
+
+    /// <summary>The agent has taken <see cref="ProxyMessage.Suspect"/>.</summary>
+    public bool? IsNoted { get; init; }
 }
 
 /// <summary>Sent at each change of the route, and every second.</summary>
@@ -121,6 +127,11 @@ public sealed record AccountFacts(bool AreNative, bool LimitQueries, bool MayReu
 /// <param name="Mark">The number of a transaction of this server that was committed before the command was sent.</param>
 /// <param name="Age">The time since the connection was opened.</param>
 public sealed record OutcomeQuestion(long Epoch, string ServerUuid, GtidSet Executed, uint Connection, long Mark, TimeSpan Age);
+
+/// <summary>A statement that may have killed its server.</summary>
+/// <param name="Shape">The statement without its values.</param>
+/// <param name="Why">See <see cref="ResendRule.Explain"/>.</param>
+public sealed record SuspectStatement(string Shape, string Account, string Client, string Server, string Why);
 
 public enum CommitOutcome
 {

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace MySqlHa.Model;
 
 /// <summary>A statement was at a server that was lost, and nothing of it was committed.</summary>
@@ -44,4 +46,17 @@ public static class ResendRule
         _ when interruption.Ran >= LongRun => ResendVerdict.RanLong,
         _ => ResendVerdict.Send,
     };
+
+    /// <summary>Why a statement is a suspect, as the words after "because".</summary>
+    public static string Explain(ResendVerdict verdict, TimeSpan ran)
+    {
+        var seconds = ran.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
+        return verdict switch
+        {
+            ResendVerdict.SecondDeath => "two leaders died while it ran",
+            ResendVerdict.ExhaustedMemory => $"it had run for {seconds} s when the leader ran out of memory",
+            ResendVerdict.FilledDisk => $"it had run for {seconds} s when the leader's disk was full",
+            _ => $"it had run for {seconds} s when the leader died",
+        };
+    }
 }

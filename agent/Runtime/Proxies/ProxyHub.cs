@@ -18,6 +18,7 @@ internal sealed class ProxyHub(
     private readonly Lock _lock = new();
     private readonly Lock _posting = new();
     private readonly Dictionary<Peer, ProxyReport?> _proxies = [];
+    private readonly SuspectEvents _suspects = new();
     private ProxiesNoted _noted = ProxiesNoted.None;
     private SessionRoute _route = SessionRoute.None;
     private volatile ClusterState _state = ClusterState.Empty;
@@ -148,6 +149,13 @@ internal sealed class ProxyHub(
 
     private void Receive(Peer peer, ProxyMessage message)
     {
+        if (message.Suspect is { } suspect)
+        {
+            Publish(suspect);
+            peer.Send(new AgentMessage { Call = message.Call, IsNoted = true });
+            return;
+        }
+
         if (message.Report is not { } report)
         {
             _ = Task.Run(async () => peer.Send(await answers.AnswerAsync(message, _state, _route) with { Call = message.Call }));
@@ -165,6 +173,14 @@ internal sealed class ProxyHub(
         }
 
         Tell();
+    }
+
+    private void Publish(SuspectStatement suspect)
+    {
+        if (_suspects.Of(suspect, _state.Current?.Number ?? 0) is { } happened)
+        {
+            post(new AccountsNoted(happened));
+        }
     }
 
     /// <summary>A proxy that knows this agent by two addresses reports twice.</summary>

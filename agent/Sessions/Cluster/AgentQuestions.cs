@@ -43,6 +43,10 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     public Task<AccountFacts?> VerifyAsync(AccountQuestion login) =>
         AskAnyAsync(new ProxyMessage { Account = login }, answer => answer.Account);
 
+    /// <summary>Lets one agent publish an event: the leader's, unless that is too old.</summary>
+    public Task ReportAsync(SuspectStatement suspect) =>
+        AskAnyAsync(new ProxyMessage { Suspect = suspect }, answer => answer.IsNoted == true ? answer : null);
+
     /// <summary>R19: waits for the leader of a later, established epoch, and asks it about a lost connection.</summary>
     public async Task<CommitOutcome> OutcomeAsync(ServerLink lost, long mark, Instant deadline)
     {

@@ -16,6 +16,9 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     /// <summary>The present command, from the loss of its server until its outcome is known.</summary>
     private LostAttempt? _unjudged;
 
+    /// <summary>Null: the present command has met no lost server.</summary>
+    private ResendGuard? _guard;
+
     private SessionState State => attachment.State;
 
     private Capabilities Capabilities => attachment.Login.Request.Capabilities;
@@ -25,7 +28,6 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     {
         var sequence = client.Output.Sequence;
         var deadline = Clock.Now + proxy.Options.Wait;
-        ResendGuard? guard = null;
         while (true)
         {
             var index = proxy.Agents.Code;
@@ -37,7 +39,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             var delivered = false;
             try
             {
-                if (guard?.Decide() is { } refusal)
+                if (_guard?.Decide() is { } refusal)
                 {
                     await _preparer.RefuseAsync(link, command, refusal);
                     break;
@@ -88,8 +90,8 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
 
                 if (link.Sent is { } sent)
                 {
-                    guard ??= new ResendGuard(proxy, attachment, session);
-                    guard.Interrupted(link, sent, answer?.Error);
+                    _guard ??= new ResendGuard(proxy, attachment, session);
+                    _guard.Interrupted(link, sent, answer?.Error);
 
                     // A statement may have run for longer than a command waits for a leader.
                     deadline = Clock.Now + proxy.Options.Wait;
@@ -118,6 +120,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             }
         }
 
+        _guard = null;
         attachment.CommandEnded(command);
     }
 
@@ -125,13 +128,19 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     /// <param name="sequence">The number of its answer's first packet.</param>
     public async Task EndAsync(ClientCommand command, byte sequence, SessionClosedException closing)
     {
+        var serverLives = closing.Reason == CloseReasons.EndedByServer;
         if (closing.IsForLostLock)
         {
             // The job's other sessions do not wait for this outcome.
             attachment.LoseLocks();
             Discard(sequence);
-            var serverLives = _unjudged is { } lost && await attachment.StillServesAsync(lost.Link);
+            serverLives = _unjudged is { } lost && await attachment.StillServesAsync(lost.Link);
             await new LastAnswer(proxy, client, attachment, _judge).GiveAsync(command, _unjudged, serverLives);
+        }
+
+        if (!serverLives)
+        {
+            _ = _guard?.NameLaterAsync();
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using MySqlHa.Model;
 using MySqlHa.Packets;
 using MySqlHa.SqlText;
@@ -9,7 +8,7 @@ namespace MySqlHa.Sessions;
 internal readonly record struct SentCommand(ClientCommand Command, Instant At);
 
 /// <summary>Applies <see cref="ResendRule"/> to one command whose server was lost, and to what the proxy repeats before it.</summary>
-/// <param name="session">Names the session in the log.</param>
+/// <param name="session">Names the session in the log and in the event.</param>
 internal sealed class ResendGuard(SessionProxy proxy, Attachment attachment, ProxySession session)
 {
     private Loss? _loss;
@@ -22,7 +21,7 @@ internal sealed class ResendGuard(SessionProxy proxy, Attachment attachment, Pro
     {
         var wasTurnedAway = error is { SaysReadOnly: true };
         var isSuspect = MayHarm(sent.Command) && !wasTurnedAway;
-        _loss = new Loss(sent, isSuspect, link.Target, proxy.Cluster.Gate.Term, Clock.Now);
+        _loss = new Loss(sent, isSuspect, link, proxy.Cluster.Gate.Term, Clock.Now);
     }
 
     /// <summary>
@@ -40,50 +39,73 @@ internal sealed class ResendGuard(SessionProxy proxy, Attachment attachment, Pro
         return _refusal;
     }
 
-    private SqlError? Judge(Loss loss)
+    /// <summary>The session is closed before its command is decided. A suspect is still named when the next leader serves.</summary>
+    public async Task NameLaterAsync()
     {
-        var fate = proxy.Cluster.Fates.Of(loss.Server.Node, loss.Term);
-        var ran = Instant.Earlier(fate.WorkedUntil, loss.At) - loss.Sent.At;
-        var interruption = new Interruption(fate.End, fate.WasDrained, ran, _deaths);
-        var verdict = ResendVerdict.Send;
-        if (loss.IsSuspect && !interruption.IsPlanned)
+        if (_loss is not { } loss)
         {
-            verdict = ResendRule.Judge(interruption);
-            _deaths++;
+            return;
         }
 
-        if (verdict == ResendVerdict.Send)
+        var deadline = Clock.Now + proxy.Options.Wait;
+        while (!IsSucceeded(loss) && Clock.Now < deadline)
+        {
+            await proxy.Cluster.News.WaitAsync(SessionProxy.Heartbeat).WithoutThrowing();
+        }
+
+        if (Suspicion(loss) is { } why)
+        {
+            Name(loss, why, $"suspects a statement of the closed {session}");
+        }
+    }
+
+    private bool IsSucceeded(Loss loss) => proxy.Cluster.Gate is { IsOpen: true } gate && gate.Term > loss.Link.Term;
+
+    private SqlError? Judge(Loss loss)
+    {
+        if (Suspicion(loss) is not { } why)
         {
             var willBeRefused = attachment.State.Lost is { IsEnding: false };
             proxy.Counters.Interrupted("sent-again", willBeRefused ? 0 : 1);
             return null;
         }
 
-        var why = Explain(verdict, ran);
-        var statement = Quoted.Of(ShapeOf(loss.Sent.Command, attachment.State.Dialect));
         proxy.Counters.Interrupted("not-sent-again");
-        proxy.Options.Log($"did not send a statement of {session} again after the loss of {loss.Server.Name}, because {why}: {statement}");
+        Name(loss, why, $"did not send a statement of {session} again");
         return SqlError.NotSentAgain(why);
+    }
+
+    /// <summary>Counts the death, and tells why the statement may be its cause; null: it looks like a bystander.</summary>
+    private string? Suspicion(Loss loss)
+    {
+        var fate = proxy.Cluster.Fates.Of(loss.Link.Target.Node, loss.Term);
+        var ran = Instant.Earlier(fate.WorkedUntil, loss.At) - loss.Sent.At;
+        var interruption = new Interruption(fate.End, fate.WasDrained, ran, _deaths);
+        if (!loss.IsSuspect || interruption.IsPlanned)
+        {
+            return null;
+        }
+
+        _deaths++;
+        var verdict = ResendRule.Judge(interruption);
+        return verdict == ResendVerdict.Send ? null : ResendRule.Explain(verdict, ran);
+    }
+
+    private void Name(Loss loss, string why, string done)
+    {
+        var shape = ShapeOf(loss.Sent.Command, attachment.State.Dialect);
+        var server = loss.Link.Target.Name;
+        proxy.Options.Log($"{done} after the loss of {server}, because {why}: {Quoted.Of(shape)}");
+        var account = attachment.Login.Account ?? attachment.Login.Request.UserName;
+        _ = proxy.Agents.ReportAsync(new SuspectStatement(shape, account, session.Address, server, why));
     }
 
     /// <summary>The next server has nothing to roll back, and commands like a ping run no SQL.</summary>
     private static bool MayHarm(ClientCommand command) =>
         command.Kind != CommandKind.Rollback && (command.RunsSql || command.Code == CommandCode.Prepare);
 
-    private static string Explain(ResendVerdict verdict, TimeSpan ran)
-    {
-        var seconds = ran.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
-        return verdict switch
-        {
-            ResendVerdict.SecondDeath => "two leaders died while it ran",
-            ResendVerdict.ExhaustedMemory => $"it had run for {seconds} s when the leader ran out of memory",
-            ResendVerdict.FilledDisk => $"it had run for {seconds} s when the leader's disk was full",
-            _ => $"it had run for {seconds} s when the leader died",
-        };
-    }
-
     private static string ShapeOf(ClientCommand command, SqlDialect dialect) =>
         StatementShape.Of(command.Statement is { } prepared ? prepared.Sql : command.Payload.Span[1..], dialect);
 
-    private sealed record Loss(SentCommand Sent, bool IsSuspect, RouteTarget Server, long Term, Instant At);
+    private sealed record Loss(SentCommand Sent, bool IsSuspect, ServerLink Link, long Term, Instant At);
 }

@@ -53,6 +53,7 @@ internal static class SessionTargets
                     {
                         Report = new(Guid.Empty, "", 1, new SessionCounters().View("a", 1, 1, 1), ["b"]),
                         Outcome = new(1, "u", GtidSet.Of($"{Guid.Empty}", 1, 9), 2, 3, TimeSpan.Zero),
+                        Suspect = new("DO ?", "a@%", "c", "s", "w"),
                     },
                     ProxyJson.Default.ProxyMessage),
             ],

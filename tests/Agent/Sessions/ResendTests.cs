@@ -17,6 +17,7 @@ public sealed class ResendTests
     private const long Epoch = 7;
     private static readonly RouteTarget Leader = new(default, "node1", "127.0.0.1", 3306);
     private static readonly Gate Open = new("c", Epoch, Leader, Drain: null, CancellationToken.None);
+    private static readonly SuspectStatement Suspect = new("DO f(?)", "app@%", "10.0.0.7", "node1", "it ran");
     private static readonly Gate Closed = Open with { Closing = new CancellationToken(canceled: true) };
 
     [Theory]
@@ -166,6 +167,26 @@ public sealed class ResendTests
     [Fact]
     public void A_long_statement_is_cut() =>
         Assert.Equal($"DO {new string('a', 197)}…", StatementShape.Of(Encoding.UTF8.GetBytes($"DO {new string('a', 5000)}"), default));
+
+    [Fact]
+    public void Only_a_reader_with_a_token_sees_the_account_and_the_statement_of_an_event()
+    {
+        var happened = new SuspectEvents().Of(Suspect, Epoch)!;
+        Assert.Equal("a statement of ‹app@%› from ‹10.0.0.7› may have killed node1, because it ran: ‹DO f(?)›", happened.Text);
+        Assert.Equal("a statement of ‹…› from ‹…› may have killed node1, because it ran: ‹…›", Quoted.Without(happened.Text));
+    }
+
+    [Fact]
+    public void One_death_causes_few_events()
+    {
+        var events = new SuspectEvents();
+        Assert.NotNull(events.Of(Suspect, Epoch));
+        Assert.Null(events.Of(Suspect with { Client = "10.0.0.8" }, Epoch));
+
+        var others = Enumerable.Range(0, 100).Select(n => events.Of(Suspect with { Account = $"user{n}@%" }, Epoch));
+        Assert.Equal(SuspectEvents.MostPerEpoch - 1, others.OfType<Reason>().Count());
+        Assert.NotNull(events.Of(Suspect, Epoch + 1));
+    }
 
     private static Instant At(double seconds) => Instant.Zero + TimeSpan.FromSeconds(seconds);
 
