@@ -332,7 +332,7 @@ internal sealed class Attachment : IDisposable
         var moves = Login.Account is not null;
         var copy = Locks.Copy;
         var news = _proxy.Cluster.News;
-        var mayLogIn = !moves || await _check.VerifyAsync();
+        var mayLogIn = !moves || await _check.VerifyAsync(gate);
         ServerLink? link = null;
         if (mayLogIn)
         {

@@ -27,8 +27,8 @@ internal sealed class MoveCheck(AgentQuestions agents, Attachment attachment)
         return null;
     }
 
-    /// <summary>The new leader has all stored code that the session can have run. False: its agent does not answer yet.</summary>
-    public async Task<bool> VerifyAsync()
+    /// <summary>The new leader has all stored code that the session can have run. False: no leader can tell yet.</summary>
+    public async Task<bool> VerifyAsync(Gate gate)
     {
         if (!IsVerified())
         {
@@ -41,12 +41,19 @@ internal sealed class MoveCheck(AgentQuestions agents, Attachment attachment)
 
         var isListed = IsVerified() || State.Hidden.CurrentList is not null;
         RequireKnownState();
-        if (!isListed)
+        if (isListed)
+        {
+            return true;
+        }
+
+        // Until its epoch is closed, the agent of a dead server is still asked. Its empty answer says nothing about the session.
+        using var probe = await attachment.Login.AttachAsync(gate, state: null);
+        if (probe is not null)
         {
             throw new SessionClosedException(CloseReasons.UnknownState);
         }
 
-        return true;
+        return false;
     }
 
     public void RequireKnownState()

@@ -45,9 +45,15 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         // This lock is too new for any list, and its function for any index.
         var (hider, hidersWorker) = (await OpenAsync(node: 2, from: Other), await OpenAsync(node: 3, from: Other));
         await Admin.DoAsync("CREATE FUNCTION takes_lock() RETURNS INT BEGIN DO 1; RETURN GET_LOCK('hidden', 0); END");
+        var bystander = await OpenAsync(node: 2);
         await hider.DoAsync("SELECT takes_lock()");
-        await CrashAsync();
 
+        // This session is of no job with a lock. Its last statement is too new for any index too.
+        await bystander.DoAsync("BEGIN");
+        Task<string>? reading = null;
+        await CrashUnnoticedAsync(() => reading = bystander.AskAsync("SELECT 1", "COMMIT", "SELECT 2"));
+
+        Assert.Equal("2", await reading!);
         Assert.Equal([NotRun, NotRun, NotRun], await working);
         Assert.Equal([Closed, Closed, Closed], await Task.WhenAll(job.Select(client => client.AskAsync("DO 1"))));
         Assert.Equal((Closed, Closed), (await hider.AskAsync("DO 1"), await hidersWorker.AskAsync("DO 1")));

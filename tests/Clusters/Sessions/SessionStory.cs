@@ -104,8 +104,32 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
         }
 
         _ = Signal.Send(leader, Signal.Kill);
-        await Eventually.HoldsAsync("a new epoch begins", async () => await cluster.EpochAsync(1) > epoch);
-        await HealthyAsync();
+        await UntilAfterAsync(epoch);
+    }
+
+    /// <summary>The same, but for a moment no majority can close the epoch, so the dead server is still the proxies' leader.</summary>
+    /// <param name="meanwhile">Begins commands in that moment.</param>
+    private protected async Task CrashUnnoticedAsync(Action meanwhile)
+    {
+        long epoch;
+        var leading = Status.Nodes[Status.LeaderNumber - 1];
+        var leader = LiveProcess.Read(leading.MysqldPid)!;
+        var others = Status.Nodes.Except([leading]).Select(node => LiveProcess.Read(node.AgentPid)!).ToList();
+        others.ForEach(agent => Signal.Send(agent, Signal.Stop));
+        try
+        {
+            _ = Signal.Send(leader, Signal.Kill);
+            await Eventually.HoldsAsync("mysqld is gone", () => !leader.Alive);
+            meanwhile();
+            epoch = await cluster.EpochAsync(Status.LeaderNumber);
+            await Task.Delay(1000); // the proxies ask the leader's agent
+        }
+        finally
+        {
+            others.ForEach(agent => Signal.Send(agent, Signal.Continue));
+        }
+
+        await UntilAfterAsync(epoch);
     }
 
     private protected Task UntilAsync(string query, string expected) =>
@@ -113,6 +137,12 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
 
     private protected Task UntilInStateAsync(string state, int sessions = 1) =>
         UntilAsync($"SELECT COUNT(*) FROM performance_schema.processlist WHERE DB = '{Schema}' AND STATE LIKE '{state}'", $"{sessions}");
+
+    private async Task UntilAfterAsync(long epoch)
+    {
+        await Eventually.HoldsAsync("a new epoch begins", async () => await cluster.EpochAsync(1) > epoch);
+        await HealthyAsync();
+    }
 
     /// <summary>On a busy machine, a process runs on for a moment after the signal was sent.</summary>
     private static Task FreezeAsync(LiveProcess server)
