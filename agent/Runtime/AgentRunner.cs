@@ -152,7 +152,7 @@ public static class AgentRunner
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var living = RunLoopAsync(loop, logger, ends.Token);
         var watching = Task.WhenAll(
-            new DiskWatch(options.Data, effects.Reserve, loop.PostOrWait).RunAsync(logger, ends.Token),
+            new DiskWatch(options.Data, DiskWatch.Measure, effects.Reserve, loop.PostOrWait).RunAsync(logger, ends.Token),
             Watching.UntilCancelledAsync(
                 "the kernel's kills for memory", OomKills.Every, () => effects.OomKills.Look(BootClock.Now), logger, ends.Token),
             SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostOrWait, logger, ends.Token),

@@ -10,7 +10,7 @@ namespace MySqlHa.Runtime;
 /// So the agent has to notice it early, and not only when a write of its own fails, which may be hours later.
 /// Low room is reported long before that, so that old logs can be purged in time.
 /// </summary>
-internal sealed class DiskWatch(string directory, DiskReserve reserve, Action<CoreInput> report)
+internal sealed class DiskWatch(string directory, Func<string, DiskSpace> measure, DiskReserve reserve, Action<CoreInput> report)
 {
     private const int NoSpace = 28;
     private const int QuotaExceeded = 122;
@@ -64,7 +64,7 @@ internal sealed class DiskWatch(string directory, DiskReserve reserve, Action<Co
 
     private void Check()
     {
-        var disk = Measure(directory);
+        var disk = measure(directory);
         foreach (var change in _gauge.Read(disk))
         {
             report(change);

@@ -54,7 +54,8 @@ public sealed class WatchingTests
         using var ends = new CancellationTokenSource();
         var inputs = new ConcurrentQueue<CoreInput>();
         var free = new ConcurrentQueue<long>([100 * MiB, -1, 20 * MiB, -1, 40 * MiB]);
-        var watching = new DiskWatch("/srv", _ => new DiskSpace(Free(), 1000 * MiB), inputs.Enqueue).RunAsync(log, ends.Token);
+        var watching = new DiskWatch("/srv", _ => new DiskSpace(Free(), 1000 * MiB), new DiskReserve("/srv", log), inputs.Enqueue)
+            .RunAsync(log, ends.Token);
         await Eventually.HoldsAsync(
             "the full disk and its recovery are reported", () => inputs.OfType<DiskNoted>().Count() == 2, seconds: 30);
         await ends.CancelAsync();
