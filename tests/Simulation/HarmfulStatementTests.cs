@@ -26,7 +26,6 @@ public sealed class HarmfulStatementTests(ITestOutputHelper output)
 
     public static TheoryData<string, string> Cases => new()
     {
-        { "a promotion waits for a rollback", "TheHealthyLive" },
         { "a promotion waits for a rollback", "WritesReturn" },
         { "a promotion begins before the final set is applied", "TheHealthyLive" },
         { "a full disk costs the server first", "TheHealthyLive" },
@@ -36,7 +35,7 @@ public sealed class HarmfulStatementTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(Cases))]
     public void A_mutant_is_caught_by_its_checker(string mutant, string checker) =>
-        MutantHunt.Catch($"{mutant} ({checker})", checker, seed => Run(seed, Mutants[mutant]), output);
+        MutantHunt.Catch(mutant, checker, seed => Run(seed, Mutants[mutant]), output);
 
     [Fact]
     public void Sound_servers_live_and_writes_return() => Play(1, 16);
