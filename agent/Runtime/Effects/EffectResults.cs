@@ -9,11 +9,17 @@ internal static class EffectResults
 {
     public static EffectResult Failed(string code, string text) => new() { Failure = new Reason(code, text) };
 
-    public static EffectResult Of<T>(Outcome<T> outcome) => outcome is Outcome<T>.Done ? new EffectResult() : Failed(outcome switch
+    public static EffectResult Of<T>(Outcome<T> outcome) => outcome switch
     {
-        Outcome<T>.Refused { Refusal.Reason: RefusalReason.RollsBack } => EffectResult.RollingBack,
+        Outcome<T>.Done => new EffectResult(),
+        Outcome<T>.Refused { Refusal.Reason: RefusalReason.RollsBack } => Failed("rolling-back", ServerCalls.Sentence(outcome)),
+        _ => Failed(CodeOf(outcome), ServerCalls.Sentence(outcome)),
+    };
+
+    private static string CodeOf<T>(Outcome<T> outcome) => outcome switch
+    {
         Outcome<T>.Refused => "refused",
         Outcome<T>.Failed => "mysql-error",
         _ => "unknown",
-    }, ServerCalls.Sentence(outcome));
+    };
 }
