@@ -1,7 +1,9 @@
 using MySqlHa.Backups;
 using MySqlHa.Replication;
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -103,7 +105,11 @@ public sealed class FullDiskTests : IAsyncLifetime
     {
         var leader = await StartWithShortLogsAsync();
         await WriteLogsAsync(leader, 100);
+
+        // A running agent would purge while the disk fills, and the ballast would take that room too.
+        Signals.Send(leader.Pid, Signal.Stop);
         _disks[_nodes.IndexOf(leader)].Fill(leave: 0);
+        Signals.Send(leader.Pid, Signal.Continue);
         await leader.UntilPrintedAsync(Purged, within: 60);
         await WriteAsync(await LeaderAsync(other: leader.Host), "UPDATE t.t SET n = 0");
         await UntilAllHaveAsync(0);
