@@ -6,6 +6,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 internal static class BeliefTable
 {
     private const string Relay = nameof(RelayLogTests) + ".";
+    private const string Half = nameof(HalfReceivedTests) + ".";
     private const string Clients = nameof(ClientsInTheWayTests) + ".";
     private const string Waiting = nameof(WaitingClientTests) + ".";
     private const string Replication = nameof(ReplicationTests) + ".";
@@ -83,6 +84,14 @@ internal static class BeliefTable
         new("known is skipped", "A server is not sent what it already has. It accepts transactions that it once wrote itself",
             "SimMysqld.Receive", [Verb.Follow],
             [Replication + nameof(ReplicationTests.A_server_that_lost_its_data_receives_its_own_earlier_transactions)]),
+        new("half is applied",
+            "An applier begins a transaction before its end has arrived. The server can take writes while it rolls that back",
+            "SimLargeWork.RollBackHalf", [],
+            [Half + nameof(HalfReceivedTests.A_follower_with_half_a_transaction_takes_writes_while_it_rolls_that_back)]),
+        new("room returns",
+            "An ended `ALTER` or sort frees its room, and temporary tables free theirs with the session."
+                + " After a crash, only a start deletes a half copy",
+            "SimSpace.End", [], ["HarmfulStoryTests.No_statement_takes_the_cluster_down"]), // in tests/Clusters
         new("purged logs", "A receiver stops if its source has purged what it needs",
             "SimReceiver.Connect", [Verb.Expire, Verb.Follow], []),
         new("XA passes", "A read-only server refuses `COMMIT`, but neither `XA PREPARE` nor `XA COMMIT`",
