@@ -36,12 +36,12 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
           WHERE locks OR open_for >= 1000 OR (command <> 'Sleep' AND age >= 1000)
         """;
 
-    /// <summary>For <c>+ 0</c>, see <see cref="LockHolders"/>.</summary>
+    /// <summary>A worker that was told to stop has no thread id, but may still roll back. The applier is on until then.</summary>
     private const string Appliers =
         """
-        SELECT t.PROCESSLIST_ID AS id, TIMESTAMPDIFF(MICROSECOND, w.APPLYING_TRANSACTION_START_APPLY_TIMESTAMP, NOW(6)) DIV 1000 AS age
-          FROM performance_schema.replication_applier_status_by_worker w
-          JOIN performance_schema.threads t ON t.THREAD_ID = w.THREAD_ID + 0 WHERE w.APPLYING_TRANSACTION <> ''
+        SELECT w.WORKER_ID AS id, TIMESTAMPDIFF(MICROSECOND, w.APPLYING_TRANSACTION_START_APPLY_TIMESTAMP, NOW(6)) DIV 1000 AS age
+          FROM performance_schema.replication_applier_status_by_worker w WHERE w.APPLYING_TRANSACTION <> '' AND CONCAT(w.CHANNEL_NAME) IN
+            (SELECT CONCAT(CHANNEL_NAME) FROM performance_schema.replication_applier_status WHERE SERVICE_STATE = 'ON')
         """;
 
     internal static ServerSession Of(Row row) => new(
