@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Guard;
 
 /// <summary>
-/// Waits for an instant or a change of a file, whichever comes first, without using the processor. The instant is by a clock that counts
+/// Waits for an instant, a socket or a change of a file, without using the processor. The instant is by a clock that counts
 /// through suspend, and wakes a machine that is suspended.
 /// </summary>
 internal sealed partial class BootAlarm : IDisposable
@@ -26,7 +26,8 @@ internal sealed partial class BootAlarm : IDisposable
     }
 
     /// <summary>May return early.</summary>
-    public unsafe void Wait(Instant until)
+    /// <param name="connection">Is watched in place of the file.</param>
+    public unsafe void Wait(Instant until, int listener, int? connection)
     {
         var at = stackalloc long[4]; // interval, then instant, each in seconds and nanoseconds; all 0 is no alarm
         new Span<long>(at, 4).Clear();
@@ -36,12 +37,18 @@ internal sealed partial class BootAlarm : IDisposable
         }
 
         _ = Check(timerfd_settime(_timer, Absolute, at, null), "setting a timer");
-        var waited = stackalloc PollFd[2];
-        waited[0] = new PollFd { Descriptor = _changes, Events = PollIn };
+        var waited = stackalloc PollFd[3];
+        waited[0] = new PollFd { Descriptor = connection ?? _changes, Events = PollIn };
         waited[1] = new PollFd { Descriptor = _timer, Events = PollIn };
-        _ = poll(waited, 2, -1);
+        waited[2] = new PollFd { Descriptor = listener, Events = PollIn };
+        _ = poll(waited, 3, -1);
+    }
+
+    /// <summary>Returns whether the file has changed since the last call.</summary>
+    public unsafe bool ForgetChanges()
+    {
         var events = stackalloc byte[4096];
-        _ = read(_changes, events, 4096);
+        return read(_changes, events, 4096) > 0;
     }
 
     public void Dispose()

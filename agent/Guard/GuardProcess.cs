@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
@@ -15,9 +16,7 @@ public sealed class GuardProcess : IDisposable
     private readonly Instant _began = BootClock.Now;
     private readonly ProcessName _self = ProcessName.Of(Environment.ProcessId);
     private readonly FileStream _lockFile;
-    private readonly LineFile _orders;
-    private readonly LineFile _signs;
-    private readonly BootAlarm _alarm;
+    private readonly AgentChannel _agent;
     private readonly TextWriter _log;
     private GuardDeadline? _order;
     private ProcessName _held = ProcessName.None;
@@ -29,9 +28,7 @@ public sealed class GuardProcess : IDisposable
     {
         _ = Directory.CreateDirectory(runDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         _lockFile = TakeLock(GuardFiles.Lock(runDirectory));
-        _orders = GuardFiles.Orders(runDirectory);
-        _signs = GuardFiles.Signs(runDirectory);
-        _alarm = new BootAlarm(_orders.Path);
+        _agent = new AgentChannel(runDirectory);
         _log = log;
     }
 
@@ -50,7 +47,7 @@ public sealed class GuardProcess : IDisposable
             guard.Log("the guard exits: neither an agent nor a mysqld is running");
             return 0;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException)
         {
             log.WriteLine($"mysqlha guard: {e.Message}");
             return 1;
@@ -60,9 +57,7 @@ public sealed class GuardProcess : IDisposable
     public void Dispose()
     {
         Track(ProcessName.None);
-        _alarm.Dispose();
-        _signs.Dispose();
-        _orders.Dispose();
+        _agent.Dispose();
         _lockFile.Dispose();
     }
 
@@ -81,8 +76,12 @@ public sealed class GuardProcess : IDisposable
 
     private bool RunOnce(bool untilIdle)
     {
-        // If a line cannot be read, the order before it stays in force.
-        _order = GuardDeadline.Parse(_orders.Read(), BootClock.BootId) ?? _order;
+        // If a line cannot be read, the order before it stays in force. The file may be behind the link.
+        if (GuardDeadline.Parse(_agent.Read(), BootClock.BootId) is { } order && order.At >= (_order?.At ?? Instant.Zero))
+        {
+            _order = order;
+        }
+
         Track(_order?.Mysqld ?? ProcessName.None);
         var now = BootClock.Now;
         if (_handle >= 0 && !_killed && _order!.IsDue(now))
@@ -93,14 +92,14 @@ public sealed class GuardProcess : IDisposable
             Log($"the guard killed mysqld {_held.Pid}, {late:0.0} ms after its deadline: its agent did not extend the deadline");
         }
 
-        _signs.Write(new GuardStatus(_order?.At ?? Instant.Zero, _self, _handle >= 0 ? _held : ProcessName.None).Line(BootClock.BootId));
+        _agent.Answer(new GuardStatus(_order?.At ?? Instant.Zero, _self, _handle >= 0 ? _held : ProcessName.None).Line(BootClock.BootId));
         if (untilIdle && now - Instant.Later(_began, _order?.At ?? Instant.Zero) > Idle && !_held.IsAlive)
         {
             return false;
         }
 
         var deadline = _handle >= 0 && !_killed ? _order!.FenceAt : Instant.Never;
-        _alarm.Wait(untilIdle ? Instant.Earlier(deadline, now + Idle) : deadline);
+        _agent.Wait(untilIdle ? Instant.Earlier(deadline, now + Idle) : deadline);
         return true;
     }
 

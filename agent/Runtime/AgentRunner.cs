@@ -106,6 +106,8 @@ public static class AgentRunner
         StandaloneCheck.Require(options, self, local, log.Kept);
         using var lease = new LeaseFile(Path.Combine(options.RunDirectory, "lease"));
         using var announced = new AnnouncedFile(Path.Combine(options.StateDirectory, "announced"));
+        using var notes = new RestartNotes(lease, announced);
+        using var disk = new SyncWatch(Path.Combine(options.StateDirectory, "sync-probe"), options.Timing, logger);
         using var guard = new GuardClient(
             options.RunDirectory, Path.Combine(options.Data, "guard.log"), options.Guard == GuardOwner.Agent, options.Timing, logger);
         local = local.WithConfigured(options.Mysqld);
@@ -135,7 +137,7 @@ public static class AgentRunner
         var restored = new CoreRestored(log.Kept, local, state, lease.Read(BootClock.Now + options.Timing.Rest), pid, announced.Index);
         var coreOptions = CoreOptionsOf(options, self) with { Adopts = effects.Adopts, StandbyOf = standbyOf };
         var core = new NodeCore(coreOptions, restored, new Random(BitConverter.ToInt32(RandomNumberGenerator.GetBytes(4))), BootClock.Now);
-        var loop = new NodeLoop(core, log, localFile, lease, guard, announced, logger) { Effects = effects };
+        var loop = new NodeLoop(core, log, localFile, notes, guard, disk, logger) { Effects = effects };
         late.Attach(loop, core);
         await using var ring = RingTransport.Start(
             new RingOptions(self, options.Listen, options.Ports.Ring, keys) { NameOf = node => loop.View.NameOf(node) }, loop, logger);
@@ -156,7 +158,7 @@ public static class AgentRunner
             Watching.UntilCancelledAsync(
                 "the kernel's kills for memory", OomKills.Every, () => effects.OomKills.Look(BootClock.Now), logger, ends.Token),
             SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostOrWait, logger, ends.Token),
-            SyncWatch.WatchAsync(Path.Combine(options.StateDirectory, "sync-probe"), loop.PostOrWait, logger, ends.Token),
+            disk.WatchAsync(loop.PostOrWait, ends.Token),
             ErrorLogWatch.WatchAsync(effects.ErrorLog, effects.Upkeep.ReopenErrorLog, logger, ends.Token),
             Watching.UntilCancelledAsync("the system's certificates", CertificatesEvery, SystemCertificates.Refresh, logger, ends.Token),
             Watching.UntilCancelledAsync(

@@ -51,6 +51,12 @@ internal static partial class NodeLog
     [LoggerMessage(4022, LogLevel.Warning, "The disk of {Data} is full: the agent has deleted its reserve; enlarge the disk")]
     public static partial void ReserveUsed(ILogger logger, string data);
 
+    [LoggerMessage(4023, LogLevel.Error, "The disk of {Path} completes no write, so this node neither leads nor answers; check the volume")]
+    public static partial void DiskStandsStill(ILogger logger, string path);
+
+    [LoggerMessage(4024, LogLevel.Information, "The disk of {Path} completes writes again")]
+    public static partial void DiskWorksAgain(ILogger logger, string path);
+
     [LoggerMessage(4011, LogLevel.Error, "The agent could not check {What}, and tries again: {Why}")]
     public static partial void CheckFailed(ILogger logger, string what, string why);
 

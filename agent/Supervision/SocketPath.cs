@@ -9,7 +9,7 @@ namespace MySqlHa.Supervision;
 /// Paths to a Unix socket in a folder of any length. The kernel limits the path to about a hundred bytes. If it is longer, this process
 /// uses a handle on the folder, and the server a path relative to its data directory.
 /// </summary>
-internal static partial class SocketPath
+public static partial class SocketPath
 {
     private const int Longest = 106;
     private const int HandleOnly = 0x200000; // O_PATH, the same on x86-64 and arm64
@@ -30,7 +30,7 @@ internal static partial class SocketPath
     }
 
     /// <summary>The path for a server whose working directory is <paramref name="data"/>; null: none is short enough.</summary>
-    public static string? ForServer(string folder, string name, string data)
+    internal static string? ForServer(string folder, string name, string data)
     {
         var path = Path.Combine(folder, name);
         if (Fits(path))

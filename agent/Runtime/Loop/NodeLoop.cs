@@ -30,9 +30,9 @@ internal sealed class NodeLoop : IRingReceiver
     private readonly NodeCore _core;
     private readonly RaftLogFile _log;
     private readonly string _localFile;
-    private readonly LeaseFile _lease;
+    private readonly RestartNotes _notes;
     private readonly GuardClient _guard;
-    private readonly AnnouncedFile _announced;
+    private readonly SyncWatch _disk;
     private readonly ILogger _logger;
     private readonly FrameSender _frames;
     private readonly SecondCopies _copies = new();
@@ -46,10 +46,9 @@ internal sealed class NodeLoop : IRingReceiver
     private Instant _viewAt;
     private volatile bool _viewWanted;
 
-    public NodeLoop(
-        NodeCore core, RaftLogFile log, string localFile, LeaseFile lease, GuardClient guard, AnnouncedFile announced, ILogger logger)
+    public NodeLoop(NodeCore core, RaftLogFile log, string localFile, RestartNotes notes, GuardClient guard, SyncWatch disk, ILogger logger)
     {
-        (_core, _log, _localFile, _lease, _guard, _announced, _logger) = (core, log, localFile, lease, guard, announced, logger);
+        (_core, _log, _localFile, _notes, _guard, _disk, _logger) = (core, log, localFile, notes, guard, disk, logger);
         _frames = new FrameSender(logger, node => View.NameOf(node));
         (_view, _viewAt) = (core.View(BootClock.Now), BootClock.Now);
     }
@@ -191,6 +190,8 @@ internal sealed class NodeLoop : IRingReceiver
         {
             try
             {
+                // A node that can store nothing stays silent, so that it neither leads nor is counted on.
+                _disk.WaitWhileStalled(stopping);
                 Step(input ?? Tick.Instance);
                 var wait = _core.NextDeadline - BootClock.Now;
                 var milliseconds = (int)Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 0, 1000);
@@ -236,7 +237,7 @@ internal sealed class NodeLoop : IRingReceiver
 
         Persist(output);
         _ = Interlocked.Exchange(ref _leaseUntil, output.LeaseUntil.Micros);
-        _lease.Write(output.LeaseUntil);
+        _notes.KeepLease(output.LeaseUntil, began);
         _guard.Order(Effects!.Running, output.FenceAt);
         kept.SetResult();
         if (output.Routes is { } routes)
@@ -276,7 +277,7 @@ internal sealed class NodeLoop : IRingReceiver
             PublishEvents(output.Events);
         }
 
-        _announced.Write(_core.AppliedIndex);
+        _notes.KeepAnnounced(_core.AppliedIndex);
         _ = Interlocked.Exchange(ref _steppedAt, BootClock.Now.Micros);
         PublishView();
         var took = BootClock.Now - began;

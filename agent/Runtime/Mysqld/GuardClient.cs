@@ -14,8 +14,7 @@ namespace MySqlHa.Runtime;
 /// <param name="own">This agent starts its guard; otherwise a service manager does.</param>
 internal sealed class GuardClient(string runDirectory, string log, bool own, Timing timing, ILogger logger) : IDisposable
 {
-    private readonly LineFile _orders = GuardFiles.Orders(runDirectory);
-    private readonly LineFile _signs = GuardFiles.Signs(runDirectory);
+    private readonly GuardChannel _guard = new(runDirectory);
     private volatile GuardDeadline? _last;
     private Instant? _unanswered;
     private Instant _startedAt = Instant.Zero;
@@ -29,7 +28,7 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         if (_last is not { } last || last.Mysqld != process || last.FenceAt != fenceAt || now >= last.At + timing.Heartbeat)
         {
             var order = new GuardDeadline(now, process, fenceAt);
-            _orders.Write(order.Line(BootClock.BootId));
+            _guard.Send(order);
             _last = order;
         }
     }
@@ -42,7 +41,7 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         var order = _last;
         while (order is not null && !timeout.IsCancellationRequested)
         {
-            if (ReadStatus()?.Covers(order) == true)
+            if (_guard.ReadStatus()?.Covers(order) == true)
             {
                 return true;
             }
@@ -63,7 +62,8 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         void Check()
         {
             var now = BootClock.Now;
-            var sign = ReadStatus();
+            var sign = _guard.ReadStatus();
+            _guard.Connect();
             var silence = Silence(now, sign);
             if (!HasAnswered(sign))
             {
@@ -78,15 +78,9 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         }
     }
 
-    public void Dispose()
-    {
-        _orders.Dispose();
-        _signs.Dispose();
-    }
+    public void Dispose() => _guard.Dispose();
 
     private string MissingReason => own ? $"the agent cannot keep one running; see {log}" : "its service does not run (mysqlha guard)";
-
-    private GuardStatus? ReadStatus() => GuardStatus.Parse(_signs.Read(), BootClock.BootId);
 
     /// <summary>
     /// Counted from the first order without an answer, not from the last answer, because a frozen agent has written no orders meanwhile.

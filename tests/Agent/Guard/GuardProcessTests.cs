@@ -83,6 +83,27 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public async Task A_connected_guard_needs_no_file_and_keeps_the_last_order_when_its_agent_ends()
+    {
+        using var guard = new RunningGuard();
+        var inFile = await guard.OrderAsync(Victim, RunningGuard.Now + TimeSpan.FromSeconds(3));
+        var order = new GuardDeadline(RunningGuard.Now, Victim, RunningGuard.Now + TimeSpan.FromSeconds(4));
+        using (var link = GuardLink.TryConnect(guard.Run)!)
+        {
+            link.Send(order.Line(BootClock.BootId));
+            await guard.UntilAsync("it answers", () => GuardStatus.Parse(link.ReadNewest(), BootClock.BootId)?.Covers(order) == true);
+            guard.Write(new GuardDeadline(inFile.At, Victim, Instant.Never).Line(BootClock.BootId)); // a write that the disk delayed
+        }
+
+        await guard.UntilAsync("the guard kills", () => _victim.HasExited);
+        Assert.True(RunningGuard.Now >= order.FenceAt, "the guard killed by the order in the file");
+        Assert.Equal(inFile, guard.Status);
+
+        // An agent of an earlier release may follow.
+        Assert.True((await guard.OrderAsync(ProcessName.None, Instant.Never)).Held.IsNone);
+    }
+
+    [Fact]
     public async Task A_process_that_reuses_the_pid_of_mysqld_is_not_killed()
     {
         using var guard = new RunningGuard();

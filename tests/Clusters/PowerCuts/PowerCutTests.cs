@@ -71,6 +71,8 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
         _ = await _cluster.JudgeAsync(oneFlush: false);
         await _cluster.AssertNoWriteFailedAsync();
         Assert.DoesNotContain(_cluster.Files.Values, files => files.NeedsReplay);
+
+        await StallTheLeadersDiskAsync();
     }
 
     [Fact(Skip = Needs, SkipUnless = nameof(CanRun))]
@@ -142,6 +144,21 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
         var recovery = (await _cluster.JudgeAsync())[follower - 1];
         Assert.NotEmpty(recovery.Replays);
         Assert.False(recovery.IsCloned, recovery.Log);
+    }
+
+    /// <summary>The lease of 3 s is renewed until the disk has completed nothing for 4 s. That is noticed within 2 s.</summary>
+    private async Task StallTheLeadersDiskAsync()
+    {
+        var epoch = await _cluster.Faults.EpochAsync(_cluster.Follower);
+        await _cluster.BeginWritesAsync();
+        _cluster.Faults.Disk(_cluster.Leader).Stall();
+        var stalled = Stopwatch.StartNew();
+        await FaultCluster.ReactionAsync(
+            "another node leads", within: 20, async () => await _cluster.Faults.EpochAsync(_cluster.Follower) > epoch);
+        output.WriteLine($"another node leads {stalled.Elapsed.TotalSeconds:0.0} s after the disk stood still");
+        Assert.InRange(stalled.Elapsed.TotalSeconds, 5, 20);
+        await _cluster.Faults.HealAsync();
+        _ = await _cluster.JudgeAsync(oneFlush: false);
     }
 
     /// <summary>Every second cut of each kind, and half of each four.</summary>

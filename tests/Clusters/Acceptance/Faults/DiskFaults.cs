@@ -27,7 +27,7 @@ internal static class DiskFaults
             cluster.Disk(leader).Stall();
             await Task.Delay(TimeSpan.FromSeconds(2));
             cluster.Disk(leader).ClearFaults();
-        }),
+        }) { Harmless = true },
         new("the leader's disk stands still and its node is killed", Member, async (cluster, leader, _) =>
         {
             cluster.Disk(leader).Stall();
