@@ -55,6 +55,11 @@ internal sealed class RoomKeeper(NodeContext node)
     /// <summary>Whether this result is that of <see cref="FindRoomUsers"/> or <see cref="EndClients"/>.</summary>
     public bool Ended(EffectDone done)
     {
+        if (done.Id == _ending && done.Result.Failure is { } why)
+        {
+            node.Out.Event("effect-failed", $"ending the clients that fill the disk failed: {why.Text}");
+        }
+
         if (_search is not { } search || search.Id != done.Id)
         {
             return done.Id == _ending;
