@@ -10,7 +10,7 @@ namespace MySqlHa.Core;
 /// <see cref="MeasureReach"/>, <see cref="WriteMarker"/>, <see cref="EnableEvents"/>, <see cref="ApplySettings"/>,
 /// <see cref="CheckSettings"/>, <see cref="PurgeLogs"/>, <see cref="DelayCommits"/>, <see cref="RunRequest"/>, <see cref="RunLinkStep"/>,
 /// <see cref="ProbeClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, <see cref="FindRoomUsers"/>,
-/// <see cref="EndClients"/>, and those about errant transactions.
+/// <see cref="EndClients"/>, <see cref="ReadRelayLog"/>, and those about errant transactions.
 /// </summary>
 public abstract record Effect(long Id);
 
@@ -67,6 +67,12 @@ public sealed record MeasureReach(long Id, ImmutableArray<MemberInfo> Others, Ti
 /// Stop the receiver, then the replica side of semi-synchronous replication, then read which transactions the server holds (R1).
 /// </summary>
 public sealed record StopReceiving(long Id, long Epoch) : Effect(Id);
+
+/// <summary>Read the first of these transactions from the relay log, up to <see cref="LastCommits.MostBytes"/>.</summary>
+public sealed record ReadRelayLog(long Id, GtidSet Wanted) : Effect(Id);
+
+/// <summary>Receive what another member has read from its relay log. Nothing is acknowledged, and the receiver is off afterwards.</summary>
+public sealed record ReceiveCommits(long Id, GtidSet Set, byte[] Events) : Effect(Id);
 
 /// <summary>The relay log cannot be read: stop both replication threads, delete it and forget the source.</summary>
 public sealed record DropRelayLog(long Id) : Effect(Id)
@@ -255,6 +261,9 @@ public sealed record EffectResult
     /// </summary>
     public GtidSet Set { get; init; } = GtidSet.Empty;
     public int MysqldPid { get; init; }
+
+    /// <summary><see cref="ReadRelayLog"/>: the transactions of <see cref="Set"/>.</summary>
+    public byte[] Events { get; init; } = [];
 
     /// <summary><see cref="ReadOwnLog"/>: the server_uuid in the log.</summary>
     public string ServerUuid { get; init; } = "";

@@ -62,6 +62,7 @@ internal sealed class NodeContext
         Settings = new SettingsReconciler(this);
         Binlogs = new BinlogPurger(this);
         Room = new RoomKeeper(this);
+        Transfer = new CommitTransfer(this);
         Throttle = new CommitThrottle(this);
         AccountHold = new AccountStatementHold(this);
         Errants = new ErrantReconciler(this);
@@ -147,6 +148,7 @@ internal sealed class NodeContext
     public SettingsReconciler Settings { get; }
     public BinlogPurger Binlogs { get; }
     public RoomKeeper Room { get; }
+    public CommitTransfer Transfer { get; }
     public CommitThrottle Throttle { get; }
     public AccountStatementHold AccountHold { get; }
     public ErrantReconciler Errants { get; }

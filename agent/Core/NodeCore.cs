@@ -147,12 +147,6 @@ public sealed class NodeCore
             case SignOfLifeNoted:
                 _node.Mysqld.GaveSignOfLife(_node.Now);
                 break;
-            case SuitabilityNoted noted:
-                _node.Host.Noted(noted);
-                break;
-            case DiskNoted noted:
-                _node.Host.Noted(noted);
-                break;
             case DiskFills:
                 _node.Room.DiskFills();
                 break;
@@ -167,24 +161,6 @@ public sealed class NodeCore
                 break;
             case DataMeasured measured:
                 _node.Host.Measured(measured);
-                break;
-            case GuardNoted noted:
-                _node.Host.Noted(noted);
-                break;
-            case AccessNoted noted:
-                _node.Host.Noted(noted);
-                break;
-            case SessionProxyNoted noted:
-                _node.Host.Noted(noted);
-                break;
-            case BackupsNoted noted:
-                _node.Host.Noted(noted);
-                break;
-            case RingKeysNoted noted:
-                _node.Host.Noted(noted);
-                break;
-            case CertificateNoted noted:
-                _node.Host.Noted(noted);
                 break;
             case DefectFound found:
                 _node.Repairs.Found(found.Defect);
@@ -228,7 +204,8 @@ public sealed class NodeCore
                 _node.Restart.Begin();
                 break;
             default:
-                throw new InvalidOperationException($"a node cannot handle the input {input.GetType().Name}");
+                _node.Host.Handle(input);
+                break;
         }
     }
 
@@ -331,6 +308,9 @@ public sealed class NodeCore
             case RestartOrder restart:
                 _node.Delegated.Requested(from, restart);
                 break;
+            case CommitsMessage commits:
+                _node.Transfer.Receive(from, commits);
+                break;
             default:
                 _node.Join.HandleFounding(from, message);
                 break;
@@ -381,6 +361,7 @@ public sealed class NodeCore
         _node.Room.Advance();
         _node.Throttle.Advance();
         _node.Errants.Advance();
+        _node.Transfer.Advance();
         _node.Switchover.WatchHandOver();
         _node.Mysql.ForgetNamedArchive();
         _node.Mysql.WatchDifference();

@@ -181,4 +181,7 @@ public sealed record NodeRules
 
     /// <summary>R27: a member that is far behind does not keep the others from purging their logs.</summary>
     public bool PurgeBeyondLaggards { get; init; } = true;
+
+    /// <summary>R27: a failover does not wait for the backlog of a follower that alone has received the last commits.</summary>
+    public bool FetchLastCommits { get; init; } = true;
 }

@@ -11,7 +11,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Standby;
 
 /// <summary>
-/// Plays a MySQL source for one connection of the leader's channel. Other users of the machine can reach its port, or take it after the
+/// Plays a MySQL source for one connection of this node's server. Other users of the machine can reach its port, or take it after the
 /// agent has ended. So it has a password and a certificate of its own.
 /// </summary>
 internal sealed class LoopbackSource : IDisposable
@@ -22,11 +22,12 @@ internal sealed class LoopbackSource : IDisposable
     private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(20);
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly string _password = RandomNumberGenerator.GetHexString(32);
     private readonly SslStreamCertificateContext _certificate = SslStreamCertificateContext.Create(NewCertificate(), null, offline: true);
     private Wire? _wire;
     private int _log = 1;
     private long _position;
+
+    public string Password { get; } = RandomNumberGenerator.GetHexString(32);
 
     private string Log => FormattableString.Invariant($"archive.{_log:D6}");
 
@@ -38,18 +39,25 @@ internal sealed class LoopbackSource : IDisposable
     {
         var authority = Path.Combine(folder, "standby-ca.pem");
         File.WriteAllText(authority, _certificate.TargetCertificate.ExportCertificatePem());
-        _listener.Start();
+        var port = Listen();
         return FormattableString.Invariant(
             $"""
-            CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {((IPEndPoint)_listener.LocalEndpoint).Port},
+            CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {port},
               SOURCE_SSL = 1, SOURCE_SSL_CA = {Sql.Quoted(authority)}, SOURCE_LOG_FILE = '{Log}', SOURCE_LOG_POS = 4,
               SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1 {LinkChannel.For};
             CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (mysqlha.marker) {LinkChannel.For};
-            START REPLICA USER = 'standby' PASSWORD = '{_password}' {LinkChannel.For}
+            START REPLICA USER = 'standby' PASSWORD = '{Password}' {LinkChannel.For}
             """);
     }
 
-    /// <param name="version">That of the leader's server.</param>
+    /// <summary>Returns the port.</summary>
+    public int Listen()
+    {
+        _listener.Start();
+        return ((IPEndPoint)_listener.LocalEndpoint).Port;
+    }
+
+    /// <param name="version">That of the server.</param>
     public async Task AcceptAsync(string version, CancellationToken cancellation)
     {
         while (_wire is null)
@@ -58,7 +66,7 @@ internal sealed class LoopbackSource : IDisposable
             try
             {
                 await using var limit = ServerCalls.Within(LoginTimeout, cancellation).Register(wire.Abort);
-                await new SourceLogin(wire, version).RunAsync(_certificate, _password);
+                await new SourceLogin(wire, version).RunAsync(_certificate, Password);
                 _wire = wire;
             }
             catch (Exception e) when (e is IOException or InvalidDataException or AuthenticationException)
@@ -75,6 +83,11 @@ internal sealed class LoopbackSource : IDisposable
     public async Task SendAsync(string path)
     {
         using var log = BinlogReader.Open(path)!;
+        await SendAsync(log);
+    }
+
+    public async Task SendAsync(BinlogReader log)
+    {
         using var message = new MemoryStream();
         while (log.Next())
         {

@@ -11,7 +11,11 @@ namespace MySqlHa.Standby;
 internal sealed class SourceLogin(Wire wire, string version)
 {
     private const int LongestPacket = 1 << 16;
+
+    /// <summary>The request for the log may list all GTIDs that the replica has.</summary>
+    private const int LongestCommand = 1 << 23;
     private const byte BinlogDump = 0x12;
+    private const byte BinlogDumpGtid = 0x1e;
     private const byte Utf8 = 255;
     private const byte TextColumn = 0xfd;
     private const int UnknownVariable = 1193;
@@ -21,7 +25,7 @@ internal sealed class SourceLogin(Wire wire, string version)
     public async Task RunAsync(SslStreamCertificateContext certificate, string password)
     {
         await AuthenticateAsync(certificate, password);
-        while (await wire.ReadAsync(LongestPacket) is var command && command is not [BinlogDump, ..])
+        while (await wire.ReadAsync(LongestCommand) is var command && command is not [BinlogDump or BinlogDumpGtid, ..])
         {
             var statement = command is [(byte)CommandCode.Query, .. var text] ? Encoding.ASCII.GetString(text) : "";
             if (!statement.StartsWith("SELECT ", StringComparison.OrdinalIgnoreCase))

@@ -101,6 +101,8 @@ internal sealed class Course
             AwaitApplied e => (41, $"{e.Set}"),
             FindRoomUsers => (42, ""),
             EndClients e => (43, $"{e.Remedy.Statements.Length} {e.Remedy.Sessions.Length}"),
+            ReadRelayLog e => (44, $"{e.Wanted}"),
+            ReceiveCommits e => (45, $"{e.Set}"),
             _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);

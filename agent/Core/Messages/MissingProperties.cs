@@ -40,7 +40,7 @@ internal static class MissingProperties
 
     private static string? Within(object found) => found switch
     {
-        string or GtidSet => null,
+        string or GtidSet or byte[] => null,
         IDictionary map => map.Values.Cast<object?>().Select(Element).FirstOrDefault(gap => gap is not null),
         IEnumerable list => list.Cast<object?>().Select(Element).FirstOrDefault(gap => gap is not null),
         ValueType => null,

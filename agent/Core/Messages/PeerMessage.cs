@@ -34,6 +34,8 @@ namespace MySqlHa.Core;
 [JsonDerivedType(typeof(SettingsTrialResult), "settings-tried")]
 [JsonDerivedType(typeof(RestartOrder), "restart")]
 [JsonDerivedType(typeof(RebootOrder), "reboot")]
+[JsonDerivedType(typeof(CommitsRequest), "commits-ask")]
+[JsonDerivedType(typeof(CommitsResponse), "commits-answer")]
 public abstract record PeerMessage;
 
 /// <param name="ClusterId">Messages of another cluster are ignored.</param>
@@ -138,3 +140,12 @@ public sealed record RestartOrder(long Epoch, long Token, bool Leading = false) 
 
 /// <summary>From the controller to the node of a rolling reboot's step: the others can carry on now, so reboot.</summary>
 public sealed record RebootOrder(long Epoch) : PeerMessage;
+
+/// <summary>Between two followers of a closed epoch: see <see cref="LastCommits"/>.</summary>
+public abstract record CommitsMessage : PeerMessage;
+
+public sealed record CommitsRequest(long Epoch, GtidSet Missing) : CommitsMessage;
+
+/// <param name="Sent">The first of the missing transactions, as many as fit.</param>
+/// <param name="Events">These transactions, in the format of a relay log.</param>
+public sealed record CommitsResponse(long Epoch, GtidSet Missing, GtidSet Sent, byte[] Events) : CommitsMessage;

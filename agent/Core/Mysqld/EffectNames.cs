@@ -18,6 +18,7 @@ internal static class EffectNames
         ProbeMysqld => "reading the server's status",
         StopReceiving => "stopping the receiver",
         DropRelayLog => "deleting the relay log",
+        ReceiveCommits => "receiving the last commits from another follower",
         FollowSource => "following the leader",
         AwaitApplied => "waiting for the applier",
         PromoteServer => "becoming the leader",

@@ -72,7 +72,7 @@ internal sealed class MysqldEffects(NodeContext node)
         if (node.Reach.Ended(done) || node.Settings.Ended(done) || node.Binlogs.Ended(done) || node.Throttle.Ended(done)
             || node.Errants.Ended(done) || node.Server.Ended(done) || node.Applier.Ended(done) || node.Clients.Ended(done)
             || node.AccountHold.Ended(done) || node.Link.Ended(done) || node.Turns.Ended(done) || node.Standby.Ended(done)
-            || node.Room.Ended(done))
+            || node.Room.Ended(done) || node.Transfer.Ended(done))
         {
             return;
         }
@@ -130,6 +130,9 @@ internal sealed class MysqldEffects(NodeContext node)
             case StopReceiving stop when result.Ok:
                 _failedStops = 0;
                 KeepPromise(stop.Epoch, result.Set);
+                break;
+            case ReceiveCommits when result.Ok:
+                node.Transfer.Fetched();
                 break;
             case FollowSource when !result.Set.IsEmpty:
                 node.Out.Event(

@@ -298,7 +298,7 @@ internal sealed class MysqldReconciler(NodeContext node)
     }
 
     /// <summary>Always returns true, for callers that report that something changed.</summary>
-    private bool Begin(Effect effect)
+    public bool Begin(Effect effect)
     {
         node.Mysqld.Started(effect, node.Now);
         Activity = node.Mysqld.Activity;

@@ -165,7 +165,7 @@ internal sealed class MysqldTracker(Timing timing)
                 State = MysqldState.Cloning;
                 Forget();
                 break;
-            case StopReceiving or FollowSource or DropRelayLog:
+            case StopReceiving or FollowSource or DropRelayLog or ReceiveCommits:
                 (Role, RoleEpoch) = (MysqldRole.None, 0);
                 break;
         }

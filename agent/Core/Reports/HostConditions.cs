@@ -79,7 +79,40 @@ internal sealed class HostConditions(NodeContext node)
 
     public void MysqldExited() => WaitsForRoom = false;
 
-    public void Noted(DiskNoted disk)
+    public void Handle(CoreInput input)
+    {
+        switch (input)
+        {
+            case SuitabilityNoted noted:
+                Noted(noted);
+                break;
+            case DiskNoted noted:
+                Noted(noted);
+                break;
+            case GuardNoted noted:
+                Noted(noted);
+                break;
+            case AccessNoted noted:
+                Noted(noted);
+                break;
+            case SessionProxyNoted noted:
+                Noted(noted);
+                break;
+            case BackupsNoted noted:
+                Noted(noted);
+                break;
+            case RingKeysNoted noted:
+                Noted(noted);
+                break;
+            case CertificateNoted noted:
+                Noted(noted);
+                break;
+            default:
+                throw new InvalidOperationException($"a node cannot handle the input {input.GetType().Name}");
+        }
+    }
+
+    private void Noted(DiskNoted disk)
     {
         if (disk.Problem != _disk)
         {
@@ -91,7 +124,7 @@ internal sealed class HostConditions(NodeContext node)
         }
     }
 
-    public void Noted(GuardNoted guard)
+    private void Noted(GuardNoted guard)
     {
         if (guard.Problem != _guard)
         {
@@ -101,14 +134,14 @@ internal sealed class HostConditions(NodeContext node)
         }
     }
 
-    public void Noted(SessionProxyNoted proxy)
+    private void Noted(SessionProxyNoted proxy)
     {
         _sessionProxy = proxy.Problem;
         node.Out.Event("session-proxy", _sessionProxy.Length > 0 ? _sessionProxy : "the session proxy runs again");
         node.Reporter.ReportSoon();
     }
 
-    public void Noted(AccessNoted access)
+    private void Noted(AccessNoted access)
     {
         if (access.Problem != _api)
         {
@@ -118,7 +151,7 @@ internal sealed class HostConditions(NodeContext node)
         }
     }
 
-    public void Noted(BackupsNoted backups)
+    private void Noted(BackupsNoted backups)
     {
         var before = _backups;
         _backups = backups; // the next report includes the new status
@@ -137,7 +170,7 @@ internal sealed class HostConditions(NodeContext node)
         }
     }
 
-    public void Noted(SuitabilityNoted noted)
+    private void Noted(SuitabilityNoted noted)
     {
         if (noted != _suitability)
         {
@@ -148,7 +181,7 @@ internal sealed class HostConditions(NodeContext node)
         }
     }
 
-    public void Noted(CertificateNoted noted)
+    private void Noted(CertificateNoted noted)
     {
         CertificateExpires = noted.Expires;
         if (noted.Of != Certificate)
@@ -158,7 +191,7 @@ internal sealed class HostConditions(NodeContext node)
         }
     }
 
-    public void Noted(RingKeysNoted noted)
+    private void Noted(RingKeysNoted noted)
     {
         if (noted.Problem == _ringKeys.Problem && noted.Fingerprints.SequenceEqual(_ringKeys.Fingerprints))
         {

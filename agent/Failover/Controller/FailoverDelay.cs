@@ -24,7 +24,6 @@ internal static class FailoverDelay
     /// <summary>Continues a sentence about a lag; empty: no statement is known to cause it.</summary>
     public static string Cause(MysqldStatus? status) => status?.ApplyingWithWait() is { } statement ? $", in {statement}" : "";
 
-    /// <summary>A server passes on only what it has applied, so no other node can fetch the end of its backlog.</summary>
     public static IEnumerable<Reason> Remarks(string name, MysqldStatus? status, bool acknowledges)
     {
         if (status?.ApplyingWithWait() is { } statement)
@@ -36,7 +35,8 @@ internal static class FailoverDelay
         {
             yield return new Reason(
                 "applying",
-                $"if only {name} has received the leader's last commit, a failover waits until it has applied its whole backlog");
+                $"if only {name} has received a last commit of over {LastCommits.MostBytes >> 20} MiB,"
+                    + " a failover waits until it has applied its whole backlog");
         }
     }
 

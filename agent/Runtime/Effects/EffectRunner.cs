@@ -28,6 +28,7 @@ internal sealed class EffectRunner : IAsyncDisposable
     private readonly DeferredLoop _loop;
     private readonly ILogger _logger;
     private readonly Lock _deleting = new();
+    private ArchivedTail? _archivedRelayLog;
 
     public EffectRunner(
         AgentOptions options, NodeId self, DeferredLoop loop, Func<LocalRecord> local, GuardClient guard, CertificateKeeper certificate,
@@ -226,6 +227,9 @@ internal sealed class EffectRunner : IAsyncDisposable
                 return started;
             case MeasureReach measure:
                 return await MeasureAsync(measure);
+            case ReadRelayLog read:
+                var extract = RelayLogExtract.Read(_options.MysqldDirectory, read.Wanted, LastCommits.MostBytes);
+                return new EffectResult { Set = extract.Set, Events = extract.Events };
             case ReadErrants read:
                 var found = _host.Errants.Read(read.Errant, life);
                 return new EffectResult { Ends = found.Ends, Set = found.Data, NotFound = found.NotFound };
@@ -276,10 +280,22 @@ internal sealed class EffectRunner : IAsyncDisposable
             _ = Task.Run(() => ProxyAnswers.Evidence.Keep(always: true), CancellationToken.None);
         }
 
-        var archived = effect is DropRelayLog drop ? await _data.ArchiveAsync(drop.Extra) : null;
+        var archived = effect is DropRelayLog drop ? await ArchiveOnceAsync(drop.Extra) : null;
         return effect is ReseedServer reseed
             ? await ReseedAsync(server, reseed)
             : await _server.DoAsync(server, effect, kept, life) with { Archived = archived };
+    }
+
+    /// <summary>The deletion of a relay log is repeated for as long as the applier rolls back.</summary>
+    private async Task<ArchivedTail?> ArchiveOnceAsync(GtidSet extra)
+    {
+        var isArchived = _archivedRelayLog is { } before && before.Transactions.Equals(extra) && Directory.Exists(before.Path);
+        if (!isArchived)
+        {
+            _archivedRelayLog = await _data.ArchiveAsync(extra);
+        }
+
+        return _archivedRelayLog;
     }
 
     private async Task<EffectResult> ReseedAsync(LocalServer server, ReseedServer reseed)

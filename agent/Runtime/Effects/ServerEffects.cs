@@ -5,6 +5,7 @@ using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Standby;
 using MySqlHa.Supervision;
 using MySqlHa.Verification;
 using static MySqlHa.Replication.ServerCalls;
@@ -35,6 +36,7 @@ internal sealed class ServerEffects(
     {
         ProbeMysqld probe => await ProbeAsync(server, probe, life),
         StopReceiving => await PromiseAsync(server, life),
+        ReceiveCommits commits => await ReceiveAsync(server, commits, life),
         FollowSource follow => await FollowAsync(server, follow, life),
         AwaitApplied wait => await AwaitAppliedAsync(server, wait.Set, life),
         PromoteServer promote => await PromoteAsync(server, promote, kept, life),
@@ -146,6 +148,19 @@ internal sealed class ServerEffects(
         var outcome = await PatientlyAsync(server, Lease * 5, limit => server.FollowAsync(order, limit), life);
         var result = await WithStatusAsync(server, outcome, life);
         return outcome is Outcome<Following>.Done { Value.Lost: { IsEmpty: false } lost } ? result with { Set = lost } : result;
+    }
+
+    private async Task<EffectResult> ReceiveAsync(LocalServer server, ReceiveCommits commits, CancellationToken life)
+    {
+        async Task<bool> HoldsAsync() => (await StatusAsync(server, life)).Status?.Holds.Contains(commits.Set) == true;
+        var before = await StatusAsync(server, life);
+        if (before.Status is not { } status)
+        {
+            return before;
+        }
+
+        var outcome = await CommitFeed.RunAsync(server, status.Version, commits.Events, HoldsAsync, Within(Lease * 5, life));
+        return await WithStatusAsync(server, outcome, life);
     }
 
     private async Task<EffectResult> AwaitAppliedAsync(LocalServer server, GtidSet set, CancellationToken life)

@@ -44,5 +44,7 @@ internal static partial class RuleTable
 
         new("R27", RemedyScenarios.Laggard, "logs stay until every member that is heard has executed them",
             new() { Core = new NodeRules { PurgeBeyondLaggards = false } }, "RoomReturns"),
+        new("R27", RemedyScenarios.LastCommitsOnLaggard, "no node fetches the last commits",
+            new() { Core = new NodeRules { FetchLastCommits = false } }, "WritesReturn"),
     ];
 }

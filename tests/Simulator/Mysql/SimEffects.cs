@@ -203,6 +203,12 @@ internal static partial class SimEffects
 
                 tell(Good(node) with { Set = held });
                 break;
+            case ReadRelayLog read:
+                tell(ReadRelayLog(node, read.Wanted));
+                break;
+            case ReceiveCommits commits:
+                tell(ReceiveCommits(world, node, commits, life));
+                break;
             case FollowSource follow:
                 var (refusal, lost) = mysqld.Follow(world.Node(follow.Leader.Id), follow.SemiSync, follow.ReportedFinalSet);
                 tell(Good(node) with { Failure = refusal is null ? null : Failed(refusal).Failure, Set = lost });

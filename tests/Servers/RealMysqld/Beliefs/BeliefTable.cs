@@ -88,6 +88,10 @@ internal static class BeliefTable
             "An applier begins a transaction before its end has arrived. The server can take writes while it rolls that back",
             "SimLargeWork.RollBackHalf", [],
             [Half + nameof(HalfReceivedTests.A_follower_with_half_a_transaction_takes_writes_while_it_rolls_that_back)]),
+        new("relay log is passed on",
+            "A server receives and applies transactions from another follower's relay log, if an agent plays the source",
+            "SimEffects.ReceiveCommits", [],
+            [$"{nameof(LastCommitsTests)}.{nameof(LastCommitsTests.A_follower_receives_what_only_the_relay_log_of_another_has)}"]),
         new("room returns",
             "An ended `ALTER` or sort frees its room, and temporary tables free theirs with the session."
                 + " After a crash, only a start deletes a half copy",
