@@ -5,103 +5,60 @@ using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Remedies;
 
-/// <summary>Statements that are too large for the disks of a cluster, and a leader that is lost within a large commit.</summary>
+/// <summary>Statements that are too large for the disks of a cluster, and leaders that are lost at the worst moment.</summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Full)]
 public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const long MiB = 1 << 20;
-    private const int SessionPort = 6450;
-    private const string Alter = "ALTER TABLE t.ids ADD wide LONGBLOB AS (REPEAT('x', 20000 + id * 0)) STORED";
-    private static readonly int[] Lasts = [71, 72, 73];
+    private readonly ClusterOnDisks<SmallDisk> _cluster = new(data => new SmallDisk(data, mebibytes: 900), output);
 
-    /// <summary>Each needs gigabytes. The last statement of each is repeated until it fails.</summary>
-    private static readonly (string What, string[] Statements)[] Fillers =
-    [
-        ("an ALTER", [Alter]),
-        ("a sort", ["SELECT id FROM t.ids ORDER BY CONCAT(REPEAT('x', 1000), id), CONCAT(REPEAT('y', 1000), id), REPEAT(id, 200)"]),
-        ("a temporary table", ["SELECT COUNT(*) FROM (SELECT a.id, REPEAT('x', 500) FROM t.ids a, t.ids b LIMIT 9999999999) d"]),
-        ("a huge statement", ["INSERT INTO t.wide SELECT NULL, REPEAT('x', 20000) FROM t.ids"]),
-        ("a huge transaction", ["BEGIN", "INSERT INTO t.wide SELECT NULL, REPEAT('x', 2000) FROM t.ids LIMIT 200"]),
-    ];
-
-    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
-    private readonly Dictionary<AgentNode, SmallDisk> _disks = [];
-    private int _acknowledged;
-
-    private List<AgentNode> Nodes => [.. _disks.Keys];
+    private List<AgentNode> Nodes => _cluster.Nodes;
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var (node, disk) in _disks)
-        {
-            await node.DisposeAsync();
-            if (TestContext.Current.TestState?.Result == TestResult.Failed)
-            {
-                output.WriteLine(string.Join('\n', File.ReadLines(Path.Combine(node.Data, "mysqld.log")).TakeLast(60)));
-            }
-
-            disk.Dispose();
-        }
-
-        Directory.Delete(_home, recursive: true);
-    }
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task No_statement_takes_the_cluster_down()
     {
-        foreach (var last in Lasts)
-        {
-            var node = new AgentNode(_home, last, Lasts.Where(l => l != last));
-            _disks[node] = new SmallDisk(node.Data, mebibytes: 900);
-        }
-
-        var leader = await AgentNode.StartAsync(Nodes);
-        string[] schema =
-        [
-            "CREATE DATABASE t", .. SlowRollback.Tables, "CREATE TABLE t.ids (id INT PRIMARY KEY)", SlowRollback.Insert(0, "t.ids"),
-            "CREATE TABLE t.wide (id INT AUTO_INCREMENT PRIMARY KEY, body LONGBLOB)", "CREATE TABLE t.kept (id INT PRIMARY KEY)",
-        ];
-        await DoAsync(leader, SessionPort, schema);
+        var leader = await _cluster.StartAsync();
         await StatementsFillTheDiskAsync(leader);
         var second = await ServerCrashesOnAFullDiskAsync(leader);
-        var third = await LeaderIsLostInALargeCommitAsync(second);
+        var third = await OnlyALaggardHasTheLastCommitsAsync(second);
+        var fourth = await LeaderIsLostInALargeCommitAsync(third);
 
-        foreach (var node in Nodes.Where(n => n != second))
+        foreach (var node in Nodes.Where(n => n != third))
         {
             Assert.DoesNotMatch(@"killing mysqld|exited with \d", node.Printed);
             await UntilItHasAllRowsAsync(node);
         }
 
-        Assert.Equal(["0"], await third.ReadAsync("SELECT (SELECT COUNT(*) FROM t.many) + (SELECT COUNT(*) FROM t.wide)"));
+        Assert.Equal(["0"], await fourth.ReadAsync("SELECT (SELECT COUNT(*) FROM t.many) + (SELECT COUNT(*) FROM t.wide)"));
     }
 
-    private static async Task<DbConnection> ConnectAsync(AgentNode node, int port)
+    private static async Task AsAgentAsync(AgentNode node, string statements)
     {
-        var (user, password) = node.Account();
-        var connection = MysqlDriver.Remote(node.Host, port, user, password);
-        await MysqlDriver.OpenAsync(connection).WaitAsync(TimeSpan.FromSeconds(30));
-        return connection;
+        await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(node.MysqlDirectory)).Connection;
+        await connection.ExecuteAsync(statements);
     }
 
-    private static async Task DoAsync(AgentNode node, int port, params string[] statements)
+    private static Task DelayAsync(AgentNode node, int seconds) =>
+        AsAgentAsync(node, $"STOP REPLICA SQL_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = {seconds}; START REPLICA SQL_THREAD");
+
+    /// <summary>A running agent would start the stopped thread again.</summary>
+    private static async Task WithFrozenAgentAsync(AgentNode node, Func<Task> work)
     {
-        await using var connection = await ConnectAsync(node, port);
-        foreach (var statement in statements)
-        {
-            await connection.ExecuteAsync(statement).WaitAsync(TimeSpan.FromMinutes(2));
-        }
+        Signals.Send(node.Pid, Signal.Stop);
+        await work();
+        Signals.Send(node.Pid, Signal.Continue);
     }
-
-    private static void SignalMysqld(AgentNode node, int signal) => Assert.True(Signal.Send(
-        LiveProcess.All().Single(p => p.Arguments.Contains($"--datadir={node.MysqlDirectory}")), signal));
 
     private static async Task<bool> HasProblemAsync(AgentNode node, string code) =>
         (await node.ViewAsync()).GetProperty("members").EnumerateArray()
@@ -110,20 +67,14 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
 
     private async Task StatementsFillTheDiskAsync(AgentNode leader)
     {
-        var disk = _disks[leader];
+        var disk = _cluster.DiskOf(leader);
         var epoch = await leader.EpochAsync();
-        foreach (var (what, statements) in Fillers)
+        foreach (var filler in HarmfulStatement.FillTheDisk)
         {
+            var what = filler.What;
             disk.Fill(leave: 200 * MiB, hasReserve: true);
-            await using var client = await ConnectAsync(leader, SessionPort);
-            var error = await Assert.ThrowsAnyAsync<DbException>(async () =>
-            {
-                for (var i = 0; i < 10_000; i++)
-                {
-                    await client.ExecuteAsync(statements[Math.Min(i, statements.Length - 1)]).WaitAsync(TimeSpan.FromMinutes(1));
-                }
-            });
-            output.WriteLine($"{what}: error {MysqlDriver.ErrorNumber(error)} with {disk.Free / MiB} MiB free");
+            await using var client = await leader.ConnectAsync(NodeClients.SessionPort);
+            output.WriteLine($"{what}: error {await filler.FailAsync(client)} with {disk.Free / MiB} MiB free");
 
             // The client stays connected, as in a pool. Tables keep the room that they have taken.
             await leader.UntilAsync($"the room of {what} returns", () => Task.FromResult(disk.Free >= 100 * MiB), within: 60);
@@ -139,28 +90,54 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
     private async Task<AgentNode> ServerCrashesOnAFullDiskAsync(AgentNode leader)
     {
         FileInfo[] HalfCopies() => new DirectoryInfo(Path.Combine(leader.MysqlDirectory, "t")).GetFiles("#sql*");
-        var alter = DoAsync(leader, 3306, Alter);
+        var alter = leader.DoAsync(3306, HarmfulStatement.Alter);
         await leader.UntilAsync("the copy grows", () => Task.FromResult(HalfCopies().Any(f => f.Length > 60 * MiB)), within: 60);
-        SignalMysqld(leader, Signal.Stop);
-        _disks[leader].Fill(leave: 0, hasReserve: true);
-        SignalMysqld(leader, Signal.Kill);
+        leader.SignalMysqld(Signal.Stop);
+        _cluster.DiskOf(leader).Fill(leave: 0, hasReserve: true);
+        leader.SignalMysqld(Signal.Kill);
         _ = await Assert.ThrowsAnyAsync<DbException>(() => alter);
 
         await leader.UntilPrintedAsync("has deleted its reserve", within: 60);
         await WriteAsync(Nodes.First(n => n != leader));
         await UntilItHasAllRowsAsync(leader);
         Assert.Empty(HalfCopies());
-        _disks[leader].MakeRoom();
-        await leader.UntilAsync("two nodes follow", async () => await leader.FollowersAsync() == 2, within: 60);
-        var host = await leader.LeaderAsync();
-        return Nodes.Single(n => n.Host == host);
+        _cluster.DiskOf(leader).MakeRoom();
+        return await _cluster.HealedAsync();
+    }
+
+    private async Task<AgentNode> OnlyALaggardHasTheLastCommitsAsync(AgentNode leader)
+    {
+        // The agent that is frozen for longer is not the controller.
+        var view = await leader.ViewAsync();
+        var controller = view.GetProperty("members").EnumerateArray()
+            .Single(member => member.GetProperty("id").ValueEquals(view.GetProperty("controller").GetString()));
+        bool IsController(AgentNode node) => controller.GetProperty("address").GetProperty("host").ValueEquals(node.Host);
+        var followers = Nodes.Where(n => n != leader).OrderByDescending(IsController).ToList();
+        var (laggard, current) = (followers[0], followers[1]);
+        await WithFrozenAgentAsync(laggard, () => DelayAsync(laggard, seconds: 3600));
+        await WriteAsync(leader);
+        await UntilItHasAllRowsAsync(current);
+        await WithFrozenAgentAsync(current, async () =>
+        {
+            await AsAgentAsync(current, "STOP REPLICA IO_THREAD");
+            await _cluster.WriteAsync(leader, port: 3306);
+            await _cluster.WriteAsync(leader, port: 3306);
+            await leader.KillAsync();
+        });
+
+        await WriteAsync(current);
+        await UntilItHasAllRowsAsync(current);
+        Assert.Contains("fetches the last", current.Printed, StringComparison.Ordinal);
+        await WithFrozenAgentAsync(laggard, () => DelayAsync(laggard, seconds: 0));
+        leader.Start();
+        return await _cluster.HealedAsync();
     }
 
     private async Task<AgentNode> LeaderIsLostInALargeCommitAsync(AgentNode leader)
     {
         var followers = Nodes.FindAll(n => n != leader);
         await leader.RunCliAsync("pause"); // until the followers have applied the first part
-        await using var client = await ConnectAsync(leader, 3306);
+        await using var client = await leader.ConnectAsync(3306);
         foreach (var statement in SlowRollback.Transaction)
         {
             await client.ExecuteAsync(statement);
@@ -169,12 +146,12 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
         async Task<List<long>> SentAsync() =>
             [.. (await leader.ReadAsync(SlowRollback.Sent)).Select(bytes => long.Parse(bytes, CultureInfo.InvariantCulture))];
         var before = await SentAsync();
-        followers.ForEach(node => SignalMysqld(node, Signal.Stop));
+        followers.ForEach(node => node.SignalMysqld(Signal.Stop));
         var commit = client.ExecuteAsync("COMMIT");
         async Task<bool> IsSentAsync() => (await SentAsync()).Zip(before).Count(b => b.First - b.Second > SlowRollback.FirstBytes) == 2;
         await leader.UntilAsync("the first part is sent", IsSentAsync, within: 60);
-        SignalMysqld(leader, Signal.Stop); // a kill could discard what is in the sockets
-        followers.ForEach(node => SignalMysqld(node, Signal.Continue));
+        leader.SignalMysqld(Signal.Stop); // a kill could discard what is in the sockets
+        followers.ForEach(node => node.SignalMysqld(Signal.Continue));
         await Task.WhenAll(followers.Select(node => node.UntilAsync(
             "the first part has arrived", () => Task.FromResult(SlowRollback.HasArrived(node.MysqlDirectory)), within: 60)));
         await leader.KillAsync();
@@ -194,8 +171,7 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
         return followers.Single(n => n.Host == host);
     }
 
-    private Task WriteAsync(AgentNode through) => DoAsync(through, SessionPort, $"INSERT INTO t.kept VALUES ({++_acknowledged})");
+    private Task WriteAsync(AgentNode through) => _cluster.WriteAsync(through);
 
-    private Task UntilItHasAllRowsAsync(AgentNode node) => node.UntilAsync(
-        "it has every acknowledged row", async () => (await node.ReadAsync("SELECT id FROM t.kept")).Count == _acknowledged, within: 120);
+    private Task UntilItHasAllRowsAsync(AgentNode node) => _cluster.UntilItHasAllRowsAsync(node);
 }

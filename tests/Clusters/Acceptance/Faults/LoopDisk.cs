@@ -16,18 +16,18 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// </remarks>
 internal sealed partial class LoopDisk : IDisposable
 {
-    private const long Size = 3L << 30; // sparse: unwritten blocks take no space
     private readonly string _directory;
     private readonly string _image;
     private bool _stalled;
     private bool _slow;
+    private bool _hasByteLimit;
 
-    public LoopDisk(string directory)
+    public LoopDisk(string directory, long gibibytes = 3)
     {
         (_directory, _image) = (directory, Path.Combine(Path.GetTempPath(), $"mysqlha-disk-{Guid.NewGuid():N}"));
         using (var file = File.Create(_image))
         {
-            file.SetLength(Size);
+            file.SetLength(gibibytes << 30); // sparse: unwritten blocks take no space
         }
 
         _ = Run("mkfs.ext4", "-q", "-F", "-m", "0", _image);
@@ -56,6 +56,8 @@ internal sealed partial class LoopDisk : IDisposable
     private string UsedReserve => Ballast + "-reserve";
 
     private static string Throttle => "/sys/fs/cgroup/blkio" + OwnGroup() + "/blkio.throttle.write_iops_device";
+
+    private static string ByteThrottle => Throttle.Replace("iops", "bps", StringComparison.Ordinal);
 
     /// <summary>Unmounts everything that an earlier run left under a directory.</summary>
     public static void UnmountLeftovers(string below)
@@ -117,6 +119,13 @@ internal sealed partial class LoopDisk : IDisposable
         _slow = true;
     }
 
+    /// <summary>Limits the bytes that are written per second.</summary>
+    public void LimitBytes(long bytes)
+    {
+        File.WriteAllText(ByteThrottle, $"{Number} {Text(bytes)}");
+        _hasByteLimit = bytes > 0;
+    }
+
     /// <summary>If the disk is slow, lowers its limit until even a single sync waits. A light load may not reach a higher limit.</summary>
     public void DelayEachSyncIfSlow()
     {
@@ -139,6 +148,11 @@ internal sealed partial class LoopDisk : IDisposable
         {
             File.WriteAllText(Throttle, $"{Number} 0");
             _slow = false;
+        }
+
+        if (_hasByteLimit)
+        {
+            LimitBytes(0);
         }
 
         if (!Broken)
