@@ -79,6 +79,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         await Old.DoAsync([.. OldShop.Statements(1)]);
         await NewClusterAsync(["--link-from", .. Source]);
         _ = await UntilAsync("the rows are equal", link => link is { Phase: LinkPhase.Following, EqualAt: not null });
+        await SwitchOverInALongTransactionAsync();
         Assert.Contains("--no-way-back", await LinkAsync(Refused, "switch"), StringComparison.Ordinal);
         _ = await LinkAsync(0, "end", "--abandon", "--yes");
         Assert.Equal(256, await Cluster.DoAsync((await Cluster.HealthyAsync(within: 60)).LeaderNumber, "DELETE FROM my_shop.kinds"));
@@ -183,5 +184,29 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         await using var old = await Old.ConnectAsync();
         await using var restored = await Cluster.ConnectThroughAsync(1, 6446, within: 30);
         Assert.Equal(await OldShop.ReadAsync(old), await OldShop.ReadAsync(restored));
+    }
+
+    /// <summary>A demotion waits for the link's applier, and the leader would be killed after two leases.</summary>
+    private async Task SwitchOverInALongTransactionAsync()
+    {
+        const string Applies = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'copy to tmp table'";
+        const string Exists = "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'my_shop' AND TABLE_NAME = 'slow'";
+        var before = await Cluster.HealthyAsync(within: 60);
+        var data = Path.Combine(FaultCluster.FolderOf(before.LeaderNumber), "data", "mysql");
+        await using var leader = (await RewindStoryTests.ConnectAsAgentAsync(data)).Connection;
+        await Old.DoAsync(
+            "CREATE TABLE my_shop.slow (id INT PRIMARY KEY)", "INSERT my_shop.slow SELECT id FROM my_shop.kinds",
+            "ALTER TABLE my_shop.slow ADD h CHAR(128) AS (SHA2(REPEAT('x', 30000000 + id), 512)) STORED", "DROP TABLE my_shop.slow");
+        await Eventually.HoldsAsync(
+            "the leader applies the ALTER", async () => await Column.ReadAsync(leader, Applies, value => $"{value}") is ["1"]);
+        await Task.Delay(TimeSpan.FromSeconds(2)); // a transaction counts as long after half a lease
+
+        var refusal = await SandboxCluster.TryAsync("switchover");
+        Assert.Contains("the applier", $"{refusal.Output}{refusal.Errors}", StringComparison.Ordinal);
+        await Eventually.HoldsAsync(
+            "the table is dropped", async () => await Column.ReadAsync(leader, Exists, value => $"{value}") is ["0"], seconds: 300);
+        _ = await UntilAsync("the rows are equal again", link => link is { EqualAt: not null, WaitsFor.Length: 1 });
+        var after = await Cluster.HealthyAsync(within: 120);
+        Assert.Equal(before.Nodes.Select(node => node.MysqldPid), after.Nodes.Select(node => node.MysqldPid));
     }
 }
