@@ -130,11 +130,12 @@ public static class AgentOptionsFile
     private static ProxySettings? ProxyOf(OptionsReader read, string listen, NodePorts others, List<ConfigurationProblem> problems)
     {
         const string Allowed = "false, or a mapping with optional keys listen, read-write, read-only, max-connections, threads, "
-            + "max-lag, close-lag, sessions, wait, lost-lock";
+            + "max-lag, close-lag, sessions, binlog, wait, lost-lock";
         var standard = new ProxySettings(listen, 6446, 6447, 10_000, Math.Min(Environment.ProcessorCount, 4), TimeSpan.FromSeconds(10));
         int[] taken = [others.Ring, others.Http, others.Mysql];
-        // A configuration of an earlier release may use the default port of sessions otherwise.
+        // A configuration of an earlier release may use the default ports of sessions and of the binary log otherwise.
         standard = taken.Contains(ProxySettings.SessionsPort) ? standard with { Sessions = null } : standard;
+        standard = taken.Contains(ProxySettings.BinlogPort) ? standard with { Binlog = null } : standard;
         if (read.Has("proxy") && !read.IsMapping("proxy"))
         {
             return read.Optional("proxy", ValueText.TrySwitch, Allowed, true) ? standard : null;
@@ -152,6 +153,7 @@ public static class AgentOptionsFile
                 given.Optional("max-lag", ValueText.TryLag, ValueText.Lags, standard.MaxLag))
             {
                 Sessions = given.Optional("sessions", ValueText.TryPortOrOff, $"false, or {ValueText.Ports}", standard.Sessions),
+                Binlog = given.Optional("binlog", ValueText.TryPortOrOff, $"false, or {ValueText.Ports}", standard.Binlog),
                 Wait = given.Optional("wait", ValueText.TryLag, ValueText.Lags, standard.Wait),
                 CloseLag = given.Has("close-lag") ? given.Optional("close-lag", ValueText.TryLag, ValueText.Lags, TimeSpan.MaxValue) : null,
                 LostLockSparesJob = given.Optional("lost-lock", ValueText.TryLostLock, ValueText.LostLocks, standard.LostLockSparesJob),
@@ -162,16 +164,9 @@ public static class AgentOptionsFile
             read.Refuse("proxy", lags, "a close-lag of at least max-lag");
         }
 
-        if (proxy.Sessions is { } sessions && taken.Append(proxy.ReadWrite).Append(proxy.ReadOnly).Contains(sessions))
-        {
-            if (sessions != ProxySettings.SessionsPort)
-            {
-                read.Refuse("proxy", $"uses port {sessions} for sessions and for something else", "ports of its own");
-            }
-
-            proxy = proxy with { Sessions = null };
-        }
-
+        int?[] used = [.. taken, proxy.ReadWrite, proxy.ReadOnly];
+        proxy = proxy with { Sessions = UnlessUsed(read, proxy.Sessions, ProxySettings.SessionsPort, "sessions", used) };
+        proxy = proxy with { Binlog = UnlessUsed(read, proxy.Binlog, ProxySettings.BinlogPort, "binlog", [.. used, proxy.Sessions]) };
         if (problems.Count == before
             && (proxy.ReadWrite == proxy.ReadOnly || taken.Contains(proxy.ReadWrite) || taken.Contains(proxy.ReadOnly)))
         {
@@ -181,6 +176,22 @@ public static class AgentOptionsFile
         }
 
         return proxy;
+    }
+
+    /// <summary>An optional port gives way to another use of its default number. Any other clash is refused.</summary>
+    private static int? UnlessUsed(OptionsReader read, int? port, int standard, string key, int?[] used)
+    {
+        if (port is null || !used.Contains(port))
+        {
+            return port;
+        }
+
+        if (port != standard)
+        {
+            read.Refuse("proxy", $"uses port {port} for {key} and for something else", "ports of its own");
+        }
+
+        return null;
     }
 
     private static HookSettings? HooksOf(OptionsReader read)

@@ -13,10 +13,16 @@ public sealed record ProxySettings(string Listen, int ReadWrite, int ReadOnly, i
 {
     public const int SessionsPort = 6450;
 
+    /// <summary>MySQL Router uses the ports up to 6450.</summary>
+    public const int BinlogPort = 6451;
+
     public static readonly TimeSpan UsualWait = TimeSpan.FromSeconds(30);
 
     /// <summary>The port of the session proxy; null: the node runs none.</summary>
     public int? Sessions { get; init; } = SessionsPort;
+
+    /// <summary>The port for readers of the binary log; null: none.</summary>
+    public int? Binlog { get; init; } = BinlogPort;
 
     /// <summary>How long a command of a session waits for a leader; 0.1 s to an hour.</summary>
     public TimeSpan Wait { get; init; } = UsualWait;

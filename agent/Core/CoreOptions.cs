@@ -61,6 +61,9 @@ public sealed record CoreOptions
     /// <summary>A follower that lags more loses the readers that it has; null: it keeps them.</summary>
     public TimeSpan? CloseLag { get; init; }
 
+    /// <summary>See <see cref="MemberReport.BinlogPort"/>.</summary>
+    public int? BinlogPort { get; init; }
+
     /// <summary>How far the best follower may lag before the leader slows its commits down; zero: without limit.</summary>
     public TimeSpan FlowControl { get; init; } = TimeSpan.FromSeconds(5);
 

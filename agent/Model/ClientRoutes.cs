@@ -38,9 +38,15 @@ public sealed record ClientRoutes(
     /// <summary>The epoch that the successor will lead; 0: there is none.</summary>
     public long SuccessorEpoch { get; init; }
 
+    /// <summary>
+    /// The followers for readers of the binary log, in the order in which they are tried: this node's own mysqld, and then the agents of
+    /// other nodes. Only a server's own agent knows in time that it is promoted, so no proxy connects such a reader to another's mysqld.
+    /// </summary>
+    public ImmutableArray<RouteTarget> BinlogSources { get; init; } = [];
+
     public bool Equals(ClientRoutes? other) =>
         other is not null && Epoch == other.Epoch && Writer == other.Writer && Next == other.Next && Successor == other.Successor
-        && SuccessorEpoch == other.SuccessorEpoch
+        && SuccessorEpoch == other.SuccessorEpoch && BinlogSources.SequenceEqual(other.BinlogSources)
         && Readers.SequenceEqual(other.Readers) && Serving.SequenceEqual(other.Serving);
 
     public override int GetHashCode() => HashCode.Combine(Epoch, Writer, Readers.Length, Serving.Length);

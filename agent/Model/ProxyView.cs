@@ -4,9 +4,12 @@ namespace MySqlHa.Model;
 /// <param name="Host">An IP address of the node; a wildcard: all of them.</param>
 /// <param name="ReadWrite">The port to the leader.</param>
 /// <param name="ReadOnly">The port to followers.</param>
-/// <param name="MaxConnections">The limit for clients of both ports together.</param>
+/// <param name="MaxConnections">The limit for clients of the agent's ports together.</param>
 public sealed record ProxyView(string Host, ProxyPortView ReadWrite, ProxyPortView ReadOnly, int MaxConnections)
 {
+    /// <summary>The port for readers of the binary log; null: it is off or taken, or the agent is older.</summary>
+    public ProxyPortView? Binlog { get; init; }
+
     /// <summary>Clients that had to wait for a server. <see cref="WaitedInVain"/> counts those that got none.</summary>
     public long Waited { get; init; }
     public long WaitedInVain { get; init; }

@@ -6,8 +6,6 @@ namespace MySqlHa.Proxy;
 /// <param name="listeners">Null: this thread has none.</param>
 internal sealed class ClientListener(ProxyCrew crew, Poller poller, ProxyListeners? listeners)
 {
-    private const ulong ReadWriteToken = 0;
-    private const ulong ReadOnlyToken = 1;
     private const int AcceptsAtOnce = 64;
     private const int PauseMilliseconds = 100;
     private long _pausedUntil;
@@ -17,16 +15,16 @@ internal sealed class ClientListener(ProxyCrew crew, Poller poller, ProxyListene
     /// </summary>
     public bool IsPaused => _pausedUntil > 0;
 
-    public static bool Owns(ulong token) => token is ReadWriteToken or ReadOnlyToken;
+    public static bool Owns(ulong token) => token <= (ulong)ClientPort.Binlog;
 
     public void Listen()
     {
-        if (listeners is { } there)
+        foreach (var (token, socket) in (listeners?.Sockets ?? []).Index())
         {
-            poller.Add(there.ReadWrite, Readiness.Input, ReadWriteToken);
-            poller.Add(there.ReadOnly, Readiness.Input, ReadOnlyToken);
-            _pausedUntil = 0;
+            poller.Add(socket, Readiness.Input, (ulong)token);
         }
+
+        _pausedUntil = 0;
     }
 
     public void ListenAgain(long now)
@@ -38,12 +36,12 @@ internal sealed class ClientListener(ProxyCrew crew, Poller poller, ProxyListene
     }
 
     /// <param name="begin">Starts a client that no other thread takes.</param>
-    public void Accept(ProxyLoop loop, ulong token, long now, Action<bool, int> begin)
+    public void Accept(ProxyLoop loop, ulong token, long now, Action<ClientPort, int> begin)
     {
-        var readWrite = token == ReadWriteToken;
+        var port = (ClientPort)token;
         for (var i = 0; i < AcceptsAtOnce; i++)
         {
-            var client = SocketCalls.Accept(readWrite ? listeners!.ReadWrite : listeners!.ReadOnly);
+            var client = SocketCalls.Accept(listeners!.Sockets[(int)port]);
             if (client < 0)
             {
                 if (Marshal.GetLastPInvokeError() is SocketCalls.TooManyFiles or SocketCalls.TooManyFilesHere or SocketCalls.NoMemory
@@ -56,27 +54,46 @@ internal sealed class ClientListener(ProxyCrew crew, Poller poller, ProxyListene
             }
 
             var counters = crew.Counters;
-            counters.Add(readWrite ? ProxyCount.ReadWriteAccepted : ProxyCount.ReadOnlyAccepted);
-            if (counters[ProxyCount.ReadWriteNow] + counters[ProxyCount.ReadOnlyNow] >= crew.Options.MostConnections)
+            counters.Add(ProxyCounters.AcceptedOn(port));
+            if (ReachedLimit(port) is { } why)
             {
                 counters.Add(ProxyCount.TurnedAway);
-                var why = $"the proxy has its maximum of {crew.Options.MostConnections} clients already ({crew.Options.Limit})";
-                ProxyLoop.Refuse(client, ErrorPacket.TooManyConnections, why);
+                _ = SocketCalls.Send(client, ErrorPacket.Of(ErrorPacket.TooManyConnections, why));
+                SocketCalls.Close(client);
                 continue;
             }
 
-            counters.Add(readWrite ? ProxyCount.ReadWriteNow : ProxyCount.ReadOnlyNow);
-            if (!crew.TakenByAnother(loop, readWrite, client))
+            counters.Add(ProxyCounters.NowOn(port));
+            if (!crew.TakenByAnother(loop, port, client))
             {
-                begin(readWrite, client);
+                begin(port, client);
             }
         }
     }
 
+    /// <summary>Null: there is room for another client.</summary>
+    private string? ReachedLimit(ClientPort port)
+    {
+        var counters = crew.Counters;
+        var options = crew.Options;
+        var ofBinlog = counters[ProxyCount.BinlogNow];
+        if (counters[ProxyCount.ReadWriteNow] + counters[ProxyCount.ReadOnlyNow] + ofBinlog >= options.MostConnections)
+        {
+            return $"the proxy has its maximum of {options.MostConnections} clients already ({options.Limit})";
+        }
+
+        return port == ClientPort.Binlog && ofBinlog >= options.MostBinlogReaders
+            ? $"the port for the binary log has its maximum of {options.MostBinlogReaders} clients already; use another node"
+            : null;
+    }
+
     private void Pause(long now)
     {
-        poller.Remove(listeners!.ReadWrite);
-        poller.Remove(listeners.ReadOnly);
+        foreach (var socket in listeners!.Sockets)
+        {
+            poller.Remove(socket);
+        }
+
         _pausedUntil = now + PauseMilliseconds;
     }
 }

@@ -6,8 +6,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Proxy;
 
 /// <summary>
-/// The proxy for clients: one port leads to the leader, one to followers. Bytes are passed on unchanged, so TLS is between client and
-/// server. It does not decide which server may accept writes.
+/// The proxy for clients: one port leads to the leader, one to followers, and one never to the leader. Bytes are passed on unchanged, so
+/// TLS is between client and server. It does not decide which server may accept writes.
 /// </summary>
 public sealed class ClientProxy : IDisposable
 {
@@ -35,6 +35,9 @@ public sealed class ClientProxy : IDisposable
 
     public int ReadOnlyPort => ((IPEndPoint)_readOnly.LocalEndPoint!).Port;
 
+    public int? BinlogPort => (_options.BinlogListener?.LocalEndPoint as IPEndPoint)?.Port;
+
+    /// <summary>The sockets that outlast a restart of the agent. Agents of earlier releases expect exactly these two.</summary>
     public IReadOnlyList<Socket> Listeners => [_readWrite, _readOnly];
 
     internal ProxyCounters Counters { get; } = new();
@@ -80,6 +83,23 @@ public sealed class ClientProxy : IDisposable
         }
     }
 
+    /// <summary>
+    /// Opens the port for readers of the binary log. Null: that failed, and the log says why. The agent starts all the same, because an
+    /// upgrade adds this port to machines on which another program may have it.
+    /// </summary>
+    public static Socket? ListenForBinlog(string host, int port, ILogger logger)
+    {
+        try
+        {
+            return Listen(host, port, "proxy.binlog");
+        }
+        catch (ProxyListenException e)
+        {
+            ProxyLog.NoBinlogPort(logger, e.Message);
+            return null;
+        }
+    }
+
     /// <summary>Sets the routes for clients. Returns at once; the proxy's own threads apply them.</summary>
     public void Follow(ClientRoutes routes) => _crew.Follow(routes);
 
@@ -90,6 +110,9 @@ public sealed class ClientProxy : IDisposable
         new ProxyPortView(ReadOnlyPort, Counters[ProxyCount.ReadOnlyNow], Counters[ProxyCount.ReadOnlyAccepted]),
         _options.MostConnections)
     {
+        Binlog = BinlogPort is { } port
+            ? new ProxyPortView(port, Counters[ProxyCount.BinlogNow], Counters[ProxyCount.BinlogAccepted])
+            : null,
         Waited = Counters[ProxyCount.Waited],
         WaitedInVain = Counters[ProxyCount.WaitedInVain],
         TurnedAway = Counters[ProxyCount.TurnedAway],
@@ -115,7 +138,8 @@ public sealed class ClientProxy : IDisposable
     /// <summary>Runs one proxy thread. Thread 0 also accepts clients.</summary>
     private void Run(int number)
     {
-        var listeners = number == 0 ? new ProxyListeners(Descriptor(_readWrite), Descriptor(_readOnly)) : null;
+        Socket?[] sockets = [_readWrite, _readOnly, _options.BinlogListener];
+        var listeners = number == 0 ? new ProxyListeners([.. sockets.OfType<Socket>().Select(Descriptor)]) : null;
         while (true)
         {
             using var poller = new Poller();

@@ -18,6 +18,17 @@ internal static class ErrorPacket
     /// </summary>
     public const ushort NoServer = 1053;
 
+    public static string WhyNoServer(ClientPort port, TimeSpan waited)
+    {
+        var time = $"{waited.TotalSeconds:0.#} s";
+        return port switch
+        {
+            ClientPort.ReadWrite => $"no writable leader for {time}",
+            ClientPort.ReadOnly => $"no server for {time}",
+            _ => $"no follower for {time}, and this port never leads to the leader; try again, or see 'mysqlha status'",
+        };
+    }
+
     public static byte[] Of(ushort code, string text)
     {
         var packet = new byte[7 + Encoding.UTF8.GetByteCount(text)];

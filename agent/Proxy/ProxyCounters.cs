@@ -7,18 +7,24 @@ internal sealed class ProxyCounters
 
     public long this[ProxyCount count] => Interlocked.Read(ref _counts[(int)count]);
 
+    public static ProxyCount AcceptedOn(ClientPort port) => ProxyCount.ReadWriteAccepted + (int)port;
+
+    public static ProxyCount NowOn(ClientPort port) => ProxyCount.ReadWriteNow + (int)port;
+
     internal void Add(ProxyCount count, long more = 1) => _ = Interlocked.Add(ref _counts[(int)count], more);
 }
 
 internal enum ProxyCount
 {
-    /// <summary>Clients accepted on the port to the leader, on the port to followers.</summary>
+    /// <summary>Clients accepted on each port, in the order of <see cref="ClientPort"/>.</summary>
     ReadWriteAccepted,
     ReadOnlyAccepted,
+    BinlogAccepted,
 
     /// <summary>Present clients of each port, connected to a server or waiting for one.</summary>
     ReadWriteNow,
     ReadOnlyNow,
+    BinlogNow,
 
     /// <summary>Clients that had to wait for a server, and those that got none.</summary>
     Waited,

@@ -86,7 +86,7 @@ internal sealed class ProxyCrew(ProxyOptions options, ProxyCounters counters)
     }
 
     /// <summary>Gives the client to a thread with fewer clients. False: this thread keeps it.</summary>
-    public bool TakenByAnother(ProxyLoop accepting, bool readWrite, int client)
+    public bool TakenByAnother(ProxyLoop accepting, ClientPort port, int client)
     {
         if (_loops.Length == 1)
         {
@@ -101,7 +101,7 @@ internal sealed class ProxyCrew(ProxyOptions options, ProxyCounters counters)
                 fewest = loop is not null && loop.Clients < fewest.Clients ? loop : fewest;
             }
 
-            return fewest != accepting && fewest.Give(readWrite, client);
+            return fewest != accepting && fewest.Give(port, client);
         }
     }
 

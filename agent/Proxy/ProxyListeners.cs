@@ -1,4 +1,4 @@
 namespace MySqlHa.Proxy;
 
-/// <summary>The file descriptors of the two listening sockets.</summary>
-internal sealed record ProxyListeners(int ReadWrite, int ReadOnly);
+/// <summary>The file descriptors of the listening sockets, in the order of <see cref="ClientPort"/>. The last one may be missing.</summary>
+internal sealed record ProxyListeners(IReadOnlyList<int> Sockets);

@@ -15,4 +15,8 @@ internal static partial class ProxyLog
 
     [LoggerMessage(4302, LogLevel.Error, "The proxy failed, disconnected its clients and starts again")]
     public static partial void Broke(ILogger logger, Exception exception);
+
+    [LoggerMessage(4303, LogLevel.Warning,
+        "{Problem}. This node has no port for readers of the binary log; free the port or choose another one, and restart the agent")]
+    public static partial void NoBinlogPort(ILogger logger, string problem);
 }

@@ -41,8 +41,10 @@ internal sealed partial class ProxyLoop
                 case { ReadWrite: true, Stage: SessionStage.Open } when announced && crew.DisconnectsEarly():
                     DisconnectEarly(session);
                     break;
-                case { ReadWrite: false, Stage: SessionStage.Open or SessionStage.Connecting }
+                case { Port: ClientPort.ReadOnly, Stage: SessionStage.Open or SessionStage.Connecting }
                     when !routes.Serving.Contains(session.Target!.Node):
+                case { Port: ClientPort.Binlog, Stage: SessionStage.Open or SessionStage.Connecting }
+                    when !routes.BinlogSources.Contains(session.Target!):
                     _counters.Add(ProxyCount.ClosedByServing);
                     CloseOrPlace(session);
                     break;
@@ -88,7 +90,7 @@ internal sealed partial class ProxyLoop
     {
         var kept = session.Early!.TakeKept();
         session.Early = null;
-        if (WouldBeLate(session))
+        if (_gate.WouldBeLate(session))
         {
             _counters.Add(ProxyCount.ClosedByEpoch);
             Close(session);
@@ -124,6 +126,11 @@ internal sealed partial class ProxyLoop
     /// <summary>Connects the session to a server, or lets it wait for one.</summary>
     private void Place(Session session)
     {
+        if (session.Port == ClientPort.Binlog && _options.LeaseRuns())
+        {
+            session.Refused.Add(_options.Self); // a former leader may follow before its lease has ended
+        }
+
         if ((_selector.Routes.Writer is null || _now - _announcedAt < AnnouncementTimeout)
             && _selector.JoinSuccessor(session.ReadWrite, session.Refused) is { } successor
             && Connect(session, successor, new EarlyLogin(announced: true), _selector.Routes.SuccessorEpoch))
@@ -131,7 +138,7 @@ internal sealed partial class ProxyLoop
             return;
         }
 
-        while (_selector.Join(session.ReadWrite, session.Refused) is { } target)
+        while (_selector.Join(session.Port, session.Refused) is { } target)
         {
             if (Connect(session, target, early: null, _selector.Routes.Epoch))
             {
@@ -233,12 +240,6 @@ internal sealed partial class ProxyLoop
         Close(session);
     }
 
-    internal static void Refuse(int client, ushort code, string why)
-    {
-        _ = SocketCalls.Send(client, ErrorPacket.Of(code, why));
-        SocketCalls.Close(client);
-    }
-
     private void LeaveServer(Session session)
     {
         var server = session.Server;
@@ -268,7 +269,7 @@ internal sealed partial class ProxyLoop
         LeaveServer(session);
         _relay.Forget(session.Client);
         SocketCalls.Close(session.Client.Socket);
-        _counters.Add(session.ReadWrite ? ProxyCount.ReadWriteNow : ProxyCount.ReadOnlyNow, -1);
+        _counters.Add(ProxyCounters.NowOn(session.Port), -1);
         _ = Interlocked.Decrement(ref _clients);
         _sessions.Remove(session);
     }

@@ -27,12 +27,13 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     private readonly SessionTable _sessions = new();
     private readonly LostPeers _lostPeers = new();
     private readonly RouteSelector _selector = new(crew.Loads);
+    private readonly OwnServerGate _gate = new(crew.Options);
     private readonly SocketInterest _interest = new(poller);
     private readonly ClientListener _listener = new(crew, poller, listeners);
     private readonly Relay _relay = new(crew.Options.MostHeld / crew.Options.Threads);
     private readonly ProxyOptions _options = crew.Options;
     private readonly ProxyCounters _counters = crew.Counters;
-    private readonly ConcurrentQueue<(bool ReadWrite, int Client)> _given = new();
+    private readonly ConcurrentQueue<(ClientPort Port, int Client)> _given = new();
     private ClientRoutes? _routes;
     private int _clients;
     private long _countedBytes;
@@ -46,7 +47,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     public int Clients => Volatile.Read(ref _clients);
 
     /// <summary>Thread-safe: hands it a client. False: it is stopping.</summary>
-    public bool Give(bool readWrite, int client)
+    public bool Give(ClientPort port, int client)
     {
         if (_stopping)
         {
@@ -54,7 +55,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         }
 
         _ = Interlocked.Increment(ref _clients);
-        _given.Enqueue((readWrite, client));
+        _given.Enqueue((port, client));
         poller.Wake();
         return true;
     }
@@ -84,7 +85,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             TakeNewest();
             while (_given.TryDequeue(out var given))
             {
-                Begin(given.ReadWrite, given.Client);
+                Begin(given.Port, given.Client);
             }
 
             for (var i = 0; i < count; i++)
@@ -118,7 +119,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     {
         while (_given.TryDequeue(out var given))
         {
-            _ = _sessions.Add(given.ReadWrite, given.Client, _now);
+            _ = _sessions.Add(given.Port, given.Client, _now);
         }
 
         foreach (var session in _sessions.All())
@@ -142,10 +143,10 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     {
         if (ClientListener.Owns(token))
         {
-            _listener.Accept(this, token, _now, (readWrite, client) =>
+            _listener.Accept(this, token, _now, (port, client) =>
             {
                 _ = Interlocked.Increment(ref _clients);
-                Begin(readWrite, client);
+                Begin(port, client);
             });
         }
         else if (_sessions.Find(token, out var server) is { } session)
@@ -168,16 +169,16 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     }
 
     /// <summary>Uses the routes that were set before the client came.</summary>
-    private void Begin(bool readWrite, int client)
+    private void Begin(ClientPort port, int client)
     {
         TakeNewest();
-        Place(_sessions.Add(readWrite, client, _now));
+        Place(_sessions.Add(port, client, _now));
     }
 
     private void Exchange(Session session, SocketEnd end, Readiness ready)
     {
         var (client, server) = (session.Client, session.Server);
-        if (session is { ReadWrite: true, Early: null } && WouldBeLate(session))
+        if (session is { ReadWrite: true, Early: null } && _gate.WouldBeLate(session))
         {
             _counters.Add(ProxyCount.ClosedByEpoch);
             Close(session);
@@ -216,15 +217,18 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         _interest.Update(session);
     }
 
-    /// <summary>
-    /// Whether the session's server is this node's own and the lease has ended: its answers might be older than those of another leader.
-    /// </summary>
-    private bool WouldBeLate(Session session) => session.Target!.Node == _options.Self && !_options.LeaseRuns();
-
     private bool Carry(Session session, SocketEnd end, SocketEnd other)
     {
         var good = _relay.Take(end, other, out var moved);
-        if (session is { ReadWrite: false, Used: false } && end == session.Server && _selector.Routes.Readers.Length > 1)
+
+        // This is checked after the reading, so the bytes are older than any promotion, however long the thread was held up.
+        if (_gate.MayReadLeader(session, Volatile.Read(ref _routes) ?? _selector.Routes))
+        {
+            _counters.Add(ProxyCount.ClosedByServing);
+            return false;
+        }
+
+        if (!session.Used && end == session.Server && _selector.MayChooseOther(session.Port))
         {
             moved = Greeting.WithoutId(moved);
         }
@@ -304,8 +308,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
                 break;
             case SessionStage.Waiting or SessionStage.Early:
                 _counters.Add(ProxyCount.WaitedInVain);
-                CloseWithError(
-                    session, $"no {(session.ReadWrite ? "writable leader" : "server")} for {_options.Timeout.TotalSeconds:0.#} s");
+                CloseWithError(session, ErrorPacket.WhyNoServer(session.Port, _options.Timeout));
                 break;
             default:
                 _counters.Add(ProxyCount.ClosedByEpoch);

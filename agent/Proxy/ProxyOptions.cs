@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MySqlHa.Model;
 
 namespace MySqlHa.Proxy;
@@ -14,13 +15,23 @@ public sealed record ProxyOptions(string Host, int ReadWritePort = 6446, int Rea
     /// <summary>
     /// Whether this node's lease as leader is still running, by the clock and independent of the agent's loop. The proxy's threads check it
     /// before each piece of data between a writer and this node's mysqld. So a machine that was suspended answers nobody through the proxy.
+    /// Readers of the binary log get data only while it does not run, because no promotion begins without it.
     /// </summary>
     public Func<bool> LeaseRuns { get; init; } = () => true;
+
+    /// <summary>The result of <see cref="ClientProxy.ListenForBinlog"/>, which the caller disposes of after the proxy.</summary>
+    public Socket? BinlogListener { get; init; }
+
+    /// <summary>
+    /// The most clients on the port for the binary log. Two nodes with outdated reports may forward a client to each other, and this ends
+    /// the circle before it takes the room of other clients.
+    /// </summary>
+    public int MostBinlogReaders { get; init; } = 200;
 
     /// <summary>The number of threads, 1 to 64. Each client stays on one thread.</summary>
     public int Threads { get; init; } = 1;
 
-    /// <summary>The most clients at the same time on both ports together, 1 to 100,000. Each needs two file descriptors.</summary>
+    /// <summary>The most clients at the same time on all ports together, 1 to 100,000. Each needs two file descriptors.</summary>
     public int MostConnections { get; init; } = 10_000;
 
     /// <summary>How many files this process may open. If that is too few, the limit of clients is lower.</summary>

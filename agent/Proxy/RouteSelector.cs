@@ -8,12 +8,22 @@ internal sealed class RouteSelector(ServerLoads loads)
     public ClientRoutes Routes { get; set; } = ClientRoutes.None;
 
     /// <summary>
-    /// For writing: the leader. For reading: a follower, or the leader if there is none. Null: no server now. The server's load includes
-    /// the client until <see cref="Left"/>.
+    /// For writing: the leader. For reading: a follower, or the leader if there is none. For the binary log: only a follower. Null: no
+    /// server now. The server's load includes the client until <see cref="Left"/>.
     /// </summary>
     /// <param name="refused">The servers that refused this client.</param>
-    public RouteTarget? Join(bool readWrite, IReadOnlyCollection<NodeId> refused) =>
-        (readWrite ? null : loads.JoinFewest(Routes.Readers, refused)) ?? Joined(Routes.Writer, refused);
+    public RouteTarget? Join(ClientPort port, IReadOnlyCollection<NodeId> refused) => port switch
+    {
+        ClientPort.ReadWrite => Joined(Routes.Writer, refused),
+        ClientPort.ReadOnly => loads.JoinFewest(Routes.Readers, refused) ?? Joined(Routes.Writer, refused),
+        _ => Joined(Routes.BinlogSources.FirstOrDefault(source => !refused.Contains(source.Node)), refused),
+    };
+
+    /// <summary>
+    /// Whether a client's next connection may reach another server. Some readers of the binary log kill their former connection by its id
+    /// when they reconnect.
+    /// </summary>
+    public bool MayChooseOther(ClientPort port) => port == ClientPort.Binlog || (port == ClientPort.ReadOnly && Routes.Readers.Length > 1);
 
     /// <summary>
     /// The server at which a writer may begin its login before any server is writable; null: none. The server's load includes the client.

@@ -25,14 +25,16 @@ internal enum SessionStage
 }
 
 /// <summary>One client and its server.</summary>
-internal sealed class Session(int slot, uint generation, bool readWrite, int client, long now)
+internal sealed class Session(int slot, uint generation, ClientPort port, int client, long now)
 {
     public int Slot { get; } = slot;
 
     /// <summary>Distinguishes it from an earlier session in the same slot.</summary>
     public uint Generation { get; } = generation;
 
-    public bool ReadWrite { get; } = readWrite;
+    public ClientPort Port { get; } = port;
+
+    public bool ReadWrite => Port == ClientPort.ReadWrite;
 
     public SessionStage Stage { get; set; }
 

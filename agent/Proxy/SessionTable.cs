@@ -15,7 +15,7 @@ internal sealed class SessionTable
     /// <summary>The sessions with a deadline.</summary>
     public IReadOnlyList<Session> Timed => _timed;
 
-    public Session Add(bool readWrite, int client, long now)
+    public Session Add(ClientPort port, int client, long now)
     {
         if (!_free.TryPop(out var slot))
         {
@@ -25,7 +25,7 @@ internal sealed class SessionTable
 
         // 0 is reserved for the listeners.
         _generation = Math.Max(1, _generation + 1);
-        return _slots[slot] = new Session(slot, _generation, readWrite, client, now);
+        return _slots[slot] = new Session(slot, _generation, port, client, now);
     }
 
     public void Remove(Session session)

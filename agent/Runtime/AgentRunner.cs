@@ -135,7 +135,13 @@ public static class AgentRunner
             : options.StandbyOf;
         var server = binary?.VersionText ?? $"pid {pid}, taken over";
         var restored = new CoreRestored(log.Kept, local, state, lease.Read(BootClock.Now + options.Timing.Rest), pid, announced.Index);
-        var coreOptions = CoreOptionsOf(options, self) with { Adopts = effects.Adopts, StandbyOf = standbyOf };
+        using var binlog = options.Proxy is { Binlog: { } port } ? ClientProxy.ListenForBinlog(options.Proxy.Listen, port, logger) : null;
+        var coreOptions = CoreOptionsOf(options, self) with
+        {
+            Adopts = effects.Adopts,
+            StandbyOf = standbyOf,
+            BinlogPort = PortForPeers(binlog, options),
+        };
         var core = new NodeCore(coreOptions, restored, new Random(BitConverter.ToInt32(RandomNumberGenerator.GetBytes(4))), BootClock.Now);
         var loop = new NodeLoop(core, log, localFile, notes, guard, disk, logger) { Effects = effects };
         late.Attach(loop, core);
@@ -144,7 +150,13 @@ public static class AgentRunner
         loop.Ring = ring;
         using var proxy = options.Proxy is { } settings
             ? ClientProxy.Start(
-                ProxyOptionsOf(settings) with { Self = self, MostFiles = files, LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero },
+                ProxyOptionsOf(settings) with
+                {
+                    Self = self,
+                    MostFiles = files,
+                    LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero,
+                    BinlogListener = binlog,
+                },
                 logger, kept)
             : null;
         loop.Proxy = proxy;
@@ -222,6 +234,14 @@ public static class AgentRunner
 
         kept.ForEach(socket => socket.Dispose());
         return [];
+    }
+
+    /// <summary>Null: it does not listen on the address at which the other nodes know this one.</summary>
+    private static int? PortForPeers(Socket? listener, AgentOptions options)
+    {
+        var own = IPAddress.Parse(options.Listen);
+        var wildcard = own.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+        return listener?.LocalEndPoint is IPEndPoint at && (at.Address.Equals(own) || at.Address.Equals(wildcard)) ? at.Port : null;
     }
 
     /// <summary>The loop has a thread of its own, so that work in the thread pool never delays it.</summary>

@@ -172,15 +172,15 @@ internal static class Metrics
 
     private static void Proxy(MetricsText text, ProxyView proxy)
     {
-        ((string, string)[] Labels, double? Value) Of(string port, long value) => ([("port", port)], value);
+        ((string, string)[] Labels, double? Value) Of(string port, long? value) => ([("port", port)], value);
         void Count(string name, string help, long value) => text.Counters($"mysqlha_proxy_{name}_total", help, [([], value)]);
 
         text.Gauges("mysqlha_proxy_clients", "Clients connected to this node's proxy now, by port.",
-            [Of("read-write", proxy.ReadWrite.Clients), Of("read-only", proxy.ReadOnly.Clients)]);
+            [Of("read-write", proxy.ReadWrite.Clients), Of("read-only", proxy.ReadOnly.Clients), Of("binlog", proxy.Binlog?.Clients)]);
         text.Gauge(
-            "mysqlha_proxy_max_clients", "Largest number of clients that the proxy accepts, both ports together.", proxy.MaxConnections);
+            "mysqlha_proxy_max_clients", "Largest number of clients that the proxy accepts, all ports together.", proxy.MaxConnections);
         text.Counters("mysqlha_proxy_accepted_total", "Clients accepted, by port.",
-            [Of("read-write", proxy.ReadWrite.Accepted), Of("read-only", proxy.ReadOnly.Accepted)]);
+            [Of("read-write", proxy.ReadWrite.Accepted), Of("read-only", proxy.ReadOnly.Accepted), Of("binlog", proxy.Binlog?.Accepted)]);
         Count("waited", "Clients that had to wait for a server.", proxy.Waited);
         Count("waited_in_vain", "Clients refused after waiting for a server.", proxy.WaitedInVain);
         Count("turned_away", "Clients refused at once because too many were connected or waiting.", proxy.TurnedAway);

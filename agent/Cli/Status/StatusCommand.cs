@@ -106,6 +106,11 @@ internal static class StatusCommand
                 output.WriteLine($"sessions: {host} port {sessions.Port} keeps connections through changes of leader "
                     + $"({sessions.Clients} connected, {sessions.Pinned} of them cannot move)");
             }
+
+            if (proxy.Binlog is { Clients: > 0 } binlog)
+            {
+                output.WriteLine($"binary log: {host} port {binlog.Port} leads only to followers ({binlog.Clients} connected)");
+            }
         }
     }
 

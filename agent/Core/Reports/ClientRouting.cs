@@ -104,7 +104,42 @@ internal sealed class ClientRouting(NodeContext node)
             Next = opensSoon ? Target(leader!.Node) : null,
             Successor = node.Switchover.Successor is { } successor ? Target(successor.Node) : null,
             SuccessorEpoch = node.Switchover.Successor?.Epoch + 1 ?? 0,
+            BinlogSources = BinlogSources(),
         };
+    }
+
+    /// <summary>
+    /// Only ackers count, because a failover may drop what another follower has received. The order is the same at each time, so that the
+    /// connections of one program reach one server.
+    /// </summary>
+    private ImmutableArray<RouteTarget> BinlogSources()
+    {
+        var ackers = node.State.Current?.Ackers.AsEnumerable() ?? [];
+        var ownFirst = ackers.Where(MayServeBinlog).OrderBy(acker => acker != node.Self).ThenBy(acker => acker);
+        return [.. ownFirst.Select(BinlogTarget).OfType<RouteTarget>()];
+    }
+
+    /// <summary>Lag does not matter: the log is only later, and tools that change schemas throttle by that lag.</summary>
+    private bool MayServeBinlog(NodeId member)
+    {
+        if (node.Reports.Of(member) is not { Status: { } status } report || !Serves(report))
+        {
+            return false;
+        }
+
+        var follows = report is { Leading: false, Demoted: false } && !status.Writable;
+        var isSound = report is { Defect: null, CannotReceive: null } && !ApplierPolicy.HasFailed(status);
+        return follows && isSound && !IsWithdrawn(report) && IsHeard(member);
+    }
+
+    private RouteTarget? BinlogTarget(NodeId member)
+    {
+        if (member == node.Self)
+        {
+            return Target(member);
+        }
+
+        return Target(member) is { } target && node.Reports.Of(member)!.BinlogPort is { } port ? target with { Port = port } : null;
     }
 
     private bool TakesWrites(MemberReport leader, EpochRecord open)
@@ -153,9 +188,14 @@ internal sealed class ClientRouting(NodeContext node)
 
         var isFarBehind = report.Status?.LagSeconds > node.Options.CloseLag?.TotalSeconds;
         var hasValidRows = (report.Defect is null && !isFarBehind) || report.Leading;
-        return hasValidRows
-            && node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
+        return hasValidRows && IsHeard(member);
     }
+
+    private bool IsHeard(NodeId member) => node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
+
+    private bool IsWithdrawn(MemberReport report) => report.Tags.NoLoad
+        || node.State.Rolling?.RebootOf(report.Node) is not null
+        || node.State.Maintenance.ContainsKey(report.Node);
 
     private static bool Serves(MemberReport report) =>
         report is { Mysqld: MysqldState.Running, Status.OfflineMode: false };
@@ -167,12 +207,9 @@ internal sealed class ClientRouting(NodeContext node)
         var follows = report is { CatchingUp: false, Leading: false, Status.Writable: false };
         var isSound = report is { Defect: null, CannotReceive: null }
             && report.Settings?.AreRefused() != true;
-        var isWithdrawn = report.Tags.NoLoad
-            || node.State.Rolling?.RebootOf(report.Node) is not null
-            || node.State.Maintenance.ContainsKey(report.Node);
         var isCurrent = report.Status is { ReceiverRunning: true, ApplierRunning: true }
             && report.Status.LagSeconds <= node.Options.MostLag.TotalSeconds;
-        return follows && isSound && !isWithdrawn && (unbounded || isCurrent);
+        return follows && isSound && !IsWithdrawn(report) && (unbounded || isCurrent);
     }
 
     private RouteTarget? Target(NodeId member) =>

@@ -162,6 +162,7 @@ internal sealed class StatusReporter(NodeContext node)
             Usage = host.Usage,
             CertificateExpires = host.CertificateExpires,
             Notes = host.Notes,
+            BinlogPort = node.Options.BinlogPort,
             Machine = host.Machine,
             Unpacks = true,
             Datagrams = true,

@@ -268,6 +268,9 @@ public sealed record MemberReport
     /// <summary>Null: the agent is older.</summary>
     public ServerNotes? Notes { get; init; }
 
+    /// <summary>The port at the node's address to which others forward readers of the binary log; null: it has none.</summary>
+    public int? BinlogPort { get; init; }
+
     /// <summary>Null: not examined yet, or the agent is older.</summary>
     public MachineReport? Machine { get; init; }
 

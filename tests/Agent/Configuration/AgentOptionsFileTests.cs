@@ -126,6 +126,16 @@ public sealed class AgentOptionsFileTests
     }
 
     [Theory]
+    [InlineData("proxy: true", 6451)]
+    [InlineData("proxy: {binlog: 16451}", 16451)]
+    [InlineData("proxy: {binlog: false}", null)]
+    [InlineData("proxy: {sessions: 6451}", null)]
+    [InlineData("proxy: {read-only: 6451}", null)]
+    [InlineData("ports: {mysql: 6451}", null)]
+    public void The_port_for_the_binary_log_gives_way_to_an_earlier_use_of_its_number(string line, int? port) =>
+        Assert.Equal(port, AgentOptionsFile.Read($"{Minimal}\n{line}", "/etc/mysqlha/agent.yaml", NoFlags).Proxy!.Binlog);
+
+    [Theory]
     [InlineData("proxy: true", true)]
     [InlineData("proxy: {}", true)]
     [InlineData("proxy: false", false)]

@@ -35,6 +35,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("proxy: {read-write: 0}", "proxy.read-write", "0", "a port from 1 to 65535")]
     [InlineData("proxy: {read-only: 6446}", "proxy", "read-only: 6446", "ports of its own")]
     [InlineData("proxy: {read-only: 3306}", "proxy", "read-only: 3306", "ports of its own")]
+    [InlineData("proxy: {binlog: 6447}", "proxy", "binlog: 6447", "ports of its own")]
     [InlineData("proxy: {listen: db1}", "proxy.listen", "db1", "0.0.0.0")]
     [InlineData("proxy: {max-connections: 0}", "proxy.max-connections", "0", "a number from 1 to 100000")]
     [InlineData("proxy: {lost-lock: pool}", "proxy.lost-lock", "pool", "job or session")]

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using System.Text;
 using MySqlHa.Model;
@@ -7,12 +8,13 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Applications that know one address: a node's ports 6446 and 6447, with MySQL's own protocol and TLS through them.</summary>
+/// <summary>Applications that know one address: a node's ports 6446, 6447 and 6451, with MySQL's protocol and TLS through them.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private const int ReadWrite = 6446;
     private const int ReadOnly = 6447;
+    private const int Binlog = 6451;
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
@@ -60,6 +62,37 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
             await using var second = await cluster.ConnectThroughAsync(node, ReadOnly, within: 5);
             int[] read = [await SandboxCluster.NodeOfAsync(first), await SandboxCluster.NodeOfAsync(second)];
             Assert.Equal(followers, read.Order());
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task The_port_for_the_binary_log_never_leads_to_the_leader_also_when_its_follower_is_promoted()
+    {
+        var old = (await cluster.ReadyAsync()).LeaderNumber;
+        await using var forwarded = await cluster.ConnectThroughAsync(old, Binlog, within: 10);
+        var next = await SandboxCluster.NodeOfAsync(forwarded);
+        var third = SandboxCluster.Numbers.Single(n => n != old && n != next);
+        await using var staying = await cluster.ConnectThroughAsync(third, Binlog, within: 10);
+        await using var ofPlainPort = await cluster.ConnectAsync(next, within: 10);
+        var asking = Task.Run(async () =>
+        {
+            while (true)
+            {
+                Assert.Equal([1L], await Column.ReadAsync(forwarded, "SELECT @@super_read_only", Convert.ToInt64));
+            }
+        });
+
+        await SandboxCluster.RunAsync("switchover", $"{next}");
+
+        var ended = await Record.ExceptionAsync(() => asking.WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.True(ended is DbException or IOException, $"the connection was to end before the promotion: {ended}");
+        Assert.Equal(third, await SandboxCluster.NodeOfAsync(staying));
+        Assert.Equal(next, await SandboxCluster.NodeOfAsync(ofPlainPort));
+        foreach (var node in SandboxCluster.Numbers)
+        {
+            await using var reader = await cluster.ConnectThroughAsync(node, Binlog, within: 10);
+            Assert.NotEqual(next, await SandboxCluster.NodeOfAsync(reader));
         }
     }
 

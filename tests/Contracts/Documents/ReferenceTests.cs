@@ -35,7 +35,11 @@ public sealed partial class ReferenceTests
     public void Ports()
     {
         var defaults = ConfigurationKeys.All.ToDictionary(k => $"`{k.Path}`", k => k.Default.Trim('`'));
-        string[] keys = ["`ports.ring`", "`ports.http`", "`ports.mysql`", "`proxy.read-write`", "`proxy.read-only`", "`proxy.sessions`"];
+        string[] keys =
+        [
+            "`ports.ring`", "`ports.http`", "`ports.mysql`", "`proxy.read-write`", "`proxy.read-only`", "`proxy.sessions`",
+            "`proxy.binlog`",
+        ];
         Repository.None(ConfigurationPage.Diff(
             "Ports",
             keys.Select(k => Reference.Row(defaults[k], k, "tcp", "WHO CONNECTS")),

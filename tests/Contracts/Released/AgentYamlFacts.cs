@@ -21,7 +21,7 @@ internal static class AgentYamlFacts
           without-token: census}
         ports: {ring: 19638, http: 19631, mysql: 13306}
         proxy: {listen: 0.0.0.0, read-write: 16446, read-only: 16447, max-connections: 500, threads: 2, max-lag: 5s,
-          close-lag: 1m, sessions: 16450, wait: 20s, lost-lock: session}
+          close-lag: 1m, sessions: 16450, binlog: 16451, wait: 20s, lost-lock: session}
         data: /srv/mysqlha
         peers: [10.0.0.12, "db3:19638"]
         ring-key: /etc/mysqlha/ring.key

@@ -24,6 +24,11 @@ internal sealed partial class Checkers
         {
             Fail("RoutesToTheOpen", $"n{node.Number} logs clients in to {next.Name}, which is not about to lead");
         }
+
+        if (routes.BinlogSources.Any(source => source.Node == core.State.Current?.Leader))
+        {
+            Fail("RoutesToTheOpen", $"n{node.Number} sends readers of the binary log to the leader");
+        }
     }
 
     private string? WhyRoutesAreWrong(ClusterState state, SimNode leader, EpochRecord current)
@@ -38,6 +43,12 @@ internal sealed partial class Checkers
             {
                 return $"n{node.Number} sends writers to {routes.Writer?.Name ?? "nobody"} and readers to "
                     + $"[{string.Join(", ", routes.Readers.Select(r => r.Name))}]; {routes.Serving.Length} nodes are serving";
+            }
+
+            var servesBinlog = current.Ackers.Contains(node.Id) && !node.Tags.NoLoad;
+            if (routes.BinlogSources.Any(source => source.Node == node.Id) != servesBinlog)
+            {
+                return $"n{node.Number} {(servesBinlog ? "withholds" : "offers")} its binary log";
             }
         }
 

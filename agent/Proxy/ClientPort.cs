@@ -1,0 +1,9 @@
+namespace MySqlHa.Proxy;
+
+/// <summary>The port on which a client came. The values are also the tokens of the listeners.</summary>
+internal enum ClientPort
+{
+    ReadWrite,
+    ReadOnly,
+    Binlog,
+}
