@@ -56,7 +56,7 @@ config:
   mysql-ha-stack:withoutToken: census
 
   # A network load balancer in front of the nodes, open to clientsFrom: none, internal (private addresses only) or internet-facing. The
-  # outputs sessionEndpoint, writerEndpoint and readerEndpoint give its ports 6450, 6446 and 6447.
+  # outputs sessionEndpoint, writerEndpoint, readerEndpoint and binlogEndpoint give its ports 6450, 6446, 6447 and 6451.
   mysql-ha-stack:loadBalancer: none
   # Port 6450 sees the client's address, for accounts that are limited by host. false avoids rare connection errors (docs/start/aws.md).
   mysql-ha-stack:preserveClientIp: true

@@ -31,6 +31,7 @@ public sealed class ClusterStack : Stack
         WriterEndpoint = cluster.WriterEndpoint;
         ReaderEndpoint = cluster.ReaderEndpoint;
         SessionEndpoint = cluster.SessionEndpoint;
+        BinlogEndpoint = cluster.BinlogEndpoint;
         MysqlCommand = cluster.MysqlCommand;
         MysqlUpdate = cluster.MysqlUpdate;
         ClientUser = cluster.ClientUser;
@@ -92,6 +93,10 @@ public sealed class ClusterStack : Stack
     /// <summary>host:port of the leader, for connections that survive a change of leader; empty without a load balancer.</summary>
     [Output("sessionEndpoint")]
     public Output<string> SessionEndpoint { get; private set; }
+
+    /// <summary>host:port for readers of the binary log, which never leads to the leader; empty without a load balancer.</summary>
+    [Output("binlogEndpoint")]
+    public Output<string> BinlogEndpoint { get; private set; }
 
     /// <summary>A command that opens a session on the leader.</summary>
     [Output("mysqlCommand")]

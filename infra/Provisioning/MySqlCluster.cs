@@ -118,6 +118,10 @@ public sealed class MySqlCluster : ComponentResource
     [Output("sessionEndpoint")]
     public Output<string> SessionEndpoint { get; private set; } = null!;
 
+    /// <summary>host:port for readers of the binary log, which never leads to the leader; empty without a load balancer.</summary>
+    [Output("binlogEndpoint")]
+    public Output<string> BinlogEndpoint { get; private set; } = null!;
+
     /// <summary>A command that opens a session on the leader.</summary>
     [Output("mysqlCommand")]
     public Output<string> MysqlCommand { get; private set; } = null!;
@@ -197,6 +201,7 @@ public sealed class MySqlCluster : ComponentResource
         WriterEndpoint = Known(c => c.WriterEndpoint, "");
         ReaderEndpoint = Known(c => c.ReaderEndpoint, "");
         SessionEndpoint = Known(c => c.SessionEndpoint, "");
+        BinlogEndpoint = Known(c => c.BinlogEndpoint, "");
         MysqlCommand = Known(c => c.MysqlCommand, "");
         MysqlUpdate = Known(c => c.MysqlUpdate, "");
         ClientUser = Known(c => c.ClientUser, "");

@@ -112,6 +112,7 @@ internal sealed class Cluster
         WriterEndpoint = balancer?.WriterEndpoint ?? Output.Create("");
         ReaderEndpoint = balancer?.ReaderEndpoint ?? Output.Create("");
         SessionEndpoint = balancer?.SessionEndpoint ?? Output.Create("");
+        BinlogEndpoint = balancer?.BinlogEndpoint ?? Output.Create("");
         MysqlCommand = leader.Apply(node => node == NoNode ? "" : Commands.Mysql(plan.Settings, node));
         MysqlUpdate = rollout.NewerMysql.Apply(WarnIfAny);
         ClientUser = Output.Create(plan.Settings.ClientUser);
@@ -149,6 +150,8 @@ internal sealed class Cluster
     public Output<string> ReaderEndpoint { get; }
 
     public Output<string> SessionEndpoint { get; }
+
+    public Output<string> BinlogEndpoint { get; }
 
     public Output<string> MysqlCommand { get; }
 

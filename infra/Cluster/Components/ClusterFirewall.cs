@@ -62,7 +62,7 @@ public sealed class ClusterFirewall : ComponentResource
     /// <summary>Null without a load balancer.</summary>
     public Output<string>? LoadBalancerGroupId { get; }
 
-    /// <summary>The nodes' group for port 6450; null: the first one has its rules.</summary>
+    /// <summary>The nodes' group for the ports 6450 and 6451; null: the first one has their rules.</summary>
     internal Output<string>? SecondGroupId { get; }
 
     private Output<string> Group(

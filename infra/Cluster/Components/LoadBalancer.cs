@@ -5,8 +5,8 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// A network load balancer in front of the agents' proxies, with ports for writers, readers and sessions. It checks only node health: the
-/// proxies learn of a new leader long before a health check could.
+/// A network load balancer in front of the agents' proxies, with each of their ports. It checks only node health: the proxies learn of a
+/// new leader long before a health check could.
 /// </summary>
 public sealed class LoadBalancer : ComponentResource
 {
@@ -53,10 +53,12 @@ public sealed class LoadBalancer : ComponentResource
         Listen(balancer, "writers", Ports.Writers);
         Listen(balancer, "readers", Ports.Readers);
         Listen(balancer, "sessions", Ports.Sessions);
+        Listen(balancer, "binlog", Ports.Binlog);
         Host = balancer.DnsName;
         WriterEndpoint = balancer.DnsName.Apply(host => $"{host}:{Ports.Writers}");
         ReaderEndpoint = balancer.DnsName.Apply(host => $"{host}:{Ports.Readers}");
         SessionEndpoint = balancer.DnsName.Apply(host => $"{host}:{Ports.Sessions}");
+        BinlogEndpoint = balancer.DnsName.Apply(host => $"{host}:{Ports.Binlog}");
         RegisterOutputs();
     }
 
@@ -70,6 +72,9 @@ public sealed class LoadBalancer : ComponentResource
 
     /// <summary>host:port of the session proxies.</summary>
     public Output<string> SessionEndpoint { get; }
+
+    /// <summary>host:port for readers of the binary log.</summary>
+    public Output<string> BinlogEndpoint { get; }
 
     private void Listen(Aws.LB.LoadBalancer balancer, string what, int port)
     {

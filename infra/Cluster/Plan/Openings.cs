@@ -32,6 +32,8 @@ public static class Openings
             ForClients(settings, "readers", Ports.Readers, members: false, balancer),
             // A drill on one node connects to the session proxies of all.
             ForClients(settings, "sessions", Ports.Sessions, members: true, balancer),
+            // The leader's node forwards such readers to this port of a follower.
+            ForClients(settings, "binlog", Ports.Binlog, members: true, balancer),
         ];
     }
 
@@ -41,6 +43,7 @@ public static class Openings
         ForClients(settings, "writers", Ports.Writers, members: false, balancer: false),
         ForClients(settings, "readers", Ports.Readers, members: false, balancer: false),
         ForClients(settings, "sessions", Ports.Sessions, members: false, balancer: false),
+        ForClients(settings, "binlog", Ports.Binlog, members: false, balancer: false),
     ];
 
     /// <summary>Warnings about ports that are open to the internet, and about too many rules.</summary>
@@ -84,20 +87,42 @@ public static class Openings
             yield return $"the nodes' security group needs {rules} inbound rules, and AWS allows {RuleQuota} by default: merge entries of "
                 + "clientsFrom, or raise the quota 'Inbound or outbound rules per security group'";
         }
+
+        if (OmitsBinlog(settings))
+        {
+            yield return $"port {Ports.Binlog} stays closed, because its rules would exceed AWS's default quota of {RuleQuota} and the "
+                + "machines have no room for another group: merge entries of clientsFrom, or open it in one of securityGroupIds";
+        }
     }
 
-    /// <summary>Whether the rules of port 6450 are in a second security group, because one has no room for all.</summary>
-    internal static bool HasSecondGroup(Settings settings) =>
-        CountRules(Of(settings)) > RuleQuota && settings.Existing.SecurityGroupIds.Count + 2 <= GroupQuota;
+    /// <summary>
+    /// Whether the rules of the ports 6450 and 6451 are in a second security group, because one has no room for all. Port 6451 alone does
+    /// not displace the operator's own group, which stacks of earlier releases may rely on.
+    /// </summary>
+    internal static bool HasSecondGroup(Settings settings)
+    {
+        var free = GroupQuota - settings.Existing.SecurityGroupIds.Count;
+        return CountRules(WithoutBinlog(settings)) > RuleQuota ? free >= 2 : CountRules(Of(settings)) > RuleQuota && free >= 3;
+    }
 
     /// <summary>Whether the machines can have the group for the operator's own rules beside all others.</summary>
     internal static bool HasRoomForCustomGroup(Settings settings) =>
         settings.Existing.SecurityGroupIds.Count + (HasSecondGroup(settings) ? 2 : 1) < GroupQuota;
 
     internal static IEnumerable<Opening> OfFirstGroup(Settings settings) =>
-        HasSecondGroup(settings) ? Of(settings).Where(opening => opening.Port != Ports.Sessions) : Of(settings);
+        HasSecondGroup(settings) ? Of(settings).Where(opening => !MayMove(opening))
+        : OmitsBinlog(settings) ? WithoutBinlog(settings)
+        : Of(settings);
 
-    internal static IEnumerable<Opening> OfSecondGroup(Settings settings) => Of(settings).Where(opening => opening.Port == Ports.Sessions);
+    internal static IEnumerable<Opening> OfSecondGroup(Settings settings) => Of(settings).Where(MayMove);
+
+    private static bool MayMove(Opening opening) => opening.Port is Ports.Sessions or Ports.Binlog;
+
+    /// <summary>Whether only the rules of port 6451 exceed the quota. AWS would then refuse the upgrade of a stack that worked.</summary>
+    private static bool OmitsBinlog(Settings settings) =>
+        !HasSecondGroup(settings) && CountRules(Of(settings)) > RuleQuota && CountRules(WithoutBinlog(settings)) <= RuleQuota;
+
+    private static IEnumerable<Opening> WithoutBinlog(Settings settings) => Of(settings).Where(opening => opening.Port != Ports.Binlog);
 
     private static int CountRules(IEnumerable<Opening> openings) =>
         openings.Sum(o => o.From.Count + o.Groups.Count + (o.Members ? 1 : 0) + (o.Balancer ? 1 : 0));

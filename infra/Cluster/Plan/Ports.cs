@@ -21,4 +21,7 @@ public static class Ports
 
     /// <summary>Routes to the leader, and keeps connections open when the leader changes.</summary>
     public const int Sessions = 6450;
+
+    /// <summary>Routes readers of the binary log to a follower, and never to the leader.</summary>
+    public const int Binlog = 6451;
 }

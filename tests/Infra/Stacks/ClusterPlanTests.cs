@@ -98,11 +98,11 @@ public sealed class ClusterPlanTests
 
         Assert.Equal(
             "22/tcp[0.0.0.0/0] 9631/tcp+members[0.0.0.0/0] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[] "
-            + "6446/tcp[] 6447/tcp[] 6450/tcp+members[]",
+            + "6446/tcp[] 6447/tcp[] 6450/tcp+members[] 6451/tcp+members[]",
             Open());
         Assert.Equal(
             "22/tcp[192.0.2.0/24] 9631/tcp+members[0.0.0.0/0] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[10.0.0.0/8] "
-            + "6446/tcp[10.0.0.0/8] 6447/tcp[10.0.0.0/8] 6450/tcp+members[10.0.0.0/8]",
+            + "6446/tcp[10.0.0.0/8] 6447/tcp[10.0.0.0/8] 6450/tcp+members[10.0.0.0/8] 6451/tcp+members[10.0.0.0/8]",
             Open(("sshFrom", """["192.0.2.0/24"]"""), ("clientsFrom", """["10.0.0.0/8"]""")));
     }
 
@@ -115,6 +115,28 @@ public sealed class ClusterPlanTests
 
         Assert.Empty(Warnings(18));
         Assert.Contains("needs 63 inbound rules", Assert.Single(Warnings(19)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(10, 4, false, true)]
+    [InlineData(11, 2, true, true)]
+    [InlineData(13, 3, false, false)] // the operator's own group keeps its place
+    [InlineData(13, 4, false, false)]
+    [InlineData(14, 3, true, true)]
+    public void The_port_for_the_binary_log_takes_no_stack_beyond_a_quota(int clients, int ownGroups, bool hasSecondGroup, bool isOpen)
+    {
+        static string List(int count, Func<int, string> item) => $"[\"{string.Join("\",\"", Enumerable.Range(0, count).Select(item))}\"]";
+        var settings = Good.Settings(
+            ("clientsFrom", List(clients, n => $"10.{n}.0.0/16")),
+            ("subnetIds", List(3, n => $"subnet-0000000{n}")),
+            ("securityGroupIds", List(ownGroups, n => $"sg-0000000{n}")));
+
+        var warnings = Openings.BeyondQuota(settings).ToList();
+
+        Assert.Equal(hasSecondGroup, Openings.HasSecondGroup(settings));
+        Assert.Equal(isOpen, hasSecondGroup || Openings.OfFirstGroup(settings).Any(opening => opening.Port == 6451));
+        Assert.Equal(isOpen, !warnings.Exists(warning => warning.StartsWith("port 6451 stays closed", StringComparison.Ordinal)));
+        Assert.DoesNotContain(warnings, warning => warning.Contains("inbound rules, and", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class LoadBalancerTests
         var run = await StackRun.OfAsync();
         Assert.DoesNotContain(run.Resources, r => r.Type.StartsWith("aws:lb/", StringComparison.Ordinal));
         Assert.Equal(["firewall-custom", "firewall-nodes"], run.Of(Group).Select(group => group.Name).Order(StringComparer.Ordinal));
-        Assert.Equal(["", "", ""], await EndpointsAsync(run));
+        Assert.Equal(["", "", "", ""], await EndpointsAsync(run));
     }
 
     [Theory]
@@ -31,13 +31,14 @@ public sealed class LoadBalancerTests
             (balancer.Text("loadBalancerType"), balancer.Inputs["internal"], balancer.Inputs["enableCrossZoneLoadBalancing"]));
         Assert.Equal(run.Of("aws:ec2/subnet:Subnet").Select(s => $"{s.Name}-id").Order(), balancer.List<string>("subnets").Order());
         Assert.Equal(["firewall-load-balancer-id"], balancer.List<string>("securityGroups"));
-        Assert.Equal([$"{Host}:6446", $"{Host}:6447", $"{Host}:6450"], await EndpointsAsync(run));
+        Assert.Equal([$"{Host}:6446", $"{Host}:6447", $"{Host}:6450", $"{Host}:6451"], await EndpointsAsync(run));
 
         Assert.Equal(
             [
                 "load-balancer-nlb-arn TCP 6446 forward load-balancer-writers-arn",
                 "load-balancer-nlb-arn TCP 6447 forward load-balancer-readers-arn",
                 "load-balancer-nlb-arn TCP 6450 forward load-balancer-sessions-arn",
+                "load-balancer-nlb-arn TCP 6451 forward load-balancer-binlog-arn",
             ],
             run.Of("aws:lb/listener:Listener").OrderBy(l => l.Inputs["port"]).Select(l =>
             {
@@ -50,9 +51,9 @@ public sealed class LoadBalancerTests
     public async Task Health_checks_use_the_agents_http_api_and_an_unhealthy_node_loses_its_connections()
     {
         var run = await OfAsync("internal");
-        foreach (var (name, port) in new[] { ("load-balancer-writers", 6446.0), ("load-balancer-readers", 6447.0) })
+        foreach (var (name, port) in new[] { ("writers", 6446.0), ("readers", 6447.0), ("binlog", 6451.0) })
         {
-            var group = run.Of(Targets).Single(g => g.Name == name);
+            var group = run.Of(Targets).Single(g => g.Name == $"load-balancer-{name}");
             Assert.Equal(("TCP", port, "instance", "false"),
                 (group.Text("protocol"), group.Inputs["port"], group.Text("targetType"), group.Text("preserveClientIp")));
             var check = group.Map("healthCheck");
@@ -86,7 +87,8 @@ public sealed class LoadBalancerTests
         var run = await OfAsync("internal", ("nodes", nodes));
         var attached = run.Of("aws:lb/targetGroupAttachment:TargetGroupAttachment")
             .Select(a => $"{a.Text("targetGroupArn")} {a.Text("targetId")} {a.Inputs["port"]}");
-        var wanted = Enumerable.Range(1, count).SelectMany(n => new[] { ("readers", 6447), ("writers", 6446), ("sessions", 6450) }
+        (string, int)[] groups = [("readers", 6447), ("writers", 6446), ("sessions", 6450), ("binlog", 6451)];
+        var wanted = Enumerable.Range(1, count).SelectMany(n => groups
             .Select(group => $"load-balancer-{group.Item1}-arn node{n}-machine-id {group.Item2}"));
         Assert.Equal(wanted.Order(StringComparer.Ordinal), attached.Order(StringComparer.Ordinal));
     }
@@ -97,12 +99,15 @@ public sealed class LoadBalancerTests
         var run = await OfAsync("internal", ("sshFrom", """["192.0.2.0/24"]"""), ("censusFrom", """["192.0.2.0/24"]"""));
         var balancer = run.Of(Group).Single(g => g.Name == "firewall-load-balancer");
         Assert.Equal(
-            ["tcp 6446-6446 from 10.9.0.0/16", "tcp 6447-6447 from 10.9.0.0/16", "tcp 6450-6450 from 10.9.0.0/16"],
+            [
+                "tcp 6446-6446 from 10.9.0.0/16", "tcp 6447-6447 from 10.9.0.0/16", "tcp 6450-6450 from 10.9.0.0/16",
+                "tcp 6451-6451 from 10.9.0.0/16",
+            ],
             StackTests.RulesOf(balancer, "ingress"));
         Assert.Equal(
             [
                 "tcp 6446-6446 to 10.20.0.0/16", "tcp 6447-6447 to 10.20.0.0/16", "tcp 6450-6450 to 10.20.0.0/16",
-                "tcp 9631-9631 to 10.20.0.0/16",
+                "tcp 6451-6451 to 10.20.0.0/16", "tcp 9631-9631 to 10.20.0.0/16",
             ],
             StackTests.RulesOf(balancer, "egress"));
         Assert.Equal(
@@ -111,6 +116,7 @@ public sealed class LoadBalancerTests
                 "tcp 6446-6446 from 10.9.0.0/16", "tcp 6446-6446 from firewall-load-balancer-id",
                 "tcp 6447-6447 from 10.9.0.0/16", "tcp 6447-6447 from firewall-load-balancer-id",
                 "tcp 6450-6450 from 10.9.0.0/16", "tcp 6450-6450 from firewall-load-balancer-id", "tcp 6450-6450 from the nodes",
+                "tcp 6451-6451 from 10.9.0.0/16", "tcp 6451-6451 from firewall-load-balancer-id", "tcp 6451-6451 from the nodes",
                 "tcp 9631-9631 from 192.0.2.0/24", "tcp 9631-9631 from firewall-load-balancer-id",
                 "tcp 9631-9631 from the nodes", "tcp 9638-9638 from the nodes", "udp 9638-9638 from the nodes",
             ],
@@ -132,7 +138,7 @@ public sealed class LoadBalancerTests
     {
         var run = await OfAsync("internal", ("preserveClientIp", preserves));
         var ports = run.Of(Targets).Select(group => $"{group.Inputs["port"]} {group.Text("preserveClientIp")}");
-        Assert.Equal(["6446 false", "6447 false", $"6450 {preserves}"], ports.Order(StringComparer.Ordinal));
+        Assert.Equal(["6446 false", "6447 false", $"6450 {preserves}", "6451 false"], ports.Order(StringComparer.Ordinal));
     }
 
     /// <summary>The provider replaces a load balancer that loses a subnet, although AWS can remove the subnet in place.</summary>
@@ -168,5 +174,6 @@ public sealed class LoadBalancerTests
         $"{await OutputUtilities.GetValueAsync(run.Outputs["writerEndpoint"])}",
         $"{await OutputUtilities.GetValueAsync(run.Outputs["readerEndpoint"])}",
         $"{await OutputUtilities.GetValueAsync(run.Outputs["sessionEndpoint"])}",
+        $"{await OutputUtilities.GetValueAsync(run.Outputs["binlogEndpoint"])}",
     ];
 }

@@ -54,6 +54,7 @@ public sealed class StackTests
                 "tcp 22-22 from 192.0.2.0/24", "tcp 3306-3306 from 10.9.0.0/16", "tcp 3306-3306 from the nodes",
                 "tcp 6446-6446 from 10.9.0.0/16", "tcp 6447-6447 from 10.9.0.0/16",
                 "tcp 6450-6450 from 10.9.0.0/16", "tcp 6450-6450 from the nodes",
+                "tcp 6451-6451 from 10.9.0.0/16", "tcp 6451-6451 from the nodes",
                 "tcp 9631-9631 from 0.0.0.0/0", "tcp 9631-9631 from the nodes",
                 "tcp 9638-9638 from the nodes", "udp 9638-9638 from the nodes",
             ],
@@ -64,7 +65,7 @@ public sealed class StackTests
     public async Task By_default_mysql_and_the_ring_are_open_only_to_members() =>
         Assert.DoesNotContain(
             await IngressAsync([]),
-            rule => new[] { "3306", "6446", "6447", "6450", "9638" }.Any(port => rule.Contains(port, StringComparison.Ordinal))
+            rule => new[] { "3306", "6446", "6447", "6450", "6451", "9638" }.Any(port => rule.Contains(port, StringComparison.Ordinal))
                 && !rule.EndsWith("from the nodes", StringComparison.Ordinal));
 
     [Fact]
