@@ -123,6 +123,14 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TlsRefusals? TlsRefusals { get; init; }
 
+    /// <summary>See <see cref="ServerNotes.BinlogReaders"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableArray<string>? BinlogReaders { get; init; }
+
+    /// <summary>See <see cref="ServerNotes.BlockedTable"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BlockedTable? BlockedTable { get; init; }
+
     /// <summary>See <see cref="ServerNotes.TimeZonesChangedAt"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? TimeZonesChangedAt { get; init; }

@@ -31,6 +31,19 @@ public static class OwnerHints
         }
 
         var leader = view.Leader is { } id ? view.Member(id) : null;
+        if (leader?.BlockedTable is { } blocked)
+        {
+            yield return $"locks: {blocked.Describe()}";
+        }
+
+        // A leader without ackers is the only copy, so no failover undoes its commits.
+        if (leader?.BinlogReaders is { } readers && view.AcksNeeded > 0)
+        {
+            var port = view.Proxy?.Binlog is { } binlog ? $"port {binlog.Port}" : "a follower";
+            yield return $"binary log: the leader sends commits that a failover may undo to {string.Join(", ", readers)}."
+                + $" Connect such readers to {port}";
+        }
+
         if (leader?.PasswordRotation is { Finished: false })
         {
             yield return "password: the application's old password still works;"

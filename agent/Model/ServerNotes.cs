@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace MySqlHa.Model;
 
 /// <summary>What an agent reports about its server for the database's owner. No decision of the cluster depends on it.</summary>
@@ -17,6 +19,12 @@ public sealed record ServerNotes(string TimeZones, PasswordRotation? Password = 
 
     /// <summary>Null: the node is not configured for one flush, and uses two.</summary>
     public OneFlushState? OneFlush { get; init; }
+
+    /// <summary>Who reads the leader's binary log without being a member, as user@host; null: nobody, or it does not lead.</summary>
+    public ImmutableArray<string>? BinlogReaders { get; init; }
+
+    /// <summary>Null: no table is blocked, or the node does not lead.</summary>
+    public BlockedTable? BlockedTable { get; init; }
 
     /// <summary>Whether the member's server lacks named time zones that the leader has, or is about to load.</summary>
     public static bool AwaitsTimeZones(ClusterView view, MemberView member)
@@ -40,3 +48,15 @@ public sealed record OneFlushState(bool InForce, string Reason);
 
 /// <summary>Logins that a node refused because the client used no TLS.</summary>
 public sealed record TlsRefusals(long Count, DateTimeOffset LastAt);
+
+/// <summary>A table whose readers or writers have waited for its lock for seconds, usually behind an ALTER that waits too.</summary>
+/// <param name="Table">With its schema.</param>
+/// <param name="Waiting">How many sessions wait.</param>
+/// <param name="Session">The session that has held a lock on it for the longest time.</param>
+/// <param name="Account">That session's user@host.</param>
+/// <param name="Doing">Its statement without values, or that it is idle.</param>
+public sealed record BlockedTable(string Table, long Waiting, long Session, string Account, string Doing)
+{
+    public string Describe() => $"{Waiting} {(Waiting == 1 ? "session waits" : "sessions wait")} for the table {Table}, which session"
+        + $" {Session} of {Account} holds ({Doing}). Let it finish, or run 'mysqlha kill-session {Session}'";
+}

@@ -211,10 +211,24 @@ function notes(view) {
   for (const { name, needsReboot } of inOrder(view).filter(m => m.needsReboot)) {
     found.push(`${name} has needed a reboot since ${moment(new Date(needsReboot.since))} (${needsReboot.why})`);
   }
+  found.push(...leaderNotes(view));
   const said = answers(view).map(a => a[2]).join(" ");
   const explained = view.explanation;
   const obstaclesAreShown = explained?.epoch > 0 && !explained.failoverPossible && !view.paused;
   const known = isAlone(view) || obstaclesAreShown ? ["paused", "no-failover-possible"] : ["paused"];
   for (const reason of view.reasons) if (!known.includes(reason.code) && !said.includes(reason.text)) found.push(reason.text);
   return [...new Set(found)];
+}
+
+function leaderNotes(view) {
+  const { blockedTable: blocked, binlogReaders: readers } = leaderOf(view) ?? {}, found = [];
+  if (blocked) {
+    found.push(`${plural(blocked.waiting, "session waits", "sessions wait")} for the table ${blocked.table}, `
+      + `which session ${blocked.session} of ${blocked.account} holds (${blocked.doing})`);
+  }
+  if (readers && view.acksNeeded > 0) {
+    found.push(`the leader's binary log sends commits that a failover may undo to ${readers.join(", ")}: `
+      + `connect such readers to ${view.proxy?.binlog ? `port ${view.proxy.binlog.port}` : "a follower"}`);
+  }
+  return found;
 }

@@ -101,6 +101,8 @@ internal sealed class MemberViewBuilder(NodeContext node)
             NeedsReboot = report?.Machine?.Need,
             Rebooting = node.State.Rolling?.RebootOf(info.Id) is not null,
             TlsRefusals = report?.Notes?.TlsRefusals,
+            BinlogReaders = report?.Notes?.BinlogReaders,
+            BlockedTable = report?.Notes?.BlockedTable,
             Problems =
                 [.. report?.Problems ?? [], .. report is null ? [] : LeaseProblem(report, current), .. StrangersProblem(info.Id, gossip)],
             Tags = [.. info.Tags.Words()],

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Core;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -72,6 +73,39 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
         }
 
         return "";
+    }
+
+    /// <summary>If the query fails, the last result stays valid.</summary>
+    /// <param name="leader">Null: this node does not lead.</param>
+    public async Task<string> CheckBinlogReadersAsync(LocalServer? leader, CancellationToken life)
+    {
+        var outcome = leader is null
+            ? new Outcome<ImmutableArray<string>>.Done([])
+            : await leader.InspectAsync(LeaderNotices.BinlogReadersAsync, life);
+
+        // Notes compare arrays by reference, so an equal one would be posted again.
+        if (outcome is Outcome<ImmutableArray<string>>.Done { Value: var readers } && !readers.SequenceEqual(_notes.BinlogReaders ?? []))
+        {
+            Change(notes => notes with { BinlogReaders = readers.IsEmpty ? null : readers });
+        }
+
+        return "";
+    }
+
+    /// <summary>Each holder also gets one event, so that a stall can be explained afterwards.</summary>
+    /// <param name="leader">Null: this node does not lead.</param>
+    public async Task CheckBlockedTableAsync(LocalServer? leader, ImmutableArray<ServerSession> busy, CancellationToken life)
+    {
+        var outcome = leader is not null && LeaderNotices.MayBlockTable(busy)
+            ? await leader.InspectAsync(connection => LeaderNotices.BlockedTableAsync(connection, busy), life)
+            : null;
+        var blocked = (outcome as Outcome<BlockedTable?>.Done)?.Value;
+        if (blocked is not null && blocked.Session != _notes.BlockedTable?.Session)
+        {
+            loop.PostOrWait(new AccountsNoted(LeaderNotices.EventOf(blocked)));
+        }
+
+        Change(notes => notes with { BlockedTable = blocked });
     }
 
     /// <summary>Waits until all nodes that take clients have the answer's rotation, and names the members that do not have it.</summary>

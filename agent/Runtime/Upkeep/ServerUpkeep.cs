@@ -23,6 +23,9 @@ internal sealed class ServerUpkeep(
 
     public NotesUpkeep Notes { get; } = new(options.ClientFile, setup, loop);
 
+    /// <summary>The server with which this node leads; null: it does not lead.</summary>
+    private LocalServer? Leader => loop.LeaseRuns() ? host.Server : null;
+
     /// <summary>Runs until cancelled.</summary>
     public Task RunAsync(CancellationToken cancellation)
     {
@@ -40,6 +43,7 @@ internal sealed class ServerUpkeep(
             RepeatAsync(Every, ClientsAsync, Failed("the client sessions"), cancellation),
             RepeatAsync(NotesEvery, WhileLeading(WhenWritable(zones.CheckAsync)), Failed("the time zones"), cancellation),
             RepeatAsync(LoadEvery, () => Notes.CheckZoneChangeAsync(host.Server, host.Life), Failed("the time zones"), cancellation),
+            RepeatAsync(LoadEvery, () => Notes.CheckBinlogReadersAsync(Leader, host.Life), Failed("the log's readers"), cancellation),
             RepeatAsync(
                 NotesEvery, () => Notes.CheckAsync(host.Server, zones.LoadedNothing, host.Life), Failed("client.cnf"), cancellation),
             RepeatAsync(
@@ -79,6 +83,7 @@ internal sealed class ServerUpkeep(
         {
             _anyBusy = !busy.IsEmpty;
             loop.PostOrWait(new ClientsNoted([.. busy.Select(ServerEffects.SessionOf)]));
+            await Notes.CheckBlockedTableAsync(Leader, busy, host.Life);
         }
 
         return "";

@@ -28,7 +28,7 @@ public sealed partial class EventCodesTests
             "agent/Backups/Keeping/BaseCopying.cs", "agent/Backups/Keeping/BackupProving.cs", "agent/Replication/Accounts/ChangeReaders.cs",
             "agent/Replication/Clients/ReadLockWatch.cs", "agent/Replication/Accounts/AccountGate.cs",
             "agent/Verification/AlteredTables.cs", "agent/Verification/Verifier.cs", "agent/Runtime/Mysqld/MysqldHost.cs",
-            "agent/Standby/ArchiveChannel.cs", "agent/Runtime/Proxies/SuspectEvents.cs",
+            "agent/Standby/ArchiveChannel.cs", "agent/Runtime/Proxies/SuspectEvents.cs", "agent/Replication/Clients/LeaderNotices.cs",
         ];
         var keeper = string.Join('\n', taskFiles.SelectMany(Repository.Lines));
         var accounts = EventReason().Matches(keeper).Select(m => m.Groups[1].Value);
