@@ -77,6 +77,7 @@ public static partial class MysqldSettings
         ["innodb_redo_log_capacity"] = "128M",
         ["innodb_log_buffer_size"] = "8M",
         ["innodb_buffer_pool_dump_pct"] = "100", // a restart keeps the whole cache
+        ["innodb_online_alter_log_max_size"] = "1G", // writes during an online ALTER, in a file that grows on demand; beyond it error 1799
         ["table_open_cache"] = "400",
         ["table_definition_cache"] = "800",
         ["temptable_max_ram"] = "64M",
