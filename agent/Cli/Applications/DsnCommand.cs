@@ -17,7 +17,7 @@ internal static class DsnCommand
 
     private static readonly Option<string?> Driver = new("--driver")
     {
-        Description = "Print only the string for this driver, or the URL or settings for this framework",
+        Description = "Print only the string for this driver, the settings for this framework, or the command for this tool",
         HelpName = "NAME",
     };
 
@@ -26,6 +26,11 @@ internal static class DsnCommand
     private static readonly Option<bool> Sessions = new("--sessions")
     {
         Description = "Use port 6450 (recommended), which keeps connections open when the leader changes. Default: port 6446",
+    };
+
+    private static readonly Option<bool> Binlog = new("--binlog")
+    {
+        Description = "Use port 6451, for readers of the binary log, which never leads to the leader",
     };
 
     private static readonly Option<string> User = new("--user")
@@ -44,18 +49,26 @@ internal static class DsnCommand
         HelpName = "FILE",
     };
 
-    static DsnCommand() => Driver.MayTakeOneOf([.. Forms.Select(d => d.Name)]);
+    static DsnCommand() => Driver.MayTakeOneOf([.. Forms.Select(d => d.Name), .. SchemaChangeTool.All.Select(t => t.Name)]);
 
     public static Command Build()
     {
         const string Description = "Prints connection strings for your application; use --sessions for port 6450\n"
             + "Replace PASSWORD in them with the one in client.cnf, in a node's data directory or from './sandbox status --json'.";
-        var command = new Command("dsn", Description) { Sessions, ReadOnly, Driver, User, Schema, WriteAuthority, ClientOptions.Json };
+        var command = new Command("dsn", Description)
+        {
+            Sessions, ReadOnly, Binlog, Driver, User, Schema, WriteAuthority, ClientOptions.Json,
+        };
         command.Validators.Add(result =>
         {
             if (result.GetValue(Sessions) && result.GetValue(ReadOnly))
             {
                 result.AddError("--sessions leads to the leader and --read-only to a follower: pass only one of them");
+            }
+
+            if (result.GetValue(Binlog) && (result.GetValue(Sessions) || result.GetValue(ReadOnly)))
+            {
+                result.AddError("--binlog, --sessions and --read-only each choose a port: pass only one of them");
             }
 
             foreach (var option in new[] { User, Schema })
@@ -97,8 +110,10 @@ internal static class DsnCommand
             throw new ClientException(ExitCodes.Error, "there is no cluster yet");
         }
 
-        var port = parse.GetValue(Sessions) ? SessionsPort(view) : (parse.GetValue(ReadOnly) ? proxy.ReadOnly : proxy.ReadWrite).Port;
         var (only, path) = (parse.GetValue(Driver), parse.GetValue(WriteAuthority));
+        var tool = SchemaChangeTool.All.SingleOrDefault(t => t.Name == only);
+        var port = tool is null ? ChosenPort(parse, view, proxy) : proxy.Sessions?.Port ?? proxy.ReadWrite.Port;
+        var forms = tool is null ? Forms : [FormOf(tool, parse, view)];
         var others = view.Members.Where(m => hosts.Contains(m.Address.Host) && m.Certificate != MemberView.OfCluster)
             .Select(m => m.Name).ToList();
         if (path is not null)
@@ -116,7 +131,7 @@ internal static class DsnCommand
         var output = parse.InvocationConfiguration.Output;
         if (parse.GetValue(ClientOptions.Json))
         {
-            var strings = Forms.Where(form => only is null || form.Name == only)
+            var strings = forms.Where(form => only is null || form.Name == only)
                 .Select(form => KeyValuePair.Create(form.Name, (JsonNode?)form.Of(wanted)));
             CommandOutput.PrintIfJson(parse, new JsonObject
             {
@@ -130,7 +145,7 @@ internal static class DsnCommand
 
         if (only is not null)
         {
-            await output.WriteLineAsync(Forms.Single(d => d.Name == only).Of(wanted));
+            await output.WriteLineAsync(forms.Single(d => d.Name == only).Of(wanted));
             return ExitCodes.Ok;
         }
 
@@ -146,8 +161,8 @@ internal static class DsnCommand
             authority is null ? $"These strings encrypt, but do not verify the servers: {DescribeUnverifiable(others)}"
             : path is null ? $"These strings verify the servers with {UsualFile}: '{dsn} {WriteAuthority.Name} {UsualFile}' writes it"
             : $"These strings verify the servers with {authority}: copy this file to the clients");
-        await parse.InvocationConfiguration.Error.WriteLineAsync(
-            $"{Driver.Name} also takes: {string.Join(", ", FrameworkSettings.All.Select(f => f.Name))}");
+        var further = FrameworkSettings.All.Select(f => f.Name).Concat(SchemaChangeTool.All.Select(t => t.Name));
+        await parse.InvocationConfiguration.Error.WriteLineAsync($"{Driver.Name} also takes: {string.Join(", ", further)}");
         if (port == proxy.ReadWrite.Port && proxy.Sessions is { } sessions)
         {
             await parse.InvocationConfiguration.Error.WriteLineAsync(
@@ -155,6 +170,41 @@ internal static class DsnCommand
         }
 
         return ExitCodes.Ok;
+    }
+
+    private static int ChosenPort(ParseResult parse, ClusterView view, ProxyView proxy) =>
+        parse.GetValue(Sessions) ? SessionsPort(view)
+        : parse.GetValue(Binlog) ? BinlogPort(view)
+        : parse.GetValue(ReadOnly) ? proxy.ReadOnly.Port
+        : proxy.ReadWrite.Port;
+
+    private static int BinlogPort(ClusterView view)
+    {
+        if (IsSingleNode(view))
+        {
+            throw new ClientException(
+                ExitCodes.Error, "this cluster has no followers, so no failover undoes its commits: read the binary log without --binlog");
+        }
+
+        return view.Proxy?.Binlog?.Port ?? throw new ClientException(
+            ExitCodes.Error,
+            $"{view.NameOf(view.Self)} has no port for the binary log: check 'proxy.binlog' in its agent.yaml and its log, or upgrade it");
+    }
+
+    private static bool IsSingleNode(ClusterView view) => view.VotersExpected == 1;
+
+    /// <summary>A tool needs a schema, and an account with more rights than the application's, so placeholders stand for them.</summary>
+    private static DriverString FormOf(SchemaChangeTool tool, ParseResult parse, ClusterView view)
+    {
+        if (parse.GetValue(ReadOnly) || parse.GetValue(Binlog))
+        {
+            throw new ClientException(ExitCodes.Usage, $"{tool.Name} needs ports of its own choice: leave out --read-only and --binlog");
+        }
+
+        var user = parse.GetResult(User) is { Implicit: false } ? parse.GetValue(User)! : "ACCOUNT";
+        var schema = parse.GetValue(Schema) is { Length: > 0 } given ? given : "SCHEMA";
+        int? binlogPort = IsSingleNode(view) ? null : BinlogPort(view);
+        return new DriverString(tool.Name, wanted => tool.Of(wanted with { User = user, Schema = schema }, binlogPort));
     }
 
     private static void Write(string path, string? authority, List<string> others)
