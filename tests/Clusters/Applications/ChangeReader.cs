@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
 /// Runs <c>mysqlbinlog</c> on one node after another, with the CDC account. Each run resumes after the transactions that were printed
-/// completely. <see cref="Orders"/> collects the rows of <c>orders.orders</c>.
+/// completely. <see cref="Orders"/> collects the rows of <see cref="Table"/>.
 /// </summary>
 /// <param name="before">Transactions to skip.</param>
 internal sealed partial class ChangeReader(Terminal terminal, GtidSet before)
@@ -18,6 +18,26 @@ internal sealed partial class ChangeReader(Terminal terminal, GtidSet before)
     /// <summary>Each row as often as it was read.</summary>
     public ConcurrentQueue<long> Orders { get; } = new();
 
+    /// <summary>The table as <c>mysqlbinlog</c> prints it. Its second column is collected.</summary>
+    public string Table { get; init; } = "`orders`.`orders`";
+
+    /// <summary>A server disconnects an earlier reader with the same id.</summary>
+    public long ServerId { get; init; } = 4_000_000_000;
+
+    /// <summary>Reconnects whenever the program ends, as the manual describes it, until <paramref name="enough"/> is cancelled.</summary>
+    /// <returns>The program's error output of each run.</returns>
+    public async Task<List<string>> FollowAsync(string options, CancellationToken enough)
+    {
+        var runs = new List<string>();
+        while (!enough.IsCancellationRequested)
+        {
+            runs.Add(await ReadAsync(options, file: "''", enough));
+            await Task.Delay(100, CancellationToken.None);
+        }
+
+        return runs;
+    }
+
     /// <summary>Reads until the server ends it or <paramref name="enough"/> is cancelled.</summary>
     /// <returns>The program's error output.</returns>
     public async Task<string> ReadAsync(int node, CancellationToken enough)
@@ -25,9 +45,14 @@ internal sealed partial class ChangeReader(Terminal terminal, GtidSet before)
         var options = $"cdc{node.ToString(CultureInfo.InvariantCulture)}.cnf";
         // Any of the server's files will do: the GTIDs determine the start position.
         var file = (await terminal.RunAsync($"mysql --defaults-file={options} -N -e 'SHOW BINARY LOGS'")).Split('\t')[0];
+        return await ReadAsync(options, file, enough);
+    }
+
+    private async Task<string> ReadAsync(string options, string file, CancellationToken enough)
+    {
         using var program = terminal.Start(
             $"exec mysqlbinlog --defaults-file={options} --read-from-remote-source=BINLOG-DUMP-GTIDS --exclude-gtids='{_seen}' --stop-never"
-            + $" --connection-server-id=4000000001 --base64-output=decode-rows --verbose {file}");
+            + $" --connection-server-id={ServerId} --base64-output=decode-rows --verbose {file}");
         await using var ending = enough.Register(program.Kill);
         var errors = program.StandardError.ReadToEndAsync(CancellationToken.None);
         var (gtid, orders, ours) = ("", new List<long>(), false);
@@ -40,7 +65,7 @@ internal sealed partial class ChangeReader(Terminal terminal, GtidSet before)
             }
             else if (line.StartsWith("### INSERT INTO ", StringComparison.Ordinal))
             {
-                ours = line.EndsWith("`orders`.`orders`", StringComparison.Ordinal);
+                ours = line.EndsWith(Table, StringComparison.Ordinal);
             }
             else if (ours && Number().Match(line) is { Success: true } number)
             {

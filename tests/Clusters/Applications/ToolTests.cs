@@ -170,9 +170,7 @@ public sealed class ToolTests(SandboxCluster cluster)
         using var terminal = await Shops.PrepareAsync(cluster);
         var password = await terminal.AccountAsync("schema-change", ClusterTerminal.Host, 6446, "ssl-verify-server-cert=0");
         terminal.Options("clean.cnf", ClusterTerminal.Named("schema-change"), password, ClusterTerminal.Host, 6446);
-        var page = Repository.Lines("docs/applications/accounts.md");
-        var cleanUp = string.Join('\n', page.Where(l => l.StartsWith("DROP T", StringComparison.Ordinal)))
-            .Replace("shop", "orders", StringComparison.Ordinal);
+        var cleanUp = SchemaChangeTests.DocumentedCleanUp("orders", "orders");
         const string Change = "exec pt-online-schema-change --defaults-file=schema-change.cnf --recursion-method=none --no-version-check"
             + " --set-vars explain_format=TRADITIONAL --execute --alter 'ADD COLUMN note INT DEFAULT 1' D=orders,t=orders,s=1";
         const string Triggers = "SELECT COUNT(*) AS n FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = 'orders'";

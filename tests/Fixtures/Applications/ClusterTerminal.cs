@@ -9,6 +9,7 @@ internal static class ClusterTerminal
 {
     public const int ToTheLeader = 6446;
     public const int ToAFollower = 6447;
+    public const int ToTheBinlog = 6451;
 
     /// <summary>The address that users connect to. That node's proxy routes the connection.</summary>
     public static readonly string Host = SandboxCluster.AddressOf(1);
