@@ -127,7 +127,8 @@ internal sealed class ClientRouting(NodeContext node)
             return false;
         }
 
-        var follows = report is { Leading: false, Demoted: false } && !status.Writable;
+        // A former leader has no source yet, and locks its clients out while it gets one.
+        var follows = report is { Leading: false, Demoted: false } && status is { Writable: false, SourceHost.Length: > 0 };
         var isSound = report is { Defect: null, CannotReceive: null } && !ApplierPolicy.HasFailed(status);
         return follows && isSound && !IsWithdrawn(report) && IsHeard(member);
     }
