@@ -8,6 +8,8 @@ namespace MySqlHa.Verification;
 internal sealed class DataFiles(
     ServerAccess agent, MysqlAccount cloning, CancellationToken cancellation) : IAsyncDisposable
 {
+    private const string Dictionary = "mysql.ibd";
+
     private readonly TableReader _server = new(agent, cancellation);
 
     public async Task<int> PageSizeAsync()
@@ -26,7 +28,7 @@ internal sealed class DataFiles(
             """);
         return rows.Select(row => row.Text("path"))
             .Select(path => path is ['.', '/', .. var relative] ? relative : path)
-            .Append("mysql.ibd");
+            .Append(Dictionary);
     }
 
     /// <summary>The present log sequence number, and the one up to which all changes are in the files.</summary>
@@ -38,17 +40,33 @@ internal sealed class DataFiles(
         return (rows.Max(r => r.Number("Value")), rows.Min(r => r.Number("Value")));
     }
 
-    /// <summary>Runs the work while no DDL creates, renames or fills a file.</summary>
-    public async Task<T> WithoutDdlAsync<T>(Func<Task<T>> work)
+    /// <summary>Runs short work while no DDL creates, renames or fills a file.</summary>
+    public Task<T> WithoutDdlAsync<T>(Func<Task<T>> work)
     {
         var access = new ServerAccess(agent.Socket, cloning.User, cloning.Password);
-        await using var holder = new TableReader(access, cancellation);
-        _ = await holder.RunAsync(
-            $"SET SESSION lock_wait_timeout = 1, wait_timeout = 30; {LeaderLock.Definitions}");
-        var result = await work();
-        _ = await holder.RunAsync("UNLOCK INSTANCE");
-        return result;
+        return LeaderLock.BrieflyAsync(access, LeaderLock.Definitions, async holder =>
+        {
+            var result = await work();
+            _ = await holder.RunAsync("UNLOCK INSTANCE");
+            return result;
+        }, cancellation);
+    }
+
+    /// <summary>Whether the server uses this file, and no DDL explains its fault.</summary>
+    public async Task<bool> ConfirmAsync(string file, Func<bool> hasFault)
+    {
+        var faultStays = await WithoutDdlAsync(async () => await IsKnownAsync(file) && hasFault());
+
+        // Only the list leaves discarded tablespaces out, and with many tables it takes too long for the lock.
+        return faultStays && (await ListAsync()).Contains(file) && hasFault();
     }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    private async Task<bool> IsKnownAsync(string file)
+    {
+        var rows = await _server.RunAsync(
+            $"SELECT 1 FROM information_schema.INNODB_DATAFILES WHERE PATH IN ({Sql.Quoted(file)}, {Sql.Quoted($"./{file}")})");
+        return file == Dictionary || !rows.IsEmpty;
+    }
 }

@@ -84,31 +84,23 @@ internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
         && ended.Life == node.Life
         && Stopwatch.GetElapsedTime(ended.At) < Verifier.BetweenPasses;
 
-    private async Task<string?> FindMissingAsync(DataFiles server)
-    {
-        // mysqld does not start without its other files, and settings may put them elsewhere.
-        var all = await server.ListAsync();
-        return all.Where(f => f.EndsWith(".ibd", StringComparison.Ordinal))
-            .FirstOrDefault(f => !File.Exists(Path.Combine(node.MysqldDirectory, f)));
-    }
+    private bool IsMissing(string file) => !File.Exists(Path.Combine(node.MysqldDirectory, file));
 
     /// <summary>Reports a missing file as a defect. Returns whether all files exist.</summary>
     private async Task<bool> CheckExistenceAsync(DataFiles server)
     {
-        if (await FindMissingAsync(server) is null)
+        // mysqld does not start without its other files, and settings may put them elsewhere.
+        var all = await server.ListAsync();
+        foreach (var file in all.Where(f => f.EndsWith(".ibd", StringComparison.Ordinal) && IsMissing(f)))
         {
-            return true;
+            if (await server.ConfirmAsync(file, () => IsMissing(file)))
+            {
+                node.ReportDefect(DataDefect.OfFile(file, $"the file {file} is missing"));
+                return false;
+            }
         }
 
-        // DDL may have been renaming the file.
-        var file = await server.WithoutDdlAsync(() => FindMissingAsync(server));
-        if (file is null)
-        {
-            return true;
-        }
-
-        node.ReportDefect(DataDefect.OfFile(file, $"the file {file} is missing"));
-        return false;
+        return true;
     }
 
     /// <summary>Reports a damaged page as a defect. Returns whether all pages are intact.</summary>
@@ -182,8 +174,7 @@ internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
             await Task.Delay(BetweenReadings, cancellation);
         }
 
-        return await server.WithoutDdlAsync(
-            async () => (await server.ListAsync()).Contains(name) && IsUnchanged());
+        return await server.ConfirmAsync(name, IsUnchanged);
 
         bool IsUnchanged()
         {

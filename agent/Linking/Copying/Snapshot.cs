@@ -43,7 +43,7 @@ internal static class Snapshot
                 var urgent = attempt > AttemptsWithLock / 2;
                 var take = tables.Count == 0 ? LeaderLock.Rows : LeaderLock.Tables(tables, urgent);
                 var status = await LeaderLock.HoldAsync(
-                    access, take, _ => reader.BeginSnapshotAsync("", $"; {end}"), cancellation);
+                    access, take, _ => reader.BeginSnapshotAsync("", $"; {end}"), cancellation, acrossLink: true);
                 return SourceLog.PositionIn(status[0]);
             }
             catch (DbException e) when (MysqlDriver.ErrorNumber(e) is LockTimeout or Deadlock)

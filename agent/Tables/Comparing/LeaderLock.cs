@@ -3,9 +3,12 @@ using MySqlHa.Replication;
 
 namespace MySqlHa.Tables;
 
+/// <summary>A lock could not be taken in time.</summary>
+public sealed class LockedOutException() : RefusedException(RefusalReason.Busy, "Clients hold a lock that is needed; try again later.");
+
 /// <summary>
-/// Holds a lock on the leader for a moment. It waits for it for a second at most, and the leader ends the session of an agent that freezes
-/// or is cut off meanwhile.
+/// Holds a lock for a moment. Waiting for all its parts and holding them take less than a second together, and the server ends the session
+/// of an agent that freezes or is cut off meanwhile.
 /// </summary>
 public static class LeaderLock
 {
@@ -14,6 +17,9 @@ public static class LeaderLock
 
     /// <summary>Locking reads follow.</summary>
     public const string Rows = "START TRANSACTION";
+
+    /// <summary>The session ends within 0.2 s after it.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMilliseconds(700);
 
     /// <param name="urgent">A READ lock delays nobody while it waits, but never gets a table that is written without a gap.</param>
     public static string Tables(IEnumerable<TableName> tables, bool urgent)
@@ -24,17 +30,62 @@ public static class LeaderLock
     }
 
     /// <summary>Returns only if the server led, and the lock was held, until the work was done.</summary>
+    /// <param name="acrossLink">The server is outside of the cluster: only the wait for each single lock is limited.</param>
     public static async Task<T> HoldAsync<T>(
         ServerAccess leader,
         string take,
         Func<TableReader, Task<T>> work,
-        CancellationToken cancellation)
+        CancellationToken cancellation,
+        bool acrossLink = false)
     {
-        await using var holder = new TableReader(leader, cancellation);
-        _ = await holder.RunAsync(
-            $"SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1, wait_timeout = 3; {take}");
-        var result = await work(holder);
-        _ = await holder.WrittenAsync();
-        return result;
+        if (!acrossLink)
+        {
+            return await BrieflyAsync(leader, take, WhileLeadingAsync, cancellation);
+        }
+
+        await using var outside = new TableReader(leader, cancellation);
+        await TakeAsync(outside, take, idleSeconds: 3);
+        return await WhileLeadingAsync(outside);
+
+        async Task<T> WhileLeadingAsync(TableReader holder)
+        {
+            var result = await work(holder);
+            _ = await holder.WrittenAsync();
+            return result;
+        }
     }
+
+    /// <summary>
+    /// For a server in any role. Throws <see cref="LockedOutException"/> if clients kept the lock, and refuses with
+    /// <see cref="RefusalReason.NotApplied"/> if the work was too slow.
+    /// </summary>
+    /// <param name="work">Has to end with a statement of the holder, which shows that the lock was not lost.</param>
+    public static async Task<T> BrieflyAsync<T>(
+        ServerAccess server, string take, Func<TableReader, Task<T>> work, CancellationToken cancellation)
+    {
+        await using var holder = new TableReader(server, cancellation);
+        var isTaken = false;
+        try
+        {
+            return await holder.WithinAsync(Limit, async () =>
+            {
+                await TakeAsync(holder, take, idleSeconds: 1);
+                isTaken = true;
+                return await work(holder);
+            });
+        }
+        catch (YieldedException) when (!isTaken)
+        {
+            throw new LockedOutException();
+        }
+        catch (YieldedException)
+        {
+            throw new RefusedException(
+                RefusalReason.NotApplied, "A lock was given up, because a server lags or is slow; try again later.");
+        }
+    }
+
+    private static async Task TakeAsync(TableReader holder, string take, int idleSeconds) =>
+        _ = await holder.RunAsync(FormattableString.Invariant(
+            $"SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1, wait_timeout = {idleSeconds}; {take}"));
 }

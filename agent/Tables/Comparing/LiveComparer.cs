@@ -50,7 +50,9 @@ public sealed record TablePosition(string Definition, string After);
 /// there. What is equal then is done. What is not may only have changed meanwhile, so it is read again, and at last under a lock on the
 /// leader. Only that reading can show a difference.
 /// </summary>
-/// <param name="acrossLink">One server is outside of the cluster: definitions cannot be locked, and no table is too large.</param>
+/// <param name="acrossLink">
+/// One server is outside of the cluster: definitions cannot be locked, no table is too large, and no read gives way to DDL.
+/// </param>
 public sealed class LiveComparer(
     ServerAccess leader,
     ServerAccess follower,
@@ -59,6 +61,10 @@ public sealed class LiveComparer(
     : IAsyncDisposable
 {
     private const int Attempts = 3;
+
+    /// <summary>A migration may alter one table many times in a row.</summary>
+    private const int AttemptsBetweenDdl = 20;
+
     private const int KeysAtOnce = 500;
     private const int Discarded = 1814;
 
@@ -66,12 +72,9 @@ public sealed class LiveComparer(
     private const int WaitWithLock = 1;
     private const int WaitWithoutLock = 60;
 
-    private readonly TableReader _leader = new(leader, cancellation) { LimitsScans = !acrossLink };
-    private readonly TableReader _follower = new(follower, cancellation)
-    {
-        LimitsScans = !acrossLink,
-    };
     private readonly Stopwatch _work = Stopwatch.StartNew();
+    private TableReader _leader = new(leader, cancellation) { LimitsScans = !acrossLink, Yields = !acrossLink };
+    private TableReader _follower = new(follower, cancellation) { LimitsScans = !acrossLink, Yields = !acrossLink };
     private bool _hasRights;
 
     /// <summary>A table is compared until this many of its keys are known to differ.</summary>
@@ -110,10 +113,18 @@ public sealed class LiveComparer(
             {
                 verdict = await CompareOnceAsync(what);
             }
+            catch (Exception e) when (TableReader.IsAltered(e))
+            {
+                var attempts = e is YieldedException ? AttemptsBetweenDdl : Attempts;
+                verdict = attempt < attempts ? null : new Verdict(what) { Skipped = "it was locked or altered at each attempt" };
+                if (e is YieldedException)
+                {
+                    await RenewSessionsAsync();
+                }
+            }
             catch (DbException e) when (MysqlSession.IsServersAnswer(e))
             {
-                var triesAgain = TableReader.IsAltered(e) && attempt < Attempts;
-                verdict = triesAgain ? null : new Verdict(what) { Skipped = WhySkipped(e) };
+                verdict = new Verdict(what) { Skipped = WhySkipped(e) };
             }
             catch (RefusedException e) when (e.Refusal.Reason == RefusalReason.Unfit)
             {
@@ -145,9 +156,15 @@ public sealed class LiveComparer(
         TableReader.TookTooLong =>
             "it has no key for reading in ranges, and is too large to be read at once",
         Discarded => "its tablespace is discarded",
-        _ when TableReader.IsAltered(e) => "it was locked or altered at each attempt",
         var number => $"reading it ends with MySQL's error {number}",
     };
+
+    private async Task RenewSessionsAsync()
+    {
+        await DisposeAsync();
+        _leader = _leader.Twin();
+        _follower = _follower.Twin();
+    }
 
     /// <summary>An object that a session may not see would count as missing.</summary>
     private async Task RequireRightsAsync()
@@ -262,8 +279,9 @@ public sealed class LiveComparer(
             // One row at a time, so that this session never waits while it holds a lock.
             foreach (var key in left)
             {
+                var row = sql.Among([key]);
                 var differs = await LockedAsync(
-                    LeaderLock.Rows, holder => RowDiffersAsync(holder, table, sql.Among([key])));
+                    $"{LeaderLock.Rows}; {sql.Lock(row)}", holder => RowDiffersAsync(holder, table, row));
                 if (differs)
                 {
                     yield return key;
@@ -342,7 +360,7 @@ public sealed class LiveComparer(
     private async Task<T> LockedAsync<T>(string take, Func<TableReader, Task<T>> work)
     {
         await CatchUpAsync(WaitWithLock); // no lock is taken for a follower that lags
-        return await LeaderLock.HoldAsync(leader, take, work, cancellation);
+        return await LeaderLock.HoldAsync(leader, take, work, cancellation, acrossLink);
     }
 
     private async Task CatchUpAsync(int seconds)

@@ -16,8 +16,8 @@ internal sealed class ObjectRepair(TableReader source, TableReader local, Func<s
     public static async Task<List<SchemaObject>> OthersAsync(
         TableReader server, IReadOnlySet<TableName> names)
     {
-        var all = await server.UseAsync(c => Catalog.ObjectsAsync(c, null, null));
-        return [.. all.Where(what => what.Kind != "table" && names.Contains(what.FullName()))];
+        var all = await server.UseAsync(Catalog.OthersAsync);
+        return [.. all.Where(what => names.Contains(what.FullName()))];
     }
 
     /// <param name="others">The leader's definitions of <see cref="OthersAsync"/> at the snapshot's moment.</param>

@@ -31,7 +31,7 @@ public sealed class TableCopier(TableReader source, TableReader target, TableSha
     /// <summary>Passes the rows on as statements, and returns their number.</summary>
     public static Task<long> ExportAsync(
         TableReader server, TableShape from, string condition, TableName to, Func<string, Task> take, bool namesZone = false) =>
-        server.UseAsync(async connection =>
+        server.ScanAsync(from.Name, async connection =>
         {
             var sql = new TableSumStatements(from);
             var writer = new RowWriter(namesZone);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
@@ -17,6 +16,11 @@ public sealed class TableRepair(
     CancellationToken cancellation)
 {
     private const int Attempts = 20;
+    private const int LockAttempts = 8;
+
+    /// <summary>A failure then costs a clone.</summary>
+    private const int LockAttemptsAfterChange = 40;
+
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HashSet<TableName> _tables = [];
@@ -114,7 +118,7 @@ public sealed class TableRepair(
             await IgnoreAsync(local, [table]);
         }
 
-        await using var source = new TableReader(leader, cancellation) { LimitsScans = false };
+        await using var source = new TableReader(leader, cancellation) { LimitsScans = false, Yields = true };
         var localOthers = await ObjectRepair.OthersAsync(local, _tables);
         var (written, others) = await SnapshotAsync(
             source, locksDefinitions: localOthers.Count > 0);
@@ -138,7 +142,7 @@ public sealed class TableRepair(
                 return true;
             }
         }
-        catch (DbException e) when (TableReader.IsAltered(e))
+        catch (Exception e) when (TableReader.IsAltered(e))
         {
             // The next snapshot has the new definition.
         }
@@ -162,25 +166,29 @@ public sealed class TableRepair(
         var tables = _tables.Where(existing.Contains).ToList();
         locksDefinitions |= tables.Count == 0
             || (await ObjectRepair.OthersAsync(source, _tables)).Count > 0;
-        for (var attempt = 0; ; attempt++)
+        var attempts = HasChanged ? LockAttemptsAfterChange : LockAttempts;
+        for (var attempt = 1; ; attempt++)
         {
             try
             {
                 List<string> locks = locksDefinitions ? [LeaderLock.Definitions] : [];
                 if (tables.Count > 0)
                 {
-                    locks.Add(LeaderLock.Tables(tables, urgent: attempt > 0));
+                    locks.Add(LeaderLock.Tables(tables, urgent: attempt % 2 == 0));
                 }
 
                 var take = string.Join("; ", locks);
                 return await LeaderLock.HoldAsync(leader, take, BeginAsync, cancellation);
             }
-            catch (DbException e) when (TableReader.IsAltered(e) && attempt < 3)
+            catch (Exception e) when (IsLockLost(e) && attempt < attempts)
             {
                 // Clients have waited behind the lock.
-                await Task.Delay(TimeSpan.FromSeconds(attempt), cancellation);
+                await Task.Delay(TimeSpan.FromSeconds(Math.Min(attempt, 5)), cancellation);
             }
         }
+
+        static bool IsLockLost(Exception e) =>
+            TableReader.IsAltered(e) || e is RefusedException { Refusal.Reason: RefusalReason.NotApplied };
 
         async Task<(GtidSet, List<Definition>)> BeginAsync(TableReader holder)
         {

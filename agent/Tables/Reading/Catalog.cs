@@ -62,15 +62,12 @@ public static class Catalog
     /// <summary>All objects but triggers, which are compared with their tables.</summary>
     /// <param name="schema">Null: all schemas.</param>
     /// <param name="name">Null: all objects.</param>
-    public static async Task<ImmutableArray<SchemaObject>> ObjectsAsync(
-        DbConnection connection, string? schema, string? name)
-    {
-        var lists = Parts.DistinctBy(p => p.Kind)
-            .Where(p => p.Kind != "trigger")
-            .Select(p => p.Select("0", schema, name));
-        var answers = await connection.QueryAllAsync(string.Join("; ", lists));
-        return [.. answers.SelectMany(rows => rows).Select(ObjectOf)];
-    }
+    public static Task<ImmutableArray<SchemaObject>> ObjectsAsync(DbConnection connection, string? schema, string? name) =>
+        ListAsync(connection, Parts.Where(p => p.Kind != "trigger"), schema, name);
+
+    /// <summary>All schemas, views, routines and events.</summary>
+    public static Task<ImmutableArray<SchemaObject>> OthersAsync(DbConnection connection) =>
+        ListAsync(connection, Parts.Where(p => p.Kind is not ("trigger" or "table")), null, null);
 
     /// <summary>The triggers in the order in which they have to be created.</summary>
     public static async Task<List<(SchemaObject Trigger, TableName Table)>> TriggersAsync(
@@ -163,6 +160,14 @@ public static class Catalog
         row.Text("COLUMN_TYPE"),
         row["CHARACTER_SET_NAME"],
         row.Text("GENERATION_EXPRESSION").Length > 0);
+
+    private static async Task<ImmutableArray<SchemaObject>> ListAsync(
+        DbConnection connection, IEnumerable<Part> parts, string? schema, string? name)
+    {
+        var lists = parts.DistinctBy(p => p.Kind).Select(p => p.Select("0", schema, name));
+        var answers = await connection.QueryAllAsync(string.Join("; ", lists));
+        return [.. answers.SelectMany(rows => rows).Select(ObjectOf)];
+    }
 
     private static TableShape ShapeOf(
         TableName name, IEnumerable<Row> stored, IEnumerable<Row> indexed)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using System.Diagnostics;
 using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -46,10 +47,13 @@ public sealed class TableReader : IAsyncDisposable
     /// <summary>A table without a key is read for a minute at most.</summary>
     public bool LimitsScans { get; init; } = true;
 
+    /// <summary>A long read for which DDL waits ends the session, with a <see cref="YieldedException"/>.</summary>
+    public bool Yields { get; init; }
+
     /// <summary>Whether an object, or its schema, column or index, was changed, dropped or locked since its shape was read.</summary>
-    public static bool IsAltered(Exception e) =>
-        e is DbException error && MysqlDriver.ErrorNumber(error)
-            is 1412 or 1146 or 1205 or 1213 or 1054 or 1049 or 1176 or 1305 or 1347 or 1360 or 1539;
+    public static bool IsAltered(Exception e) => e is DbException error
+        ? MysqlDriver.ErrorNumber(error) is 1412 or 1146 or 1205 or 1213 or 1054 or 1049 or 1176 or 1305 or 1347 or 1360 or 1539
+        : e is YieldedException or LockedOutException;
 
     /// <summary>The size of the next range, after one of this size took this long.</summary>
     public static long NextRows(long rows, TimeSpan took)
@@ -78,6 +82,26 @@ public sealed class TableReader : IAsyncDisposable
         }
     }, _cancellation);
 
+    /// <summary>Like <see cref="UseAsync"/>, for a read whose time depends on the rows of this table.</summary>
+    public async Task<T> ScanAsync<T>(TableName table, Func<DbConnection, Task<T>> read)
+    {
+        if (!Yields)
+        {
+            return await UseAsync(read);
+        }
+
+        var watch = await NewWatchAsync();
+        return await watch.RunAsync(() => UseAsync(read), aside => watch.HoldsUpAsync(aside, table));
+    }
+
+    /// <summary>Runs work that uses this session. Soon after the limit, it ends with a <see cref="YieldedException"/>.</summary>
+    internal async Task<T> WithinAsync<T>(TimeSpan limit, Func<Task<T>> work)
+    {
+        var watch = await NewWatchAsync();
+        var begun = Stopwatch.GetTimestamp();
+        return await watch.RunAsync(work, _ => Task.FromResult(Stopwatch.GetElapsedTime(begun) > limit));
+    }
+
     /// <summary>Returns the rows of the last statement that has any.</summary>
     public Task<ImmutableArray<Row>> RunAsync(string sql) =>
         UseAsync(async connection => (await connection.QueryAllAsync(sql))[^1]);
@@ -99,11 +123,12 @@ public sealed class TableReader : IAsyncDisposable
         (await UseAsync(c => Catalog.ShapesAsync(c, table))).FirstOrDefault();
 
     /// <summary>Another session on this server.</summary>
-    public TableReader Twin() => new(_access, _cancellation) { LimitsScans = LimitsScans };
+    public TableReader Twin() => new(_access, _cancellation) { LimitsScans = LimitsScans, Yields = Yields };
 
     public async Task<RowsSum> SumAsync(TableShape table, KeyRange range)
     {
-        var sum = (await RunAsync(new TableSumStatements(table).Sum(range, LimitsScans)))[0];
+        var query = new TableSumStatements(table).Sum(range, LimitsScans);
+        var sum = await ScanAsync(table.Name, connection => connection.RowAsync(query));
         return new RowsSum(sum.Number("n"), sum.Text("sum"));
     }
 
@@ -121,20 +146,17 @@ public sealed class TableReader : IAsyncDisposable
     }
 
     /// <summary>The key and a hash of each row.</summary>
-    public Task<List<(string Key, string Digest)>> DigestsAsync(TableShape table, string condition) => UseAsync(async connection =>
-    {
-        var sql = new TableSumStatements(table);
-        var rows = connection.StreamBytesAsync(sql.Digests(condition));
-        return await rows.Select(row => (sql.KeyIn(row), Encoding.ASCII.GetString(row[^1]!)))
-            .ToListAsync();
-    });
+    public Task<List<(string Key, string Digest)>> DigestsAsync(TableShape table, string condition) =>
+        ScanAsync(table.Name, async connection =>
+        {
+            var sql = new TableSumStatements(table);
+            var rows = connection.StreamBytesAsync(sql.Digests(condition));
+            return await rows.Select(row => (sql.KeyIn(row), Encoding.ASCII.GetString(row[^1]!)))
+                .ToListAsync();
+        });
 
     /// <summary>Null: the table is empty.</summary>
-    public Task<string?> LastKeyAsync(TableShape table)
-    {
-        var sql = new TableSumStatements(table);
-        return KeyAsync(this, sql, sql.LastKey);
-    }
+    public Task<string?> LastKeyAsync(TableShape table) => KeyAsync(this, table, new TableSumStatements(table).LastKey);
 
     /// <summary>
     /// Divides a table into ranges that are short here and in the copy. Rows that are appended meanwhile are left out, because they may
@@ -154,9 +176,9 @@ public sealed class TableReader : IAsyncDisposable
         var last = await LastKeyAsync(table);
         while (last is not null && after != last)
         {
-            var end = await KeyAsync(this, sql, sql.KeyAt(new KeyRange(after, last), rows()))
+            var end = await KeyAsync(this, table, sql.KeyAt(new KeyRange(after, last), rows()))
                 ?? last;
-            end = await KeyAsync(copy, sql, sql.KeyAt(new KeyRange(after, end), MaxRows * 2))
+            end = await KeyAsync(copy, table, sql.KeyAt(new KeyRange(after, end), MaxRows * 2))
                 ?? end;
             yield return new KeyRange(after, end);
             after = end;
@@ -165,7 +187,7 @@ public sealed class TableReader : IAsyncDisposable
         after = await LastKeyAsync(table);
         do
         {
-            var end = await KeyAsync(copy, sql, sql.KeyAt(new KeyRange(after, null), MaxRows));
+            var end = await KeyAsync(copy, table, sql.KeyAt(new KeyRange(after, null), MaxRows));
             yield return new KeyRange(after, end);
             after = end;
         }
@@ -209,16 +231,41 @@ public sealed class TableReader : IAsyncDisposable
         }
     }
 
+    /// <summary>The session's statements would push the application's out of the statistics.</summary>
+    internal static async Task HideAsync(DbConnection connection)
+    {
+        try
+        {
+            await connection.ExecuteAsync(
+                "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()");
+        }
+        catch (DbException e) when (MysqlSession.IsServersAnswer(e))
+        {
+            // A user's account lacks the privilege.
+        }
+    }
+
     private static async Task<string?> KeyAsync(
-        TableReader? server, TableSumStatements sql, string query)
+        TableReader? server, TableShape table, string query)
     {
         if (server is null)
         {
             return null;
         }
 
-        return await server.UseAsync(
-            async c => await c.StreamBytesAsync(query).Select(sql.KeyIn).FirstOrDefaultAsync());
+        var sql = new TableSumStatements(table);
+        return await server.ScanAsync(
+            table.Name, async c => await c.StreamBytesAsync(query).Select(sql.KeyIn).FirstOrDefaultAsync());
+    }
+
+    private async Task<SessionWatch> NewWatchAsync()
+    {
+        if (_id == 0)
+        {
+            _ = await RunAsync("DO 0");
+        }
+
+        return new SessionWatch(_access, _id, _cancellation);
     }
 
     private async Task KillAsync()
@@ -246,15 +293,6 @@ public sealed class TableReader : IAsyncDisposable
 
         _id = (await connection.RowAsync("SELECT CONNECTION_ID() AS id")).Number("id");
         await connection.ExecuteAsync(Settings);
-        try
-        {
-            // These statements would push the application's out of the statistics.
-            await connection.ExecuteAsync(
-                "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()");
-        }
-        catch (DbException e) when (MysqlSession.IsServersAnswer(e))
-        {
-            // A user's account lacks the privilege.
-        }
+        await HideAsync(connection);
     }
 }

@@ -8,7 +8,7 @@ namespace MySqlHa.Tables;
 /// <summary>Statements that read a table's keys, checksums and rows. They give the same results on MySQL 8.0 to 9.x.</summary>
 internal sealed class TableSumStatements(TableShape table)
 {
-    /// <summary>For a table that cannot be read in ranges. An ALTER TABLE may have to wait that long.</summary>
+    /// <summary>For a table that cannot be read in ranges.</summary>
     private const string FullScanTimeout = "/*+ MAX_EXECUTION_TIME(60000) */ ";
 
     public string LastKey => $"SELECT {Key} FROM {From} ORDER BY {Order(backwards: true)} LIMIT 1";
@@ -45,6 +45,9 @@ internal sealed class TableSumStatements(TableShape table)
     public string Digests(string condition) => table.Key.IsEmpty
         ? $"SELECT CAST({RowHash} AS BINARY), CAST(COUNT(*) AS BINARY) FROM {From} WHERE {condition} GROUP BY 1"
         : $"SELECT {Key}, CAST({RowHash} AS BINARY) FROM {From} WHERE {condition}";
+
+    /// <summary>Takes the locks that <see cref="Digests"/> would take.</summary>
+    public string Lock(string condition) => $"SELECT {RowHash} FROM {From} WHERE {condition} FOR SHARE";
 
     /// <summary>The key at the beginning of a selected row.</summary>
     public string KeyIn(byte[]?[] row)
