@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
@@ -64,6 +63,8 @@ public sealed class TableRepair(
     private static string Filter(IEnumerable<TableName> tables) =>
         $"CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = ({string.Join(", ", tables.Select(Sql.Name))}) FOR CHANNEL ''";
 
+    private static async Task<RelatedTables> RelatedAsync(TableReader local) => new(await local.UseAsync(Catalog.ForeignKeysAsync));
+
     private async Task<Nothing> RepairAsync()
     {
         await using var local = new TableReader(follower, cancellation) { LimitsScans = false };
@@ -107,15 +108,9 @@ public sealed class TableRepair(
     {
         _ = await local.UseAsync(ApplierPause.StopAsync);
         var before = await StatusAsync(probe);
-        if (before.Applier is { ErrorNumber: > 0 } failed)
+        if (before.Applier.ErrorNumber > 0)
         {
-            if (failed.Table is not { } table || _ignored.Contains(table))
-            {
-                throw new RefusedException(
-                    RefusalReason.NotApplied, $"The applier stops at {failed.ErrorText}.");
-            }
-
-            await IgnoreAsync(local, [table]);
+            await PassErrorAsync(local, before.Applier);
         }
 
         await using var source = new TableReader(leader, cancellation) { LimitsScans = false, Yields = true };
@@ -125,8 +120,9 @@ public sealed class TableRepair(
         var moment = before.Executed.Union(written);
         if (!before.Executed.Equals(moment))
         {
-            var hasReachedMoment = await ApplyAsync(local, probe, moment);
-            if (!hasReachedMoment)
+            var lockedTables = _tables.Count;
+            var reached = await ApplyPastErrorsAsync(local, probe, moment);
+            if (!reached.Equals(moment) || _tables.Count > lockedTables)
             {
                 return false;
             }
@@ -147,7 +143,7 @@ public sealed class TableRepair(
             // The next snapshot has the new definition.
         }
 
-        await IgnoreAsync(local, [.. _tables.Where(table => table.Name.Length > 0)]);
+        Ignore(await RelatedAsync(local), _tables.Where(table => table.Name.Length > 0));
         return false;
     }
 
@@ -200,7 +196,26 @@ public sealed class TableRepair(
         }
     }
 
-    private async Task<bool> ApplyAsync(TableReader local, Probe probe, GtidSet moment)
+    /// <summary>Returns the applied transactions. Tables that stop the applier on its way are collected for the next snapshot.</summary>
+    private async Task<GtidSet> ApplyPastErrorsAsync(TableReader local, Probe probe, GtidSet moment)
+    {
+        var status = await ApplyAsync(local, probe, moment);
+        while (status.Applier.ErrorNumber > 0)
+        {
+            await PassErrorAsync(local, status.Applier);
+            status = await ApplyAsync(local, probe, moment);
+        }
+
+        if (_ignored.Count > 0)
+        {
+            // The applied DDL may have added cascades.
+            Ignore(await RelatedAsync(local), _ignored);
+        }
+
+        return status.Executed;
+    }
+
+    private async Task<ServerStatus> ApplyAsync(TableReader local, Probe probe, GtidSet moment)
     {
         HasChanged |= _ignored.Count > 0;
         _ = await local.RunAsync($"{Filter(_ignored)}; {Statements.ApplyUntil(moment)}");
@@ -218,30 +233,31 @@ public sealed class TableRepair(
         }
 
         _ = await local.UseAsync(ApplierPause.StopAsync);
-        return (await StatusAsync(probe)).Executed.Equals(moment);
+        return await StatusAsync(probe);
     }
 
-    /// <summary>An applier checks foreign keys and runs their cascades, so all tables that they connect are left out together.</summary>
-    private async Task IgnoreAsync(TableReader local, ImmutableArray<TableName> tables)
+    /// <summary>Leaves the table out of replication at which the applier has stopped.</summary>
+    private async Task PassErrorAsync(TableReader local, ApplierStatus failed)
     {
-        var keys = (await local.UseAsync(Catalog.ForeignKeysAsync)).ToList();
-        var reversed = keys.Select(key => (Child: key.Parent, Parent: key.Child));
-        var neighbours = keys.Concat(reversed).ToLookup(key => key.Child, key => key.Parent);
-        var open = new Stack<TableName>(tables);
-        while (open.TryPop(out var table))
+        if (failed.Table is not { } table || _ignored.Contains(table))
         {
-            var isNew = _ignored.Add(table);
-            if (!isNew)
-            {
-                continue;
-            }
-
-            foreach (var next in neighbours[table])
-            {
-                open.Push(next);
-            }
+            throw new RefusedException(
+                RefusalReason.NotApplied, $"The applier stops at {failed.ErrorText}.");
         }
 
+        // Later errors of foreign keys are the usual result of leaving tables out. One with another cause returns after this repair.
+        var related = await RelatedAsync(local);
+        if (_ignored.Count == 0)
+        {
+            _tables.UnionWith(related.Suspects(table, failed.ErrorNumber));
+        }
+
+        Ignore(related, [table]);
+    }
+
+    private void Ignore(RelatedTables related, IEnumerable<TableName> tables)
+    {
+        _ignored.UnionWith(related.WithCascades(tables));
         _tables.UnionWith(_ignored);
     }
 

@@ -141,13 +141,14 @@ public static class Catalog
         return rows.ToImmutableDictionary(TableOf, row => row.Number("bytes"));
     }
 
-    public static async Task<IEnumerable<(TableName Child, TableName Parent)>> ForeignKeysAsync(
-        DbConnection connection)
+    public static async Task<List<ForeignKey>> ForeignKeysAsync(DbConnection connection)
     {
         var rows = await connection.QueryAsync(
-            "SELECT CONSTRAINT_SCHEMA AS TABLE_SCHEMA, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA,"
-            + " REFERENCED_TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS");
-        return rows.Select(row => (TableOf(row), ParentOf(row)));
+            "SELECT CONSTRAINT_SCHEMA AS TABLE_SCHEMA, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME,"
+            + " UPDATE_RULE, DELETE_RULE FROM information_schema.REFERENTIAL_CONSTRAINTS");
+        return [.. rows.Select(row => new ForeignKey(TableOf(row), ParentOf(row), Acts(row["UPDATE_RULE"]) || Acts(row["DELETE_RULE"])))];
+
+        static bool Acts(string? rule) => rule is not ("RESTRICT" or "NO ACTION");
 
         static TableName ParentOf(Row row) =>
             new(row.Text("UNIQUE_CONSTRAINT_SCHEMA"), row.Text("REFERENCED_TABLE_NAME"));

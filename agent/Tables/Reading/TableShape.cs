@@ -20,6 +20,9 @@ public sealed record KeyRange(string? After, string? Last)
     public static readonly KeyRange All = new(null, null);
 }
 
+/// <param name="Cascades">A change of the parent's rows can change the child's.</param>
+public sealed record ForeignKey(TableName Child, TableName Parent, bool Cascades);
+
 /// <summary>The checksum of some rows.</summary>
 public sealed record RowsSum(long Rows, string Sum);
 
