@@ -1,11 +1,23 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace MySqlHa.Model;
 
 /// <summary>A table whose rows each server has computed by itself, in an ALTER TABLE.</summary>
 /// <param name="Id">Identifies the statement.</param>
 /// <param name="Table">Null: any table.</param>
-public sealed record AlteredTable(long Id, TableName? Table = null);
+public sealed record AlteredTable(long Id, TableName? Table = null)
+{
+    /// <summary>The leader has yet to find out whether the statement changed any row. Followers wait for that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Undecided { get; init; }
+
+    /// <summary>The server_uuid of each follower that has found it equal; null: none, or the leader's agent is older.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableList<string>? ComparedBy { get; init; }
+
+    public bool IsComparedBy(string? serverUuid) => serverUuid is not null && ComparedBy?.Contains(serverUuid) == true;
+}
 
 /// <summary>How far a node's data is verified.</summary>
 public sealed record DataChecks
@@ -24,8 +36,12 @@ public sealed record DataChecks
     /// <summary>What the last checks left out, and why; null: nothing.</summary>
     public string? LeftOut { get; init; }
 
-    /// <summary>On the leader: tables that not all followers have compared since they were altered.</summary>
+    /// <summary>On the leader: for each follower, the next tables that it has not compared since they were altered.</summary>
     public ImmutableArray<AlteredTable> Altered { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>On the leader: how many more tables wait for a place in <see cref="Altered"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Unlisted { get; init; }
 
     /// <summary>On a follower: the ids of the leader's <see cref="Altered"/> tables that are equal here.</summary>
     public ImmutableArray<long> Confirmed { get => field.IsDefault ? [] : field; init; }

@@ -1,39 +1,55 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.SqlText;
 using MySqlHa.Supervision;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 
 /// <summary>On the leader: lists tables whose rows each server has computed by itself, and names tables without a key.</summary>
-internal sealed class AlteredTables(IVerifiedNode node, CheckLedger ledger)
+internal sealed class AlteredTables
 {
-    /// <summary>With more, followers compare all tables. The list is in every report.</summary>
-    private const int MaxListed = 32;
-
     /// <summary>A dump may add its keys at the end, so tables are named only after DDL has paused for this time.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
     private readonly NewNames _withoutKey = new();
+    private readonly IVerifiedNode _node;
+    private readonly CheckLedger _ledger;
+    private readonly AlteredFile _file;
+    private readonly AlteredQueue _queue;
     private DefinitionLog? _log;
     private long? _definedAt = Stopwatch.GetTimestamp();
+    private long _listedVersion = -1;
+
+    /// <summary>The tables' files before all statements that are not read yet.</summary>
+    private TableFiles _files = TableFiles.Unknown;
+    private bool _filesAreOld = true;
+
+    /// <summary>Newer files. They count only after the log was read again, because they may show statements that are unread.</summary>
+    private (TableFiles Files, long LastId)? _newer;
+
+    public AlteredTables(IVerifiedNode node, CheckLedger ledger)
+    {
+        _node = node;
+        _ledger = ledger;
+        _file = new AlteredFile(Path.Combine(node.StateDirectory, "altered.json"));
+        _queue = new AlteredQueue(_file.Read(ledger.Record.Checks), Random.Shared.NextInt64(1L << 48));
+    }
 
     /// <summary>Reads the new statements, and drops tables that all other members have compared. Thread-safe.</summary>
     public void Update(CancellationToken cancellation)
     {
         lock (_gate)
         {
-            if (node.Self is not { Mysqld: MysqldState.Running })
+            if (_node.Self is not { Mysqld: MysqldState.Running })
             {
                 _log = null;
+                ForgetFiles();
                 return;
             }
 
-            if (node.View is not { Leader: { } leader } view)
+            if (_node.View is not { Leader: { } leader } view)
             {
                 return;
             }
@@ -41,59 +57,126 @@ internal sealed class AlteredTables(IVerifiedNode node, CheckLedger ledger)
             var leads = leader == view.Self;
             if (_log is null || !leads)
             {
-                _log ??= new DefinitionLog(node.MysqldDirectory);
+                _log ??= new DefinitionLog(_node.MysqldDirectory);
                 _log.SkipToEnd();
             }
 
-            var statements = leads ? _log.ReadNew(cancellation) : [];
-            if (statements.Count > 0)
+            if (leads)
             {
-                _definedAt = Stopwatch.GetTimestamp();
+                ReadLog(_log, cancellation);
+                _queue.Confirm([.. view.Members.Where(m => m.Id != view.Self && m.IsMember())]);
+            }
+            else
+            {
+                _queue.Clear();
+                ForgetFiles();
             }
 
-            var listed = statements.Aggregate(ledger.Record.Checks.Altered, With)
-                .RemoveAll(altered => !leads || IsConfirmedByAll(view, altered));
-            ledger.UpdateChecks(checks =>
-                listed.SequenceEqual(checks.Altered) ? checks : checks with { Altered = listed });
+            Report();
         }
+    }
+
+    /// <summary>After DDL: finds out which tables it has rebuilt.</summary>
+    public async Task ReadFilesAsync(CancellationToken cancellation)
+    {
+        long lastId;
+        lock (_gate)
+        {
+            if (!_filesAreOld || _node.Self is not { Role: MemberRole.Leader })
+            {
+                return;
+            }
+
+            _filesAreOld = false;
+            lastId = _queue.LastId;
+        }
+
+        var begun = Stopwatch.GetTimestamp();
+        await using var server = new TableReader(_node.Agent, cancellation);
+        var outcome = await Outcomes.OfAsync(() => TableFiles.ReadAsync(server), () => "the tables' files");
+        lock (_gate)
+        {
+            _newer = outcome switch
+            {
+                Outcome<TableFiles>.Done done => (done.Value, lastId),
+                Outcome<TableFiles>.Failed => (TableFiles.Unknown, lastId),
+                _ => null,
+            };
+            _filesAreOld |= _newer is null;
+        }
+
+        var took = Stopwatch.GetElapsedTime(begun);
+        Update(cancellation);
+        await Task.Delay(took, cancellation);
+    }
+
+    public void Save()
+    {
+        QueuedTable[] tables;
+        long version;
+        lock (_gate)
+        {
+            version = _queue.Version;
+            if (!_file.IsDue(version))
+            {
+                return;
+            }
+
+            tables = [.. _queue.Tables];
+        }
+
+        _file.Save(tables, version);
     }
 
     public async Task NameTablesWithoutKeyAsync(CancellationToken cancellation)
     {
         var ddlHasPaused = _definedAt is { } at && Stopwatch.GetElapsedTime(at) >= Quiet;
-        if (node.Self is not { Role: MemberRole.Leader } || !ddlHasPaused)
+        if (_node.Self is not { Role: MemberRole.Leader } || !ddlHasPaused)
         {
             return;
         }
 
         _definedAt = null;
-        await using var server = new TableReader(node.Agent, cancellation);
+        await using var server = new TableReader(_node.Agent, cancellation);
         var withoutKey = await server.UseAsync(UserSchemas.WithoutKeyAsync);
         var tables = _withoutKey.Among(withoutKey.Select(t => t.ToString()));
         if (tables is not null)
         {
-            node.ReportEvent(new Reason("no-key", KeyAdvice.For(tables)));
+            _node.ReportEvent(new Reason("no-key", KeyAdvice.For(tables)));
         }
     }
 
-    internal static ImmutableArray<AlteredTable> With(
-        ImmutableArray<AlteredTable> listed, TableStatement statement)
+    private void ReadLog(DefinitionLog log, CancellationToken cancellation)
     {
-        // A table that is not compared yet may get another name.
-        var renamed = listed.IsEmpty ? [] : statement.NewNames;
-        var tables = statement.ComputesRows ? statement.Tables : renamed;
-        var isNameUnknown = tables.Any(table => $"{table}".Contains(SqlDialect.Undecoded));
-        var all = listed.RemoveAll(a => a.Table is { } table && tables.Contains(table));
-        foreach (var table in tables.Where(t => UserSchemas.Include(t.Schema)))
+        foreach (var statement in log.ReadNew(cancellation))
         {
-            all = all.Add(new AlteredTable(Random.Shared.Next(), table));
+            _queue.Add(statement, _files);
+            _definedAt = Stopwatch.GetTimestamp();
+            _filesAreOld = true;
         }
 
-        var comparesEverything = isNameUnknown || all.Length > MaxListed;
-        return comparesEverything ? [new AlteredTable(Random.Shared.Next())] : all;
+        if (_newer is var (files, lastId))
+        {
+            _queue.Decide(files, lastId);
+            _files = files;
+            _newer = null;
+        }
     }
 
-    private static bool IsConfirmedByAll(ClusterView view, AlteredTable altered) => view.Members
-        .Where(m => m.Id != view.Self && m.IsMember())
-        .All(m => m.Checks?.Confirmed.Contains(altered.Id) == true);
+    private void ForgetFiles()
+    {
+        _files = TableFiles.Unknown;
+        _newer = null;
+        _filesAreOld = true;
+    }
+
+    private void Report()
+    {
+        if (_listedVersion != _queue.Version)
+        {
+            _listedVersion = _queue.Version;
+            var listed = _queue.Listed();
+            _ledger.UpdateChecks(checks => checks with { Altered = listed, Unlisted = _queue.Tables.Count - listed.Length });
+        }
+    }
 }

@@ -15,12 +15,15 @@ public sealed record RowsPass(
     TablePosition? Position = null,
     string? Skipped = null);
 
+/// <summary>The comparison of an <see cref="AlteredTable"/> that is under way.</summary>
+public sealed record AlteredPass(long Id, RowsPass Pass);
+
 /// <summary>A pass over all files that is under way, and where it goes on.</summary>
 public sealed record PagesPass(DateTimeOffset Began, string File = "", long Page = 0);
 
 /// <summary>What a node keeps about its checks.</summary>
 public sealed record CheckRecord(
-    DataChecks Checks, RowsPass? Rows = null, PagesPass? Pages = null);
+    DataChecks Checks, RowsPass? Rows = null, PagesPass? Pages = null, AlteredPass? Altered = null);
 
 /// <summary>Keeps the results and positions of the checks across restarts, and reports the results. Thread-safe.</summary>
 public sealed class CheckLedger(string path, Action<DataChecks> report)
@@ -78,4 +81,5 @@ public sealed class CheckLedger(string path, Action<DataChecks> report)
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(CheckRecord))]
+[JsonSerializable(typeof(QueuedTable[]))]
 internal sealed partial class CheckJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Tables;
@@ -21,48 +22,68 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
         }
     }
 
-    /// <summary>Compares the tables that the leader lists as altered.</summary>
+    /// <summary>Compares the tables that the leader lists as altered, until none is left or one differs.</summary>
     public async Task ConfirmAsync(CancellationToken cancellation)
     {
-        if (node.Self is not { Defect: null } || link.Leader is not { Checks: { } checks } leader)
+        if (node.Self is { Defect: null } && link.Leader is { } leader && Open().Any())
         {
-            return;
+            await link.CompareAsync(leader, ConfirmOpenAsync, cancellation);
         }
-
-        var listedIds = checks.Altered.Select(a => a.Id);
-        var open = checks.Altered.RemoveAll(a => ledger.Record.Checks.Confirmed.Contains(a.Id));
-        if (open.IsEmpty)
-        {
-            return;
-        }
-
-        var pace = new CheckPace(CheckPace.Urgent, TimeProvider.System);
-        await link.CompareAsync(leader, async (comparer, requireValid, valid) =>
-        {
-            comparer.Pause = work => Task.Delay(pace.After(work), valid);
-            foreach (var altered in open)
-            {
-                var table = altered.Table;
-                foreach (var what in await comparer.ObjectsAsync(table?.Schema, table?.Name))
-                {
-                    var verdict = await CompareAsync(comparer, what, requireValid);
-                    if (verdict.Defect is not null)
-                    {
-                        return;
-                    }
-                }
-
-                ledger.UpdateChecks(c =>
-                    c with { Confirmed = [.. c.Confirmed.Intersect(listedIds), altered.Id] });
-            }
-        }, cancellation);
     }
 
-    private async Task PassAsync(
-        LiveComparer comparer, Action requireValid, CancellationToken valid)
+    private ImmutableArray<AlteredTable> Listed() => link.Leader?.Checks?.Altered ?? [];
+
+    private IEnumerable<AlteredTable> Open() => Listed().Where(altered =>
+        !altered.Undecided && !altered.IsComparedBy(node.Self?.ServerUuid) && !ledger.Record.Checks.Confirmed.Contains(altered.Id));
+
+    private async Task ConfirmOpenAsync(LiveComparer comparer, Action requireValid, CancellationToken valid)
     {
-        var pass = ledger.Record.Rows ?? new RowsPass(DateTimeOffset.UtcNow);
-        var left = await comparer.ObjectsAsync(null, null);
+        var pace = new CheckPace(CheckPace.Urgent, TimeProvider.System);
+        while (Open().FirstOrDefault() is { } altered)
+        {
+            var begun = ledger.Record.Altered is { } saved && saved.Id == altered.Id ? saved.Pass : new RowsPass(DateTimeOffset.UtcNow);
+            var pass = await ResumeAsync(comparer, altered.Table, begun, requireValid, (reached, work) =>
+            {
+                ledger.Update(record => record with { Altered = new AlteredPass(altered.Id, reached) });
+                var isWanted = Listed().Any(listed => listed.Id == altered.Id);
+                return isWanted ? Task.Delay(pace.After(work), valid) : throw new OperationCanceledException();
+            });
+            if (pass is null)
+            {
+                return;
+            }
+
+            var listedIds = Listed().Select(listed => listed.Id);
+            ledger.Update(record => record with
+            {
+                Altered = null,
+                Checks = record.Checks with { Confirmed = [.. record.Checks.Confirmed.Intersect(listedIds), altered.Id] },
+            });
+        }
+    }
+
+    private async Task PassAsync(LiveComparer comparer, Action requireValid, CancellationToken valid)
+    {
+        var begun = ledger.Record.Rows ?? new RowsPass(DateTimeOffset.UtcNow);
+        var pass = await ResumeAsync(comparer, null, begun, requireValid, (reached, work) =>
+        {
+            ledger.Update(record => record with { Rows = reached });
+            return Task.Delay(_pace.After(work), valid);
+        });
+        if (pass is not null)
+        {
+            ledger.Update(record => record with { Rows = null, Checks = After(pass, record.Checks) });
+            _ended = Stopwatch.GetTimestamp();
+        }
+    }
+
+    /// <summary>Returns the complete pass; null: an object differs, and the pass goes on with it after the repair.</summary>
+    /// <param name="only">Null: all objects.</param>
+    /// <param name="pause">Gets the position after each step, and the time for which the servers worked.</param>
+    private async Task<RowsPass?> ResumeAsync(
+        LiveComparer comparer, TableName? only, RowsPass pass, Action requireValid, Func<RowsPass, TimeSpan, Task> pause)
+    {
+        var left = await comparer.ObjectsAsync(only?.Schema, only?.Name);
         if (pass.Next is { } next)
         {
             left = left.RemoveAll(o => SchemaObject.Order.Compare(o, next) < 0);
@@ -72,9 +93,7 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
         comparer.Pause = work =>
         {
             requireValid();
-            ledger.Update(record =>
-                record with { Rows = pass with { Position = comparer.Position } });
-            return Task.Delay(_pace.After(work), valid);
+            return pause(pass with { Position = comparer.Position }, work);
         };
         foreach (var what in left)
         {
@@ -82,14 +101,13 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
             var verdict = await CompareAsync(comparer, what, requireValid);
             if (verdict.Defect is not null)
             {
-                return; // the pass goes on with this object after the repair
+                return null;
             }
 
             pass = pass with { Skipped = pass.Skipped ?? verdict.WhyNotCompared };
         }
 
-        ledger.Update(record => record with { Rows = null, Checks = After(pass, record.Checks) });
-        _ended = Stopwatch.GetTimestamp();
+        return pass;
     }
 
     private static DataChecks After(RowsPass pass, DataChecks checks)

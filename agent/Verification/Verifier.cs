@@ -49,6 +49,7 @@ public sealed class Verifier
         [
             ("the rows", rows.ContinueAsync),
             ("the altered tables", rows.ConfirmAsync),
+            ("the tables' files", _altered.ReadFilesAsync),
             ("the pages", _pages.ContinueAsync),
             ("mysqld's log", token => _signs.ReadLogAsync(startFailed: false, token)),
             ("the shared files", _signs.CheckSharedFilesAsync),
@@ -61,8 +62,7 @@ public sealed class Verifier
         {
             await pause(Every, cancellation);
             await ReadAlteredTablesAsync(cancellation);
-            _ = await TryAsync(
-                "the checks' progress", () => Task.Run(_ledger.Save, CancellationToken.None));
+            _ = await TryAsync("the checks' progress", () => Task.Run(Save, CancellationToken.None));
             for (var i = 0; i < checks.Length && _node.Self is { Mysqld: MysqldState.Running }; i++)
             {
                 var (name, run) = checks[i];
@@ -101,6 +101,12 @@ public sealed class Verifier
         IEnumerable<TableName> tables,
         CancellationToken cancellation) =>
         _link.RepairAsync(epoch, valid => ReplaceRowsAsync(leader, tables, valid), cancellation);
+
+    private void Save()
+    {
+        _altered.Save();
+        _ledger.Save();
+    }
 
     private async Task<(Outcome<Nothing> Outcome, bool HasChanged)> ReplaceRowsAsync(
         NodeAddress leader, IEnumerable<TableName> tables, CancellationToken valid)

@@ -85,8 +85,7 @@ public static class Soundness
     {
         foreach (var altered in leader.Altered)
         {
-            var next =
-                successors.FirstOrDefault(r => r.Checks?.Confirmed.Contains(altered.Id) == false);
+            var next = successors.FirstOrDefault(r => !HasCompared(r, altered, leader));
             if (next is not null)
             {
                 var what = altered.Table?.ToString() ?? "its tables";
@@ -95,6 +94,18 @@ public static class Soundness
         }
 
         return null;
+    }
+
+    /// <summary>While more tables wait, only the leader's list counts: it gains the next ones when it notes a comparison.</summary>
+    private static bool HasCompared(MemberReport follower, AlteredTable altered, DataChecks leader)
+    {
+        if (follower.Checks is not { } checks)
+        {
+            return true; // its agent compares nothing
+        }
+
+        var hasConfirmed = leader.Unlisted == 0 && checks.Confirmed.Contains(altered.Id);
+        return hasConfirmed || altered.IsComparedBy(follower.Status?.ServerUuid);
     }
 
     private static bool ClosedLately(ControllerInput input, EpochCause cause, TimeSpan time) =>

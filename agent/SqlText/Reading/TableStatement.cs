@@ -33,8 +33,12 @@ public sealed class TableStatement
     /// <summary>All tables that it creates, changes or drops.</summary>
     public ImmutableArray<TableName> Tables { get; }
 
-    /// <summary>Each server fills or converts the rows by itself, and may get other results than the leader.</summary>
+    /// <summary>Each server may fill or convert the rows by itself, and get other results than the leader.</summary>
     public bool ComputesRows => Verb == "ALTER TABLE" && _rest.Any(Computes);
+
+    /// <summary>That can happen although the table keeps its files. Otherwise MySQL has to rebuild the table to change a row.</summary>
+    public bool ComputesRowsInPlace => ComputesRows && _tokens.Items(_rest.First(), _tokens.Count)
+        .Any(clause => ComputesInPlace([.. Enumerable.Range(clause.From, clause.To - clause.From)]));
 
     public bool DropsConstraint => _rest.Any(at => _tokens[at] == "DROP" && _tokens[at + 1] is "FOREIGN" or "CONSTRAINT");
 
@@ -84,6 +88,28 @@ public sealed class TableStatement
         "TIMESTAMP" or "CURRENT_TIMESTAMP" or "NOW" or "LOCALTIME" or "LOCALTIMESTAMP" => true,
         _ => false,
     };
+
+    private bool ComputesInPlace(int[] clause)
+    {
+        var replacesRows = clause.Any(at => _tokens[at] is "IMPORT" or "EXCHANGE");
+        if (replacesRows || !clause.Any(AddsColumn))
+        {
+            return replacesRows;
+        }
+
+        // The old rows get the default of an added column. That of a TIMESTAMP depends on the server, unless it is NULL.
+        var excludesNull = clause.Any(at => _tokens[at] == "NOT" || (_tokens[at] == "DEFAULT" && _tokens[at + 1] != "NULL"));
+        return clause.Any(at => Computes(at) && (excludesNull || !IsNullableTimestamp(at)));
+    }
+
+    private bool AddsColumn(int at) => _tokens[at] == "ADD"
+        && _tokens[at + 1] is not ("INDEX" or "KEY" or "UNIQUE" or "FULLTEXT" or "SPATIAL" or "PRIMARY" or "FOREIGN" or "CONSTRAINT");
+
+    private bool IsNullableTimestamp(int at)
+    {
+        var afterType = _tokens[at + 1] == "(" ? _tokens.Closing(at + 1) + 1 : at + 1;
+        return _tokens[at] == "TIMESTAMP" && _tokens[afterType] == "NULL";
+    }
 
     private bool NamesEngine(int at) => _tokens[at] == "ENGINE" && _tokens[at + 1] switch
     {

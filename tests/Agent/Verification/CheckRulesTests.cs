@@ -5,7 +5,6 @@ using MySqlHa.Cli;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Runtime;
-using MySqlHa.SqlText;
 using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Support;
@@ -39,16 +38,6 @@ public sealed class CheckRulesTests
     [InlineData(CheckPace.Urgent, 0)]
     public void Only_an_urgent_check_spends_saved_time_without_a_rest(double share, int milliseconds) =>
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), new CheckPace(share, new HandClock()).After(TimeSpan.FromMilliseconds(10)));
-
-    [Fact]
-    public void An_altered_table_is_followed_through_a_rename_and_many_become_all()
-    {
-        static IEnumerable<string?> After(params IEnumerable<string> statements) => statements.Select(s => TableStatement.Read("s", s)!)
-            .Aggregate(ImmutableArray<AlteredTable>.Empty, AlteredTables.With).Select(a => a.Table?.Name);
-        Assert.Empty(After("RENAME TABLE a TO b", "ALTER TABLE b ADD INDEX (v)"));
-        Assert.Equal(["a", "b"], After("ALTER TABLE a ADD id SERIAL", "RENAME TABLE a TO b"));
-        Assert.Equal([null], After(Enumerable.Range(0, 33).Select(n => $"ALTER TABLE t{n} ADD id SERIAL")));
-    }
 
     [Fact]
     public void A_table_that_used_up_the_time_of_a_proof_comes_last_in_the_next()

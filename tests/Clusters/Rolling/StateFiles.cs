@@ -36,6 +36,7 @@ internal static class StateFiles
                     "node-id" => NodeId.TryParse(File.ReadAllText(target).Trim(), out _) ? [] : [$"{file} is no id"],
                     "announced" => long.TryParse(File.ReadAllText(target), out _) ? [] : [$"{file} is no number"],
                     "checks.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.CheckRecord),
+                    "altered.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.QueuedTableArray),
                     "trends-hour.jsonl" or "trends-week.jsonl" => File.ReadAllLines(target).Where(line => line.Length > 0)
                         .SelectMany(line => Json(file, Encoding.UTF8.GetBytes(line), ViewJson.Default.Trend)),
                     "raft/lock" or "sync-probe" => [],

@@ -145,6 +145,7 @@ internal sealed class Specimen(bool full)
         var builder = type.Name.Split('`')[0] switch
         {
             nameof(ImmutableArray) => typeof(ImmutableArray),
+            nameof(ImmutableList) => typeof(ImmutableList),
             nameof(ImmutableSortedSet) => typeof(ImmutableSortedSet),
             nameof(ImmutableSortedDictionary) => typeof(ImmutableSortedDictionary),
             _ => throw new NotSupportedException($"a specimen of {type}: say here how one is made"),
