@@ -31,6 +31,10 @@ public sealed record BackupsStatus
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoredStatus? Stored { get; init; }
 
+    /// <summary>Only about the member itself: its server is cloned for a base copy, so MySQL would refuse another clone of it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ClonesItself { get; init; }
+
     /// <summary>The newest facts of several members; null: no member knows anything.</summary>
     public static BackupsStatus? Of(IEnumerable<BackupsStatus?> known)
     {

@@ -222,7 +222,7 @@ internal sealed class BaseCopying(
             (Error, var gap) = (null, GapOf(node.View));
             _ = onLeader || node.View is { Standalone: true } ? Task.CompletedTask : turn.EndWhenLeadingAsync(ends);
             var order = Order() with { ArchivedFrom = await ArchiveEnd.RequiredAsync(vault, node.View?.Epoch ?? 0, ends.Token) };
-            var copy = await BaseCopier.RunAsync(order, vault, new Progress<CopyProgress>(p => turn.Report(Describe(p))), ends.Token);
+            var copy = await BaseCopier.RunAsync(order, vault, new Reports(this), ends.Token);
             var bytes = copy.Files.Sum(f => f.Length);
             BackupLog.Copied(logger, node.Name, bytes, (long)(copy.Ended - copy.Begun).TotalSeconds);
             node.ReportEvent(new Reason("backup-made", string.Create(
@@ -246,8 +246,15 @@ internal sealed class BaseCopying(
         }
         finally
         {
+            conditions.Update(known => known with { ClonesItself = false });
             turn.End();
         }
+    }
+
+    private void Report(CopyProgress progress)
+    {
+        conditions.Update(known => known with { ClonesItself = progress.Step == CopyStep.Clone });
+        turn.Report(Describe(progress));
     }
 
     private void Failed(bool lasts, string part, string why)
@@ -284,4 +291,10 @@ internal sealed class BaseCopying(
         : string.Create(
             CultureInfo.InvariantCulture,
             $"making a base copy: {known.Step.ToString().ToLowerInvariant()}, {known.Done * 100 / known.Total} %");
+
+    /// <summary>Unlike <see cref="Progress{T}"/>, it keeps the order of the reports.</summary>
+    private sealed class Reports(BaseCopying copying) : IProgress<CopyProgress>
+    {
+        public void Report(CopyProgress value) => copying.Report(value);
+    }
 }

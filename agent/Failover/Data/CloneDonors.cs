@@ -12,13 +12,14 @@ public static class CloneDonors
 {
     /// <summary>
     /// Possible donors: followers first, by least lag, then the leader. A node that has to be cloned itself is excluded, and so is a
-    /// follower whose applier failed, because its data may differ from the leader's.
+    /// follower whose applier failed, because its data may differ from the leader's. One that is cloned for a base copy comes last.
     /// </summary>
     public static List<MemberReport> For(NodeId recipient, MysqldInput input, EpochRecord open) =>
     [
         .. input.Reports.Values
             .Where(r => IsPossibleDonor(recipient, input, open, r))
-            .OrderBy(r => r.Node == open.Leader)
+            .OrderBy(r => r.SeenOfBackups is { ClonesItself: true })
+            .ThenBy(r => r.Node == open.Leader)
             .ThenByDescending(r => OperatorPreferences.Tags(input.State, r.Node).CloneFrom)
             .ThenBy(r => r.Status!.LagSeconds ?? double.MaxValue)
             .ThenBy(r => r.Node),

@@ -41,9 +41,11 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
 
         DroppedData = true;
         var before = await DroppedAsync(cancellation);
+        var throttle = new CloneThrottle(order.Pace);
+        _ = await LocalServer.RunAsync(_watch, throttle.AdjustAsync, cancellation);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var stalled = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var watching = WatchAsync(progress, order.Timeout, stalled, over.Token);
+        var watching = WatchAsync(progress, throttle, order.Timeout, stalled, over.Token);
         var outcome = await LocalServer.RunAsync(_clone, connection => CloneAsync(connection, order), stalled.Token);
         await over.CancelAsync();
         await watching;
@@ -58,6 +60,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
             var after = await DroppedAsync(cancellation);
             var isUntouched = after is not null && (after.Length == 0 || after == before);
             DroppedData = !isUntouched;
+            _ = await LocalServer.RunAsync(_watch, throttle.RestoreAsync, cancellation);
             _ = await LocalServer.RunAsync(effects, CloseAsync, cancellation);
         }
 
@@ -120,9 +123,13 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
             ? done.Value.Text("began")
             : null;
 
-    /// <summary>Reports the progress, and cancels the clone if there is none for too long.</summary>
+    /// <summary>Paces the clone, reports its progress, and cancels it if there is none for too long.</summary>
     private async Task WatchAsync(
-        IProgress<CloneProgress> progress, TimeSpan timeout, CancellationTokenSource stalled, CancellationToken cancellation)
+        IProgress<CloneProgress> progress,
+        CloneThrottle throttle,
+        TimeSpan timeout,
+        CancellationTokenSource stalled,
+        CancellationToken cancellation)
     {
         var (last, since) = (new CloneProgress("", 0, 0), Stopwatch.GetTimestamp());
         while (!cancellation.IsCancellationRequested)
@@ -137,8 +144,10 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
                     var now = new CloneProgress(current.Text("stage"), Sum("done"), Sum("estimate"));
                     since = now == last ? since : Stopwatch.GetTimestamp();
                     last = now;
-                    progress.Report(now);
+                    progress.Report(now with { IsSlowed = throttle.IsLimiting });
                 }
+
+                _ = await _watch.UseAsync(throttle.AdjustAsync, cancellation);
             }
             catch (Exception e) when (e is OperationCanceledException or DbException or IOException)
             {

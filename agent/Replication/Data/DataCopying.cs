@@ -19,6 +19,8 @@ public sealed record CopySource(
 /// </summary>
 public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning) : IAsyncDisposable
 {
+    internal const string Rate = "clone_max_data_bandwidth";
+
     private const int MaxNames = 10;
 
     private const string Settings =
@@ -35,8 +37,6 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         """;
 
     private const string Encrypted = "SELECT NAME AS name FROM information_schema.INNODB_TABLESPACES WHERE ENCRYPTION = 'Y' ORDER BY 1";
-
-    private const string Rate = "clone_max_data_bandwidth";
 
     private const string Running = "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE INFO LIKE 'CLONE LOCAL DATA%'";
 
@@ -150,7 +150,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         }, cancellation);
     }
 
-    private static async Task<Nothing> SetRateAsync(DbConnection connection, long rate)
+    internal static async Task<Nothing> SetRateAsync(DbConnection connection, long rate)
     {
         await connection.ExecuteAsync(string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL {Rate} = {rate}"));
         return default;

@@ -102,8 +102,15 @@ public sealed record CloneOrder(string DonorHost, int DonorPort, string User, st
     /// <summary>How long the clone may make no progress in bytes; longer in stages without a byte count.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>Gets the present limit and speed in MiB per second, and returns the next limit; 0: none.</summary>
+    public Func<int, int, int> Pace { get; init; } = (_, _) => 0;
+
     public override string ToString() => $"clone {DonorHost}:{DonorPort} as {User}";
 }
 
 /// <summary>The progress of a clone. <paramref name="Stage"/> is MySQL's name for the stage.</summary>
-public sealed record CloneProgress(string Stage, long DoneBytes, long EstimatedBytes);
+public sealed record CloneProgress(string Stage, long DoneBytes, long EstimatedBytes)
+{
+    /// <summary><see cref="CloneOrder.Pace"/> limits it.</summary>
+    public bool IsSlowed { get; init; }
+}

@@ -264,7 +264,12 @@ internal sealed class DataEffects(
         var progress = new Progress<CloneProgress>(p => loop.Post(new ActivityNoted(Describe(reseed.Donor, p))));
         using var tunnel = donor.Host.Contains(':', StringComparison.Ordinal) ? new LoopbackTunnel(donor.Host, donor.MysqlPort) : null;
         var (address, port) = tunnel?.Entrance ?? (donor.Host, donor.MysqlPort);
-        var outcome = await server.CloneAsync(new CloneOrder(address, port, account.User, account.Password), progress, host.AgentEnded);
+        var pace = new ClonePace(reseed.Donor.Id, loop.View?.Member(reseed.Donor.Id)?.SyncMilliseconds);
+        var order = new CloneOrder(address, port, account.User, account.Password)
+        {
+            Pace = (limit, speed) => pace.Next(loop.View, limit, speed),
+        };
+        var outcome = await server.CloneAsync(order, progress, host.AgentEnded);
         if (outcome is not Outcome<Nothing>.Done)
         {
             _droppedData = server.CloneDroppedData;
@@ -283,6 +288,6 @@ internal sealed class DataEffects(
 
     private static string Describe(MemberInfo donor, CloneProgress progress) => progress.EstimatedBytes > 0
         ? $"cloning from {donor.Address.Host}: {Math.Min(100, progress.DoneBytes * 100 / progress.EstimatedBytes)} %"
-            + $" ({progress.Stage.ToLowerInvariant()})"
+            + $" ({progress.Stage.ToLowerInvariant()}{(progress.IsSlowed ? ", slowed down to spare the donor" : "")})"
         : $"cloning from {donor.Address.Host} ({progress.Stage.ToLowerInvariant()})";
 }

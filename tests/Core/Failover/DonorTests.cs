@@ -16,6 +16,14 @@ public sealed class DonorTests
     public void A_follower_is_preferred_to_the_leader_as_donor() => Assert.Equal(B, DonorOf(Input(clonesFailed: 0)));
 
     [Fact]
+    public void The_leader_donates_while_the_follower_is_cloned_for_a_base_copy()
+    {
+        var input = Input(clonesFailed: 0);
+        var copying = input.Reports[B] with { SeenOfBackups = new BackupsStatus { ClonesItself = true } };
+        Assert.Equal(C, DonorOf(input with { Reports = input.Reports.SetItem(B, copying) }));
+    }
+
+    [Fact]
     public void After_a_clone_that_failed_the_next_donor_is_tried_and_then_the_first_again()
     {
         Assert.Equal(C, DonorOf(Input(clonesFailed: 1)));

@@ -39,7 +39,8 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
         var wrong = await node.Server.CloneAsync(order with { Password = "wrong" }, new Reports(stages), TestNode.Within(40));
         _ = Assert.IsType<Outcome<Nothing>.Failed>(wrong);
         Assert.True((await node.StatusAsync()).SuperReadOnly);
-        _ = (await node.Server.CloneAsync(order, new Reports(stages), TestNode.Within(60))).OrThrow();
+        await AssertBusyDonorRefusesAsync(donor, node);
+        await CloneWithChangingLimitAsync(node, order, stages);
         var exit = await node.Mysqld.Exited.WaitAsync(TestNode.Within(40));
         Assert.NotEqual(9, exit.Signal);
 
@@ -157,6 +158,41 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
 
     private static CloneOrder From(TestNode donor) => new(
         donor.Options.Host, donor.Options.Port, MysqldTemplate.Accounts.Cloning.User, MysqldTemplate.Accounts.Cloning.Password);
+
+    /// <summary>That is why a member that is cloned for a base copy is the last choice as a donor.</summary>
+    private static async Task AssertBusyDonorRefusesAsync(TestNode donor, TestNode node)
+    {
+        const int TooManyClones = 3634;
+        var folder = Path.Combine(Path.GetDirectoryName(donor.Options.DataDirectory)!, "copy");
+        await using var copying = new DataCopying(TestNode.Access(donor.Options), MysqldTemplate.Accounts.Cloning);
+        using var enough = new CancellationTokenSource();
+        var copy = copying.RunAsync(folder, mebibytesPerSecond: 1, enough.Token);
+        await Eventually.HoldsAsync("the copy has begun", () => Directory.Exists(folder));
+
+        var outcome = await node.Server.CloneAsync(From(donor), new Reports([]), TestNode.Within(60));
+
+        await enough.CancelAsync();
+        _ = await copy;
+        Assert.Contains($"{TooManyClones}", ServerCalls.Sentence(outcome), StringComparison.Ordinal);
+    }
+
+    /// <summary>At the first limit, the clone would need longer than its deadline.</summary>
+    private static async Task CloneWithChangingLimitAsync(TestNode node, CloneOrder order, ConcurrentQueue<CloneProgress> stages)
+    {
+        const int Limit = 1;
+        var limits = new List<int>();
+        int Pace(int limit, int speed)
+        {
+            limits.Add(limit);
+            return limits.Count < 3 ? Limit : 0;
+        }
+
+        _ = (await node.Server.CloneAsync(order with { Pace = Pace }, new Reports(stages), TestNode.Within(60))).OrThrow();
+
+        Assert.Equal([0, Limit, Limit], limits.Take(3));
+        var slowed = stages.Last(progress => progress.IsSlowed);
+        Assert.InRange(slowed.DoneBytes, 0, slowed.EstimatedBytes * 3 / 4);
+    }
 
     private static async Task ArchiveReadablyAsync(TestNode node, GtidSet extra)
     {
