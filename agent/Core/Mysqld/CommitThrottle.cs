@@ -15,7 +15,7 @@ internal sealed class CommitThrottle(NodeContext node)
     private long _mysqldRun = -1; // identifies the current run of mysqld
     private long _underWay;
     private int? _delay; // in microseconds; null: unknown
-    private (long Committed, long Applied)? _before; // transaction counts at the last adjustment
+    private FlowState _flow = new(0);
 
     /// <summary>The interval between adjustments: long enough for every member to report a new lag.</summary>
     private TimeSpan Every
@@ -53,11 +53,12 @@ internal sealed class CommitThrottle(NodeContext node)
             && node.State.Current is { Closed: false } open
             && open.Number == node.Mysqld.RoleEpoch;
         var best = leads ? FlowControl.Best(node.State.Current!, node.Reports.Fresh) : null;
-        var next = FlowControl.Next(_delay ?? 0, best?.LagSeconds, FallsBehind(best), Bound);
+        var counts = best is null ? null : new CommitCounts(node.Mysqld.Status!.Executed.Count, best.Executed.Count);
+        _flow = FlowControl.Adjust(_flow with { Delay = _delay ?? 0 }, counts, best?.LagSeconds, Bound);
         _next = node.Now + Every;
-        if (next != _delay)
+        if (_flow.Delay != _delay)
         {
-            Delay(next);
+            Delay(_flow.Delay);
         }
     }
 
@@ -76,24 +77,6 @@ internal sealed class CommitThrottle(NodeContext node)
         }
 
         return true;
-    }
-
-    /// <summary>
-    /// Compares how many transactions were committed and applied since the last call, because a lag shows the effect of a delay only after
-    /// some seconds. The followers have to be a tenth faster, so that they catch up.
-    /// </summary>
-    private bool FallsBehind(MysqldStatus? best)
-    {
-        var before = _before;
-        _before = best is null ? null : (node.Mysqld.Status!.Executed.Count, best.Executed.Count);
-        if (before is not { } then || _before is not { } now)
-        {
-            return false;
-        }
-
-        var committed = now.Committed - then.Committed;
-        var applied = now.Applied - then.Applied;
-        return applied > 0 && committed > applied * 0.9;
     }
 
     private void Delay(int microseconds)

@@ -2,6 +2,25 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
 
+/// <summary>How many transactions the leader has committed, and how many of them its best follower has applied.</summary>
+public sealed record CommitCounts(long Committed, long Applied)
+{
+    public long Backlog => Committed - Applied;
+}
+
+/// <summary>What flow control knows from its earlier adjustments.</summary>
+/// <param name="Delay">In microseconds.</param>
+public sealed record FlowState(int Delay)
+{
+    /// <summary>Null: no follower applied anything.</summary>
+    public CommitCounts? Last { get; init; }
+
+    /// <summary>The number of transactions that were committed before the delay began.</summary>
+    public long Undelayed { get; init; }
+
+    public long BacklogAtIncrease { get; init; }
+}
+
 /// <summary>
 /// Slows commits down when followers lag. A follower has to apply everything that it received before it can lead, so a failover takes as
 /// long as the best follower lags. If followers lag too much, the leader delays each group of commits a little, and more until they catch
@@ -12,6 +31,9 @@ public static class FlowControl
     private const int MinDelay = 4_000;
     private const int MaxDelay = 500_000;
 
+    /// <summary>Up to this, the delay grows on mere suspicion.</summary>
+    private const int MildDelay = 32_000;
+
     /// <summary>The server of the follower that could lead soonest; null: no follower applies anything.</summary>
     public static MysqldStatus? Best(
         EpochRecord open, IReadOnlyDictionary<NodeId, MemberReport> heard) =>
@@ -20,6 +42,20 @@ public static class FlowControl
             .Select(report => report!.Status)
             .Where(s => s is { ReceiverRunning: true, ApplierRunning: true, LagSeconds: not null })
             .MinBy(s => s!.LagSeconds);
+
+    /// <summary>The state after a new report of the best follower.</summary>
+    /// <param name="counts">Null: no follower applies anything.</param>
+    public static FlowState Adjust(FlowState state, CommitCounts? counts, double? behind, TimeSpan bound)
+    {
+        var needsMore = counts is not null && FallsBehind(state.Last, counts) && MayGrow(state, counts);
+        var next = state with { Delay = Next(state.Delay, behind, needsMore, bound), Last = counts };
+        if (counts is null || next.Delay <= state.Delay)
+        {
+            return next;
+        }
+
+        return next with { Undelayed = state.Delay == 0 ? counts.Committed : state.Undelayed, BacklogAtIncrease = counts.Backlog };
+    }
 
     /// <summary>The next delay in microseconds, after a new report of the lag.</summary>
     /// <param name="fallsBehind">
@@ -45,5 +81,32 @@ public static class FlowControl
         }
 
         return delay;
+    }
+
+    /// <summary>
+    /// Compares how many transactions were committed and applied, because a lag shows the effect of a delay only after some seconds. The
+    /// followers have to be a tenth faster, so that they catch up.
+    /// </summary>
+    private static bool FallsBehind(CommitCounts? before, CommitCounts now)
+    {
+        if (before is null)
+        {
+            return false;
+        }
+
+        var committed = now.Committed - before.Committed;
+        var applied = now.Applied - before.Applied;
+        return applied > 0 && committed > applied * 0.9;
+    }
+
+    /// <summary>
+    /// Followers that still apply what was committed before the delay may be slow because of a job that has ended. The leader cannot tell
+    /// whether its present commits will be as slow, so until then a large delay grows only with the backlog.
+    /// </summary>
+    private static bool MayGrow(FlowState state, CommitCounts counts)
+    {
+        var appliesDelayedCommits = counts.Applied > state.Undelayed;
+        var backlogHasGrown = counts.Backlog >= state.BacklogAtIncrease * 1.5;
+        return state.Delay < MildDelay || appliesDelayedCommits || backlogHasGrown;
     }
 }
