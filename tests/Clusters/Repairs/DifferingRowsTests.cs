@@ -46,6 +46,26 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
     }
 
     [Fact]
+    public async Task A_migration_over_2000_schemas_compares_only_the_tables_that_it_rebuilt()
+    {
+        var (l, _, _) = await cluster.RolesAsync();
+        var schemas = Enumerable.Range(0, 2000).Select(n => $"customer{n}").ToList();
+        try
+        {
+            foreach (var some in schemas.Chunk(100))
+            {
+                await cluster.SqlAsync(l, string.Concat(some.Select(s => $"CREATE SCHEMA {s}; CREATE TABLE {s}.t (id INT PRIMARY KEY);")));
+            }
+
+            await Migration.AssertOnlyRebuiltTablesAreComparedAsync(cluster, [.. schemas.Select(schema => $"{schema}.t")]);
+        }
+        finally
+        {
+            await cluster.RecreateAsync();
+        }
+    }
+
+    [Fact]
     public async Task An_upsert_that_stops_both_appliers_costs_no_clone_and_no_change_of_leader()
     {
         var (l, _, _) = await cluster.RolesAsync();

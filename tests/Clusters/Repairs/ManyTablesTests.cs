@@ -52,6 +52,10 @@ public sealed class ManyTablesTests : IAsyncLifetime
         Assert.True(proof.GetProperty("holds").GetBoolean());
         Assert.True(proof.GetProperty("compared").GetInt32() > Tables, output);
         Assert.DoesNotContain($"NO PROOF could be made on node{proving}", await CommandAsync("backup", "list"), StringComparison.Ordinal);
+
+        // More tables than a report lists.
+        var migrated = Enumerable.Range(0, 80).Select(n => $"customer{n / 2}.t{n % 2}");
+        await Migration.AssertOnlyRebuiltTablesAreComparedAsync(_cluster, [.. migrated]);
     }
 
     private static string SchemaSql(int schema) => $"CREATE SCHEMA customer{schema};" + string.Concat(
