@@ -201,8 +201,8 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
             "the leader applies the ALTER", async () => await Column.ReadAsync(leader, Applies, value => $"{value}") is ["1"]);
         await Task.Delay(TimeSpan.FromSeconds(2)); // a transaction counts as long after half a lease
 
-        var refusal = await SandboxCluster.TryAsync("switchover");
-        Assert.Contains("the applier", $"{refusal.Output}{refusal.Errors}", StringComparison.Ordinal);
+        var refusal = await MysqlhaProgram.RunAsync("switchover", "--grace", "1s");
+        Assert.Contains("the applier", $"{refusal}", StringComparison.Ordinal);
         await Eventually.HoldsAsync(
             "the table is dropped", async () => await Column.ReadAsync(leader, Exists, value => $"{value}") is ["0"], seconds: 300);
         _ = await UntilAsync("the rows are equal again", link => link is { EqualAt: not null, WaitsFor.Length: 1 });
