@@ -25,7 +25,7 @@ public sealed record RelayLogExtract(GtidSet Set, byte[] Events)
         return collector.Result();
     }
 
-    /// <summary>Reads only heads, newest first, however long the backlog is. A transaction may begin one file before it is counted.</summary>
+    /// <summary>Reads only heads, newest first. A transaction may begin one file before it is counted.</summary>
     private static IEnumerable<string> FilesWith(string dataDirectory, GtidSet wanted)
     {
         var files = BinlogArchive.LogFiles(dataDirectory, "relay").ToList();

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulator;
 
-/// <summary>Commits that one follower reads from its relay log for another. Their events are the number of the node that has them.</summary>
+/// <summary>Commits that one follower reads from its relay log for another. Their events are the number of its node.</summary>
 internal static partial class SimEffects
 {
     /// <summary>So few that a longer gap takes several requests.</summary>
