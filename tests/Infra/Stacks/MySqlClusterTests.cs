@@ -45,8 +45,8 @@ public sealed class MySqlClusterTests
             census));
         var names = run.Resources.Where(r => r.Type is "aws:lb/loadBalancer:LoadBalancer" or "aws:lb/targetGroup:TargetGroup")
             .Select(r => (string)r.Inputs["name"]).ToList();
-        Assert.Equal(4, names.Distinct().Count());
-        Assert.All(names, name => Assert.Matches("^the-orders-of-al-(nlb|writers|readers|sessions)-[0-9a-f]{6}$", name));
+        Assert.Equal(5, names.Distinct().Count());
+        Assert.All(names, name => Assert.Matches("^the-orders-of-al-(nlb|writers|readers|sessions|binlog)-[0-9a-f]{6}$", name));
     }
 
     /// <summary>AWS refuses a load balancer whose name begins with "internal-".</summary>
