@@ -35,7 +35,8 @@ public sealed class ProgramTests : IDisposable
     [InlineData(
         "dsn --driver odbc",
         "--driver: 'odbc' is not allowed; allowed: mysqlconnector, jdbc, go, python, php, pdo, pymysql, mysqlclient, ruby, node, mysql,"
-        + " url, sqlalchemy, rails, prisma, django, laravel, spring, knex, sequelize, typeorm, wordpress, mediawiki, gitea, mycli, my.cnf")]
+        + " url, sqlalchemy, rails, prisma, django, laravel, spring, knex, sequelize, typeorm, wordpress, mediawiki, gitea, mycli, my.cnf,"
+        + " pt-online-schema-change, gh-ost")]
     [InlineData("completion fish", "shell: 'fish' is not allowed; allowed: bash, zsh")]
     [InlineData("sandbox up --timing slow", "--timing: 'slow' is not allowed; allowed: fast, lan, balanced, wan")]
     [InlineData(

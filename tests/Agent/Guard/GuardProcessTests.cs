@@ -86,13 +86,13 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     public async Task A_connected_guard_needs_no_file_and_keeps_the_last_order_when_its_agent_ends()
     {
         using var guard = new RunningGuard();
-        var inFile = await guard.OrderAsync(Victim, RunningGuard.Now + TimeSpan.FromSeconds(3));
-        var order = new GuardDeadline(RunningGuard.Now, Victim, RunningGuard.Now + TimeSpan.FromSeconds(4));
+        var inFile = await guard.OrderAsync(Victim, RunningGuard.Now + Long);
+        var order = new GuardDeadline(RunningGuard.Now, Victim, RunningGuard.Now + TimeSpan.FromSeconds(2));
         using (var link = GuardLink.TryConnect(guard.Run)!)
         {
             link.Send(order.Line(BootClock.BootId));
             await guard.UntilAsync("it answers", () => GuardStatus.Parse(link.ReadNewest(), BootClock.BootId)?.Covers(order) == true);
-            guard.Write(new GuardDeadline(inFile.At, Victim, Instant.Never).Line(BootClock.BootId)); // a write that the disk delayed
+            guard.Write(new GuardDeadline(inFile.At, Victim, inFile.At).Line(BootClock.BootId)); // a write that the disk delayed
         }
 
         await guard.UntilAsync("the guard kills", () => _victim.HasExited);

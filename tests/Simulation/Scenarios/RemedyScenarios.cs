@@ -40,7 +40,9 @@ internal static class RemedyScenarios
         s[1].Mysqld.SlowStatements = TimeSpan.Zero;
         s[2].Mysqld.ApplierStalled = false;
         s[2].Mysqld.Apply();
-        s.Demand("WritesReturn", s.Writes(15), "the followers take the fetched commit for an extra one");
+        var writes = s.Writes(15);
+        s.Demand("Undisturbed", s[2].Mysqld.Clones == 0, "n2 takes the fetched commit for an extra one");
+        s.Demand("WritesReturn", writes, "nobody can write");
     });
 
     private static void LoseLeaderAfterCommitsOnLaggard(Script s, int commits = 5)

@@ -46,5 +46,7 @@ internal static partial class RuleTable
             new() { Core = new NodeRules { PurgeBeyondLaggards = false } }, "RoomReturns"),
         new("R27", RemedyScenarios.LastCommitsOnLaggard, "no node fetches the last commits",
             new() { Core = new NodeRules { FetchLastCommits = false } }, "WritesReturn"),
+        new("R27", RemedyScenarios.LossAcceptedDuringFetch, "whatever the first set lacks is extra, even if the leader has it",
+            new() { Mysqld = new MysqldRules { IgnoreErrants = false } }, "Undisturbed"),
     ];
 }
