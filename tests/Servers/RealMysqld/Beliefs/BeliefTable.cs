@@ -90,7 +90,7 @@ internal static class BeliefTable
             [Half + nameof(HalfReceivedTests.A_follower_with_half_a_transaction_takes_writes_while_it_rolls_that_back)]),
         new("relay log is passed on",
             "A server receives and applies transactions from another follower's relay log, if an agent plays the source",
-            "SimEffects.ReceiveCommits", [],
+            "SimMysqld.Receive", [],
             [$"{nameof(LastCommitsTests)}.{nameof(LastCommitsTests.A_follower_receives_what_only_the_relay_log_of_another_has)}"]),
         new("room returns",
             "An ended `ALTER` or sort frees its room, and temporary tables free theirs with the session."
