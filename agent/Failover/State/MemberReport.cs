@@ -206,7 +206,10 @@ public sealed record MemberReport
     /// <summary>Knows standbys.</summary>
     public const int Standbys = 17;
 
-    public const int Present = Standbys;
+    /// <summary>Passes on the last commits of its relay log.</summary>
+    public const int CommitTransfers = 18;
+
+    public const int Present = CommitTransfers;
 
     /// <summary>
     /// How long a GTID set may be, in characters, so that it fits into every message between agents: 4 Mi, which is more than 150,000 gaps.

@@ -45,7 +45,7 @@ internal static class RemedyScenarios
         s.Demand("WritesReturn", writes, "nobody can write");
     });
 
-    private static void LoseLeaderAfterCommitsOnLaggard(Script s, int commits = 5)
+    public static void LoseLeaderAfterCommitsOnLaggard(Script s, int commits = 5)
     {
         s.Step("n2 falls behind", () => s[2].Mysqld.ApplierStalled = true);
         var backlog = s.Write(s[0]);
