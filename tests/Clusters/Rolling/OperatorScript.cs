@@ -35,7 +35,8 @@ internal sealed class OperatorScript(IReadOnlyList<InstalledNode> nodes, string 
         }
     }
 
-    public async Task<ScriptResults> RunAsync()
+    /// <param name="loseLastNode">Leaves the last node down, and the first one as the leader.</param>
+    public async Task<ScriptResults> RunAsync(Func<Task> loseLastNode)
     {
         _results = new ScriptResults();
         _condition = "healthy";
@@ -51,8 +52,7 @@ internal sealed class OperatorScript(IReadOnlyList<InstalledNode> nodes, string 
         _results.Add("again: PATCH /v1/config", $"{status} {JsonNode.Parse(text)!["outcome"]}");
 
         _condition = "node down";
-        await nodes[^1].Agent.KillAsync();
-        await AllKnowOfTheLossAsync();
+        await loseLastNode();
         await TypeAsync("wait --timeout 2s", "switchover --to 3 --json", "queries 2 --json");
         await RequestAsync(HttpMethod.Post, "/v1/switchover", """{"to": "3"}""");
         await ReadAsync();
@@ -62,8 +62,9 @@ internal sealed class OperatorScript(IReadOnlyList<InstalledNode> nodes, string 
 
     public void Dispose() => _http.Dispose();
 
-    private async Task AllKnowOfTheLossAsync()
+    public async Task LoseLastNodeAsync()
     {
+        await nodes[^1].Agent.KillAsync();
         foreach (var node in nodes.SkipLast(1))
         {
             await node.Agent.UntilAsync("the last node is dead, and there is a controller", async () =>

@@ -72,17 +72,35 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
             return;
         }
 
-        var released = await RunAsync(script);
+        var released = await RunAsync(script, () => LoseLastNodeOfReleaseAsync(script));
         _nodes[^1].Start();
         await AllOkAsync();
         await RollOutAsync();
-        var differences = released.DifferencesTo(await RunAsync(script)).ToList();
+        var current = await RunAsync(script, script.LoseLastNodeAsync);
+        var differences = released.DifferencesTo(current).ToList();
         var documented = release.Version == "0.3.9" ? DifferencesSince039 : [];
         Repository.None([.. differences.Except(documented), .. documented.Except(differences).Select(line => $"not seen: {line}")]);
     }
 
+    /// <summary>
+    /// If the lost node was the controller, a slow election can cost the release its leader. Its results are the reference, so the first
+    /// node has to lead again.
+    /// </summary>
+    private async Task LoseLastNodeOfReleaseAsync(OperatorScript script)
+    {
+        await script.LoseLastNodeAsync();
+        await FirstTwoServeAsync();
+        var leader = await LeaderAsync();
+        if (leader != _nodes[0])
+        {
+            Note("the release lost its leader together with the last node");
+            await SwitchOverAsync(leader, _nodes[0]);
+            await FirstTwoServeAsync();
+        }
+    }
+
     /// <summary>Leaves the last node down.</summary>
-    private async Task<ScriptResults> RunAsync(OperatorScript script)
+    private async Task<ScriptResults> RunAsync(OperatorScript script, Func<Task> loseLastNode)
     {
         var leader = await LeaderAsync();
         _ = await leader.TypeAsync($"mysqlha wait --address {leader.Agent.Host}");
@@ -92,7 +110,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
             await AllOkAsync();
         }
 
-        var results = await script.RunAsync();
+        var results = await script.RunAsync(loseLastNode);
         Note($"the script has run:\n{results}");
         return results;
     }
@@ -230,6 +248,20 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         foreach (var node in _nodes)
         {
             await node.Agent.UntilAsync("all are ok", async () => IsHealthy(await node.Agent.ViewAsync(), _ => true), within: 60);
+        }
+    }
+
+    private async Task FirstTwoServeAsync()
+    {
+        static bool Serves(JsonElement member) =>
+            member.GetProperty("mysqld").ValueEquals("running") && !member.GetProperty("role").ValueEquals("none");
+        foreach (var node in _nodes.Take(2))
+        {
+            await node.Agent.UntilAsync("the first two nodes serve", async () =>
+            {
+                var members = (await node.Agent.ViewAsync()).GetProperty("members").EnumerateArray().Take(2).ToList();
+                return members.TrueForAll(Serves) && members.Exists(member => member.GetProperty("writable").GetBoolean());
+            }, within: 60);
         }
     }
 
