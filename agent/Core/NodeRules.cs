@@ -17,6 +17,9 @@ public sealed record NodeRules
     /// <summary>R15: an operator can have clients' statements ended before the leader stops.</summary>
     public bool EndClientsOnRequest { get; init; } = true;
 
+    /// <summary>R15: after a long statement, a switchover waits until the followers' reports can show that they apply it.</summary>
+    public bool AwaitLagOfLongStatement { get; init; } = true;
+
     /// <summary>Account statements wait while too few followers are connected, so that followers can still log in.</summary>
     public bool HoldAccountStatements { get; init; } = true;
 

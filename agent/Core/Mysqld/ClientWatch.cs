@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 /// <summary>
 /// On a leader: watches the clients' sessions that a switchover would wait for or end, and decides when a waiting switchover is dropped.
 /// </summary>
-internal sealed class ClientWatch(Timing timing)
+internal sealed class ClientWatch(Timing timing, NodeRules rules)
 {
     /// <summary>After a session was ended, mysqld still rolls back its work for a while, and holds its locks.</summary>
     private static readonly TimeSpan RollbackTime = TimeSpan.FromSeconds(60);
@@ -17,6 +17,11 @@ internal sealed class ClientWatch(Timing timing)
     private (ProbeClients Effect, long Index)? _underWay;
     private Instant _next = Instant.Zero;
     private (long Session, bool Told) _commit;
+
+    /// <summary>
+    /// A follower begins a long statement only when it has ended here. Until its reports show that lag, it seems ready to lead.
+    /// </summary>
+    private Instant _lagIsReportedAt = Instant.Zero;
 
     /// <summary>The sessions at the last check, longest first.</summary>
     public ImmutableArray<ClientSession> Sessions { get; private set; } = [];
@@ -49,10 +54,11 @@ internal sealed class ClientWatch(Timing timing)
     public void Hurry() => _next = Instant.Zero;
 
     /// <summary>Null: the result is of another effect.</summary>
+    /// <param name="now">The time of the result.</param>
     /// <param name="id">The effect's id.</param>
     /// <param name="result">Its result.</param>
     /// <param name="commitsEnd">Enough followers are connected to acknowledge a commit. A switchover waits for no other one.</param>
-    public ProbeClients? Ended(long id, EffectResult result, bool commitsEnd = true)
+    public ProbeClients? Ended(Instant now, long id, EffectResult result, bool commitsEnd = true)
     {
         if (_underWay is not { } asked || asked.Effect.Id != id)
         {
@@ -65,7 +71,15 @@ internal sealed class ClientWatch(Timing timing)
         Sessions = commitsEnd && result.Commit is { Session: var commits }
             ? [commits with { KeepsWritable = true }, .. result.Sessions.Where(s => s.Id != commits.Id)]
             : result.Sessions;
-        ClearFor = Sessions.Any(asked.Effect.Grace.WaitsFor) ? 0 : asked.Index;
+        var grace = asked.Effect.Grace;
+        var isSwitchover = asked.Index > 0;
+        if (isSwitchover && !grace.Force && Sessions.Any(WritesForLong) && rules.AwaitLagOfLongStatement)
+        {
+            _lagIsReportedAt = now + timing.LongStatement;
+        }
+
+        var mustWait = Sessions.Any(grace.WaitsFor) || now < _lagIsReportedAt;
+        ClearFor = mustWait ? 0 : asked.Index;
         var goesOn = result.Commit is { } commit && commit.Session.Id == _commit.Session;
         LongCommit = goesOn && !_commit.Told ? result.Commit : null;
         _commit = (result.Commit?.Session.Id ?? 0, goesOn);
@@ -85,4 +99,6 @@ internal sealed class ClientWatch(Timing timing)
 
     /// <summary>This node does not lead, or its mysqld has ended.</summary>
     public void Forget() => (_underWay, _next, Sessions, ClearFor) = (null, Instant.Zero, [], 0);
+
+    private bool WritesForLong(ClientSession session) => session.KeepsWritable && session.Milliseconds >= timing.Lease.TotalMilliseconds;
 }

@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class LeaderClients(NodeContext node)
 {
-    private readonly ClientWatch _watch = new(node.Timing);
+    private readonly ClientWatch _watch = new(node.Timing, node.Options.Rules);
 
     /// <summary>The busy sessions at the last check, longest first.</summary>
     public ImmutableArray<ClientSession> Sessions => _watch.Sessions;
@@ -63,7 +63,7 @@ internal sealed class LeaderClients(NodeContext node)
         var commitsEnd = node.State.Current is { } open
             && open.Ackers.Select(node.Reports.Fresh.GetValueOrDefault).OfType<MemberReport>()
                 .Count(r => SwitchoverPreparation.ReceivesFromLeader(node.State, r)) >= open.AcksNeeded;
-        if (_watch.Ended(done.Id, done.Result, commitsEnd) is not { } asked)
+        if (_watch.Ended(node.Now, done.Id, done.Result, commitsEnd) is not { } asked)
         {
             return false;
         }

@@ -203,6 +203,11 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
 
         var refusal = await MysqlhaProgram.RunAsync("switchover", "--grace", "1s");
         Assert.Contains("the applier", $"{refusal}", StringComparison.Ordinal);
+
+        // The ALTER may end during this one's wait. The followers then begin it, and no epoch may fail for that.
+        var epoch = await Cluster.EpochAsync(before.LeaderNumber);
+        var patient = await MysqlhaProgram.RunAsync("switchover");
+        Assert.Equal(epoch + (patient.Exit == 0 ? 1 : 0), await Cluster.EpochAsync(before.LeaderNumber));
         await Eventually.HoldsAsync(
             "the table is dropped", async () => await Column.ReadAsync(leader, Exists, value => $"{value}") is ["0"], seconds: 300);
         _ = await UntilAsync("the rows are equal again", link => link is { EqualAt: not null, WaitsFor.Length: 1 });

@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Core.Node;
 /// <summary>How a leader reports a commit that blocks all other commits.</summary>
 public sealed class ClientWatchTests
 {
-    private readonly ClientWatch _watch = new(Timing.Balanced);
+    private readonly ClientWatch _watch = new(Timing.Balanced, new NodeRules());
     private long _polls;
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class ClientWatchTests
     {
         var now = new Instant(++_polls * 10_000_000);
         var look = Assert.IsType<ProbeClients>(_watch.Watch(now, new Switchover(1, null, "asked"), index: 5, now, () => _polls));
-        _ = _watch.Ended(look.Id, new EffectResult { Commit = commit }, commitsEnd);
+        _ = _watch.Ended(now, look.Id, new EffectResult { Commit = commit }, commitsEnd);
         return _watch.ClearFor;
     }
 
@@ -51,7 +51,7 @@ public sealed class ClientWatchTests
         var now = new Instant(++_polls * 10_000_000);
         var look = Assert.IsType<ProbeClients>(_watch.Watch(now, switchover: null, 0, Instant.Zero, () => _polls));
         var commit = session is { } id ? new LargeCommit(new ClientSession(id, "app@10.0.0.9", "COMMIT", 3_000), 1_000_000) : null;
-        _ = _watch.Ended(look.Id, new EffectResult { Commit = commit });
+        _ = _watch.Ended(now, look.Id, new EffectResult { Commit = commit });
         return _watch.LongCommit?.Session.Id;
     }
 }

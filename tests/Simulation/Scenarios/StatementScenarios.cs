@@ -1,4 +1,5 @@
 using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
@@ -37,6 +38,26 @@ internal static class StatementScenarios
         s.Ask(s[2], new SwitchoverRequest(0, s[1].Id, Force: true));
         s.Demand("Answered", s.Within("n1 leads", () => s.Leads(s[1], 2), 3), "the switchover waits though it was forced");
         s.Demand("TheHealthyLive", s[0].Mysqld.Life == life, "n0's mysqld was killed for a statement");
+    });
+
+    /// <summary>The statement ends while the switchover waits for it. The followers then need as long as the leader did.</summary>
+    public static readonly Scenario JustEnded = new("a switchover waits until the next leader has applied a long statement", 3, s =>
+    {
+        s[0].Mysqld.BeginStatement();
+        s.For(1);
+        s.AskSwitchover(to: s[1]);
+        s.For(3);
+        s.Step("the statement ends", s[0].Mysqld.EndStatement);
+        s[1].Mysqld.ShownLag = 2; // its age when the preparation times out
+        _ = s.Write(s[0], new TransactionSize(Sending: TimeSpan.Zero, Applying: TimeSpan.FromSeconds(4)));
+        for (var i = 0; i < 15; i++)
+        {
+            var commit = s.Write(s[0]);
+            s.For(0.2);
+            s.Demand("Undisturbed", commit.Ok == true, "nobody can write while n1 applies the statement");
+        }
+
+        s.Until("n1 leads", () => s.Leads(s[1], 2));
     });
 
     /// <summary>
