@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
@@ -27,11 +26,11 @@ internal static class ProgressWait
     {
         _ = Times.TryParse(parse.GetValue(Timeout), out var limit);
         var messages = CommandOutput.Messages(parse);
-        var stalled = Stopwatch.StartNew();
+        var job = new TimedJob(limit);
         WorkState? shown = null;
         while (true)
         {
-            var state = await PollAsync(client, stateOf, cancellation);
+            var (state, ofMembers) = await PollAsync(client, stateOf, cancellation);
             if (state.IsDone)
             {
                 await messages.WriteLineAsync(PlainText.OneLine(state.Text));
@@ -42,10 +41,10 @@ internal static class ProgressWait
             {
                 await messages.WriteLineAsync($"  {PlainText.OneLine(state.Text)}");
                 shown = state;
-                stalled.Restart();
             }
 
-            if (!state.IsAdvancing && stalled.Elapsed >= limit)
+            var hasStalled = job.HasStalledAfter([new JobProgress(state.Text) { Busy = state.IsAdvancing }, .. ofMembers]);
+            if (hasStalled && !state.IsAdvancing) // with a timeout of 0, all work has stalled
             {
                 await parse.InvocationConfiguration.Error.WriteLineAsync(PlainText.OneLine(
                     $"mysqlha: no progress for {limit.TotalSeconds:0} s: {state.Text}; the cluster keeps trying: see 'mysqlha status'"));
@@ -56,16 +55,17 @@ internal static class ProgressWait
         }
     }
 
-    private static async Task<WorkState> PollAsync(
+    private static async Task<(WorkState State, IReadOnlyList<JobProgress> OfMembers)> PollAsync(
         ClusterClient client, Func<ClusterView, WorkState> stateOf, CancellationToken cancellation)
     {
         try
         {
-            return stateOf(await client.ViewAsync(cancellation));
+            var view = await client.ViewAsync(cancellation);
+            return (stateOf(view), MemberJobs.OfAll(view));
         }
         catch (ClientException e)
         {
-            return new WorkState(e.Message);
+            return (new WorkState(e.Message), []);
         }
     }
 }

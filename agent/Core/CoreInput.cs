@@ -77,6 +77,9 @@ public sealed record AccountsNoted(Reason What) : CoreInput;
 /// <summary>The progress of a long effect: "cloning from 127.0.0.12: 40 %".</summary>
 public sealed record ActivityNoted(string Text) : CoreInput;
 
+/// <summary>See <see cref="MemberView.Job"/>. Sent at each change.</summary>
+public sealed record JobMeasured(JobProgress? Job) : CoreInput;
+
 /// <summary>An operator's request arrived at this node. The answer is an <see cref="OperatorReply"/> with the same call id.</summary>
 /// <param name="Caller">The sender, for the audit trail; null: the request is not recorded.</param>
 /// <param name="Refused">Why it is refused already; it is only recorded. Null: it is not refused.</param>

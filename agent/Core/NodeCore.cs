@@ -187,6 +187,9 @@ public sealed class NodeCore
             case UsageMeasured measured:
                 _node.Host.Usage = measured.Usage;
                 break;
+            case JobMeasured measured:
+                _node.Host.Job = measured.Job;
+                break;
             case SyncMeasured measured:
                 _node.Host.SyncMilliseconds = measured.Milliseconds;
                 break;

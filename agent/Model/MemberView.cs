@@ -58,6 +58,10 @@ public sealed record MemberView
     /// <summary>A long operation that is under way: "cloning from 127.0.0.12: 40 %"; empty: none.</summary>
     public string Activity { get; init; } = "";
 
+    /// <summary>The progress of its start, clone or catching up; null: none is under way, or its agent is older.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JobProgress? Job { get; init; }
+
     /// <summary>The long statement that its applier runs: "ALTER TABLE shop.orders (about 40 s more)"; null: none.</summary>
     public string? Applying { get; init; }
     public ImmutableArray<Reason> Problems { get; init; } = [];

@@ -177,6 +177,7 @@ public static class AgentRunner
                 "the relay logs", RelayLogsEvery, () => effects.ProxyAnswers.Evidence.Keep(always: false), logger, ends.Token),
             usage.RunAsync(logger, ends.Token),
             new MachineWatch(options, effects, loop).RunAsync(logger, ends.Token),
+            new OwnJobWatch(effects, loop).RunAsync(logger, ends.Token),
             guard.WatchAsync(loop, ends.Token),
             effects.Upkeep.RunAsync(ends.Token),
             effects.Backups.RunAsync(ends.Token),

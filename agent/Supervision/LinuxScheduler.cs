@@ -32,7 +32,7 @@ public static class LinuxScheduler
     {
         try
         {
-            return LinuxThreads.Of(pid).Any(thread => LinuxThreads.Stat(pid, thread) is ["R" or "D", ..]);
+            return LinuxThreads.Of(pid).Any(thread => LinuxThreads.IsBusy(pid, thread));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

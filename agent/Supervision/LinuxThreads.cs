@@ -70,6 +70,9 @@ internal static class LinuxThreads
     /// <inheritdoc cref="LinuxProcess.Stat"/>
     internal static string[]? Stat(int pid, int thread) => LinuxProcess.Stat($"/proc/{pid}/task/{thread}/stat");
 
+    /// <summary>Whether the thread is runnable or waits for a disk now.</summary>
+    internal static bool IsBusy(int pid, int thread) => Stat(pid, thread) is ["R" or "D", ..];
+
     /// <summary>
     /// A listing may miss threads. So the kernel's count has to equal the number of threads that were exiting before it was read, and
     /// still exist after it.

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
@@ -67,6 +68,17 @@ public static class MysqldProcess
 
         await WaitUntilReadyAsync(options, mysqld, log, cancellation);
         return mysqld;
+    }
+
+    /// <summary>
+    /// The work of the server that has the data open, before it has clients. A private one may come first, for a replay or an upgrade.
+    /// Null: there is none.
+    /// </summary>
+    public static JobProgress? ProgressOfStart(MysqldOptions options)
+    {
+        options = options.Validated();
+        var pid = LinuxProcess.All().FirstOrDefault(process => UsesData(options, process));
+        return pid == 0 ? null : ProcessUsage.WorkOf(pid).AsJob(IsOurs(options, pid) ? "starting mysqld" : "preparing its data");
     }
 
     /// <summary>

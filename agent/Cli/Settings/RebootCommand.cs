@@ -28,7 +28,8 @@ internal static class RebootCommand
 
     private static readonly Option<string?> Timeout = new("--timeout")
     {
-        Description = $"How long each node may take to return, {Timeouts}; then the reboots stop with an alarm. Default: 10m",
+        Description = $"How long each node may take to return, {Timeouts}; then the reboots stop with an alarm."
+            + " Default: 10m without progress",
         HelpName = "TIME",
     };
 

@@ -58,7 +58,7 @@ internal static class RolloutStep
         if (!leaderless)
         {
             // Another node may be missing until a later step replaces it.
-            var (ready, why) = await WaitCommand.UntilReadyAsync(step.Client, selfOnly: true, step.Patience, step.Cancellation);
+            var (ready, why) = await WaitCommand.UntilReadyAsync(step.Client, selfOnly: true, step.Patience, step.Say, step.Cancellation);
             if (!ready)
             {
                 throw StackStep.Failure($"the node is not healthy on release {release}, so the rollout stopped: {why}; fix the cause");

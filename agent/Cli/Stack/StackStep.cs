@@ -91,18 +91,22 @@ internal sealed class StackStep(ClusterClient client, TextWriter output, Cancell
     /// <summary>A rolling restart or reboot takes nodes out of service too. Waits for its end as long as it makes progress.</summary>
     public async Task AwaitEndOfRollingAsync()
     {
-        var clock = Stopwatch.StartNew();
+        var job = new TimedJob(Patience);
         int? steps = null;
-        while (await AnyViewAsync() is { Election: not ElectionStatus.NoQuorum, Rolling: { UnderWay: true } rolling })
+        while (await AnyViewAsync() is { Election: not ElectionStatus.NoQuorum, Rolling: { UnderWay: true } rolling } view)
         {
-            var place = rolling.Steps is [.., var last] ? last.Name : "its beginning";
+            var last = rolling.Steps.LastOrDefault();
+            var place = last?.Name ?? "its beginning";
             if (rolling.Steps.Length != steps)
             {
                 Say($"waiting for a rolling restart or reboot, which is at {place}");
                 steps = rolling.Steps.Length;
-                clock.Restart();
             }
-            else if (clock.Elapsed >= Patience)
+
+            // A reboot also waits for the work of other members, such as a base copy.
+            var ofMembers = view.Members.Where(member => member.Id == last?.Node || rolling.Reboots)
+                .SelectMany(member => MemberJobs.Of(view, member.Id).Select(sign => sign with { WaitsFor = sign.WaitsFor ?? member.Name }));
+            if (job.HasStalledAfter([new JobProgress($"step {steps}: {rolling.Doing}"), .. ofMembers]))
             {
                 throw Failure($"a rolling restart or reboot is still at {place} after {Patience.TotalSeconds:0} s, so this node was not"
                     + " changed: wait for its end, or stop it");

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
@@ -17,6 +18,9 @@ internal static class WaitCommand
     /// The limit that a switchover has for its target. With more lag, the script could reach the next node while no other can take over.
     /// </summary>
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(5);
+
+    /// <summary>An ordinary restart is over sooner, and needs no report of its progress.</summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(20);
 
     private static readonly Option<bool> Self = new("--self")
     {
@@ -142,7 +146,7 @@ internal static class WaitCommand
 
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, TimeSpan limit, CancellationToken cancellation)
     {
-        var (ready, text) = await UntilReadyAsync(client, parse.GetValue(Self), limit, cancellation);
+        var (ready, text) = await UntilReadyAsync(client, parse.GetValue(Self), limit, say: _ => { }, cancellation);
         CommandOutput.PrintIfJson(parse, new JsonObject { ["ready"] = ready, ["message"] = text });
         if (!ready)
         {
@@ -154,50 +158,49 @@ internal static class WaitCommand
     }
 
     /// <summary>Returns whether the node became ready, and a sentence that says so or why not.</summary>
+    /// <param name="say">Gets each new phase of a long wait.</param>
     internal static async Task<(bool Ready, string Text)> UntilReadyAsync(
-        ClusterClient client, bool selfOnly, TimeSpan limit, CancellationToken cancellation)
+        ClusterClient client, bool selfOnly, TimeSpan limit, Action<string> say, CancellationToken cancellation)
     {
-        var since = Environment.TickCount64;
-        var seen = new HashSet<string>(StringComparer.Ordinal) { "" };
+        var job = new TimedJob(limit);
+        var waiting = Stopwatch.StartNew();
+        var said = new HashSet<string>(StringComparer.Ordinal);
         while (true)
         {
-            var (name, reasons, activity) = await PollAsync(client, selfOnly, cancellation);
+            var (name, reasons, signs) = await PollAsync(client, selfOnly, cancellation);
             if (reasons.Count == 0)
             {
                 return (true, $"{name} is ready");
             }
 
-            // A repeated activity is not progress: a mysqld that fails to start is started again and again.
-            if (seen.Add(activity))
-            {
-                since = Environment.TickCount64;
-            }
-
-            if (Environment.TickCount64 - since >= limit.TotalMilliseconds)
+            if (job.HasStalledAfter(signs))
             {
                 var last = string.Join("; ", reasons);
                 return (false, $"{name} is not ready after {limit.TotalSeconds:0} s: {last}");
+            }
+
+            if (waiting.Elapsed > Quiet && job.Doing is { } doing && said.Add(doing))
+            {
+                say(doing);
             }
 
             await Task.Delay(Pause, cancellation);
         }
     }
 
-    private static async Task<(string Name, IReadOnlyList<string> Reasons, string Activity)> PollAsync(
+    private static async Task<(string Name, IReadOnlyList<string> Reasons, IReadOnlyList<JobProgress> Signs)> PollAsync(
         ClusterClient client, bool selfOnly, CancellationToken cancellation)
     {
         try
         {
             var view = await client.ViewAsync(cancellation);
-            var me = view.Member(view.Self);
-            var progress = view.Members.Where(m => m == me || (!selfOnly && m.Mysqld == MysqldState.Cloning))
-                .Select(m => m is { Role: MemberRole.Follower, LagSeconds: null } ? $"{m.Executed.Count}" : m.Activity)
-                .Append(view.Standby is { ReadOnly: true, Standbys: [{ Copying: { } copying }] } ? copying : "");
-            return (me?.Name ?? view.Self.Short, [.. WaitReasons(view, selfOnly).Select(r => r.Text).Distinct()], string.Concat(progress));
+            var name = view.Member(view.Self)?.Name ?? view.Self.Short;
+            var signs = selfOnly ? MemberJobs.Of(view, view.Self) : MemberJobs.WithOthers(view, view.Self);
+            return (name, [.. WaitReasons(view, selfOnly).Select(r => r.Text).Distinct()], signs);
         }
         catch (ClientException e)
         {
-            return ("the node", [PlainText.OneLine(e.Message)], ""); // an agent that has just started does not answer yet
+            return ("the node", [PlainText.OneLine(e.Message)], []); // an agent that has just started does not answer yet
         }
     }
 }

@@ -10,6 +10,8 @@ internal sealed class RollingRestartDriver(NodeContext node)
 {
     private (long Term, long Revision, Instant Since) _step;
     private Instant _orderSentAt = Instant.Zero;
+    private JobWatch _work = new();
+    private Instant _workSeenAt;
 
     /// <summary>The next command to propose; null: none now. If a node has to restart its mysqld, this also sends it the order.</summary>
     public ClusterCommand? Next()
@@ -24,13 +26,17 @@ internal sealed class RollingRestartDriver(NodeContext node)
         {
             _step = (node.Controller.Term, rolling.Revision, node.Now);
             _orderSentAt = Instant.Zero;
+            _work = new JobWatch();
+            _workSeenAt = node.Now;
         }
+
+        WatchWork(rolling);
 
         var heard = node.Reports.All.TryGetValue(rolling.Driver, out var driver) && driver.At > node.Controller.Since;
         var token = node.Delegated.NextToken;
         var patienceOver = node.Now - node.Controller.Since > node.Timing.Lease * 2;
-        var act = RollingPolicy.Decide(
-            node.Observer.Observe(), rolling, new RollingInput(node.Now - _step.Since, heard, patienceOver, token));
+        var progress = new RollingInput(node.Now - _step.Since, heard, patienceOver, token) { Work = _work };
+        var act = RollingPolicy.Decide(node.Observer.Observe(), rolling, progress);
         if (act.Propose is SetRolling { Next.UnderWay.Token: var taken } && taken == token)
         {
             node.Delegated.UseToken(); // only when needed: this runs many times a second, and a term has a million tokens
@@ -43,5 +49,12 @@ internal sealed class RollingRestartDriver(NodeContext node)
         }
 
         return act.Propose;
+    }
+
+    private void WatchWork(RollingRestart rolling)
+    {
+        var report = rolling.UnderWay is { } step ? node.Reports.Fresh.GetValueOrDefault(step.Node) : null;
+        _work = _work.After(node.Now - _workSeenAt, report?.Job is { } job ? [job] : []);
+        _workSeenAt = node.Now;
     }
 }

@@ -68,7 +68,10 @@ internal static class RollingRequests
             ?? (long)RebootRequest.UsualTimeout.TotalMilliseconds;
         var rolling = begun with
         {
-            Reboot = new RebootRun(timeout, request.InterruptWrites, InWindow: false),
+            Reboot = new RebootRun(timeout, request.InterruptWrites, InWindow: false)
+            {
+                AwaitsProgress = request.TimeoutMilliseconds is null,
+            },
         };
         var refusals = RebootConditions.AgainstBeginning(input, rolling);
         if (!refusals.IsEmpty)

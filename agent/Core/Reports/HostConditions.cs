@@ -45,6 +45,8 @@ internal sealed class HostConditions(NodeContext node)
 
     public NodeUsage? Usage { get; set; }
 
+    public JobProgress? Job { get; set; }
+
     public DateTimeOffset? CertificateExpires { get; private set; }
 
     /// <summary>The certificate that this node's mysqld shows to clients; see <see cref="MemberView.Certificate"/>.</summary>

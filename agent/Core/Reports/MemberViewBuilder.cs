@@ -87,6 +87,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
             ApplierRunning = status?.ApplierRunning ?? false,
             Acker = current?.Ackers.Contains(info.Id) ?? false,
             Activity = report is { Activity: "", Status.Applying: { } statement } ? $"applying {statement}" : report?.Activity ?? "",
+            Job = report?.Job,
             Applying = status?.ApplyingWithWait(),
             LoadsCache = status?.LoadsCache ?? false,
             Defect = report?.Defect,

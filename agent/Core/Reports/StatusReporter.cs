@@ -160,6 +160,7 @@ internal sealed class StatusReporter(NodeContext node)
             Checks = host.Checks,
             SyncMilliseconds = host.SyncMilliseconds,
             Usage = host.Usage,
+            Job = host.Job,
             CertificateExpires = host.CertificateExpires,
             Notes = host.Notes,
             BinlogPort = node.Options.BinlogPort,

@@ -106,6 +106,9 @@ public sealed record ControllerRules
     /// <summary>A restart waits for another one that was begun a moment ago.</summary>
     public bool RestartOneAtATime { get; init; } = true;
 
+    /// <summary>Rolling restarts and reboots wait for a node as long as it makes progress.</summary>
+    public bool AwaitNodeThatAdvances { get; init; } = true;
+
     /// <summary>A new controller continues the rolling restart of the one before.</summary>
     public bool ContinueRollingRestart { get; init; } = true;
 

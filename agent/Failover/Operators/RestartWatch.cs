@@ -78,16 +78,17 @@ internal sealed class RestartWatch(
 
     private Reason? WhyOverdue()
     {
-        if (progress.For >= BackTimeout + Grace.BeforeRestart())
+        var isLate = progress.For >= BackTimeout + Grace.BeforeRestart();
+        if (isLate && !IsComingBack(input, rolling, progress))
         {
             var why = input.State.Current is { Closed: false } open
                 ? ControllerPolicy.FollowerRefusals(input, open, step.Node)
                     .Select(r => $": {r.Text}")
                     .FirstOrDefault()
                 : ": there is no leader";
-            return new Reason(
-                "not-back",
-                $"{Name} does not follow again after {BackTimeout.TotalMinutes:0} minutes{why}");
+            var what = Standstill(Name, progress)
+                ?? $"{Name} does not follow again after {BackTimeout.TotalMinutes:0} minutes";
+            return new Reason("not-back", what + why);
         }
 
         var isInMaintenance = input.State.Maintenance.ContainsKey(step.Node);

@@ -10,7 +10,11 @@ namespace MySqlHa.Failover;
 /// <param name="DriverHeard">The controller that ran it before has been heard since this node became the controller.</param>
 /// <param name="DriverTimedOut">That controller had enough time to be heard.</param>
 /// <param name="Token">The number of the next restart; greater than all earlier ones.</param>
-public sealed record RollingInput(TimeSpan For, bool DriverHeard, bool DriverTimedOut, long Token);
+public sealed record RollingInput(TimeSpan For, bool DriverHeard, bool DriverTimedOut, long Token)
+{
+    /// <summary>The progress of the node whose step is under way.</summary>
+    public JobWatch Work { get; init; } = new();
+}
 
 /// <summary>The next step: a command to propose, a node whose agent gets an order, or nothing yet.</summary>
 public sealed record RollingAct(ClusterCommand? Propose = null, RollingStep? Restart = null)
@@ -25,7 +29,7 @@ public sealed record RollingAct(ClusterCommand? Propose = null, RollingStep? Res
 /// </summary>
 public static class RollingPolicy
 {
-    /// <summary>How long a restarted mysqld may take until it follows again, with crash recovery.</summary>
+    /// <summary>How long a restarted mysqld may take until it follows again, and after that how long it may stand still.</summary>
     public static readonly TimeSpan BackTimeout = TimeSpan.FromMinutes(10);
     public static readonly TimeSpan PassingTimeout = TimeSpan.FromSeconds(30);
 

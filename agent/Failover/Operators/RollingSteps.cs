@@ -20,6 +20,22 @@ internal static class RollingSteps
         && OperatorPreferences.Successors(input) is [var next, ..]
         && OperatorPreferences.LoadsCache(input, next);
 
+    /// <summary>The step's node advances in its recovery, clone or catching up. That may take any time, unless it is cancelled.</summary>
+    public static bool IsComingBack(ControllerInput input, RollingRestart rolling, RollingInput progress) =>
+        input.Rules.AwaitNodeThatAdvances
+        && rolling.Stopping is null
+        && progress.Work.Last is not null
+        && !HasStalled(progress);
+
+    /// <summary>Null: the node has reported no work, or it advances.</summary>
+    public static string? Standstill(string name, RollingInput progress) =>
+        progress.Work.Last is { } job && HasStalled(progress)
+            ? $"{name} has made no progress for {RollingPolicy.BackTimeout.TotalMinutes:0} minutes while {PlainText.OneLine(job.Phase)}"
+            : null;
+
+    private static bool HasStalled(RollingInput progress) =>
+        progress.Work.State(RollingPolicy.BackTimeout) == JobState.Stalled;
+
     public static RollingAct WatchHandOver(
         ControllerInput input, RollingRestart rolling, RollingStep step, RollingInput progress)
     {
@@ -33,7 +49,8 @@ internal static class RollingSteps
         }
 
         var grace = rolling.Clients ?? ClientGrace.None;
-        if (progress.For >= RollingPolicy.BackTimeout + grace.BeforeRestart())
+        var isLate = progress.For >= RollingPolicy.BackTimeout + grace.BeforeRestart();
+        if (isLate && !IsComingBack(input, rolling, progress))
         {
             return End(input, rolling, OperatorOutcome.Unknown, new Reason(
                 "not-handed-over",

@@ -187,7 +187,8 @@ internal sealed class RebootPolicy(
 
         // The wall clock counts too, because each new controller starts its own count again.
         var waited = Math.Max(progress.For.TotalMilliseconds, input.WallClock - reboot.Since);
-        if (waited >= Run.TimeoutMilliseconds)
+        var getsMoreTime = Run.AwaitsProgress && !isSameBoot && IsComingBack(input, rolling, progress);
+        if (waited >= Run.TimeoutMilliseconds && !getsMoreTime)
         {
             var time = $"{Run.TimeoutMilliseconds / 1000} s";
             var why = isSameBoot
@@ -196,7 +197,9 @@ internal sealed class RebootPolicy(
                     $"{name} has not rebooted within {time}; check 'journalctl -u mysqlha' there")
                 : new Reason(
                     "not-back",
-                    $"{name} has not returned within {time}; check its machine's console");
+                    Standstill(name, progress) is { } standstill
+                        ? $"{standstill}; check 'mysqlha status'"
+                        : $"{name} has not returned within {time}; check its machine's console");
             return End(input, rolling, OperatorOutcome.Unknown, why);
         }
 

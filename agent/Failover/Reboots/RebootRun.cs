@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace MySqlHa.Failover;
 
 /// <summary>Makes a <see cref="RollingRestart"/> reboot the machines.</summary>
@@ -8,6 +10,10 @@ public sealed record RebootRun(long TimeoutMilliseconds, bool InterruptWrites, b
 {
     /// <summary>The work that has to end before the next step; null: none.</summary>
     public string? Awaits { get; init; }
+
+    /// <summary>The operator has set no time limit, so a node that advances gets more time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsProgress { get; init; }
 }
 
 /// <summary>The reboot of one machine.</summary>

@@ -41,7 +41,10 @@ public static class RebootSchedule
             Reboot = new RebootRun(
                 (long)RebootRequest.UsualTimeout.TotalMilliseconds,
                 InterruptWrites: input.Standalone,
-                InWindow: true),
+                InWindow: true)
+            {
+                AwaitsProgress = true,
+            },
         };
         var names = RollingPolicy.Names(input, all: true, RebootConditions.Order(input, rolling));
         return RebootConditions.AgainstBeginning(input, rolling).IsEmpty

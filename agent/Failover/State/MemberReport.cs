@@ -262,6 +262,9 @@ public sealed record MemberReport
     /// <summary>See <see cref="MemberView.SyncMilliseconds"/>.</summary>
     public int? SyncMilliseconds { get; init; }
 
+    /// <summary>See <see cref="MemberView.Job"/>.</summary>
+    public JobProgress? Job { get; init; }
+
     /// <summary>See <see cref="MemberView.Usage"/>.</summary>
     public NodeUsage? Usage { get; init; }
 

@@ -137,7 +137,7 @@ internal static class RequestReasons
         new(["not-taken", "still-waits"],
             "A `mysqld` was restarted, but the settings did not take effect",
             "`mysqlha config` says why"),
-        new(["not-back", "not-handed-over"], "A node does not follow again after ten minutes",
+        new(["not-back", "not-handed-over"], "A node does not follow again after ten minutes without progress",
             "Read its log; `mysqlha status`"),
         new(["can-roll"], "Dry run: the order of the restarts", "Repeat without `--dry-run`"),
         new(["nothing-waits"], "No `mysqld` needs a restart, or no machine a reboot",

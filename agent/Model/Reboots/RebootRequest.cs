@@ -4,7 +4,7 @@ namespace MySqlHa.Model;
 /// <param name="All">Also reboot machines that need no reboot.</param>
 /// <param name="DryRun">Only returns the order. Changes nothing.</param>
 /// <param name="InterruptWrites">The only voter may be rebooted too.</param>
-/// <param name="TimeoutMilliseconds">How long each node may take to return; null: <see cref="UsualTimeout"/>.</param>
+/// <param name="TimeoutMilliseconds">How long each node may take to return; null: <see cref="UsualTimeout"/> without progress.</param>
 public sealed record RebootRequest(
     long SeenEpoch, bool All = false, bool DryRun = false, bool InterruptWrites = false, long? TimeoutMilliseconds = null,
     long? WaitMilliseconds = null, bool Force = false)

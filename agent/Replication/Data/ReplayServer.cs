@@ -30,7 +30,9 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     private readonly MysqlSession _session = new(access);
     private readonly string _channel = channel is null ? "" : $" FOR CHANNEL {Sql.Quoted(channel)}";
     private readonly Stopwatch _sinceObserved = new();
-    private WorkProgress _progress = new();
+    private JobWatch _watch = new();
+    private string? _counters;
+    private long _changes;
 
     public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) => LocalServer.RunAsync(
         _session, async connection => (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed"),
@@ -105,9 +107,15 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
 
     private bool HasStalled(string? counters)
     {
-        _progress = _progress.After(_sinceObserved.Elapsed, counters, process());
+        if (counters is not null && counters != _counters)
+        {
+            _counters = counters;
+            _changes++;
+        }
+
+        _watch = _watch.After(_sinceObserved.Elapsed, new JobProgress("applying", _changes), process().AsJob("working on files"));
         _sinceObserved.Restart();
-        return _progress.HasStalled(patience);
+        return _watch.State(patience) == JobState.Stalled;
     }
 
     private Task<Outcome<List<string>>> ListAsync(string query, Func<Row, string> text, CancellationToken cancellation) =>
@@ -119,7 +127,7 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
 /// <param name="Error">Why the applier ended; empty: no error was reported.</param>
 public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, long ErrorNumber)
 {
-    /// <summary>See <see cref="WorkProgress"/>.</summary>
+    /// <summary>See <see cref="JobWatch"/>.</summary>
     public bool HasStalled { get; init; }
 
     internal string Counters { get; init; } = "";

@@ -21,6 +21,8 @@ internal sealed class DataEffects(
 
     public StagedData Staged { get; } = new(options.MysqldDirectory);
 
+    public long ClonedBytes { get; private set; }
+
     private string Directory => options.MysqldDirectory;
 
     /// <summary>Throws <see cref="SupervisionException"/> with every reason why the data cannot be adopted. Changes nothing.</summary>
@@ -259,9 +261,14 @@ internal sealed class DataEffects(
     private async Task<string?> CloneAsync(LocalServer server, ReseedServer reseed, RunningMysqld? running)
     {
         _droppedData = true;
+        ClonedBytes = 0;
         DataDirectory.MarkIncomplete(Directory);
         var (account, donor) = (setup.Accounts.Cloning, reseed.Donor.Address);
-        var progress = new Progress<CloneProgress>(p => loop.Post(new ActivityNoted(Describe(reseed.Donor, p))));
+        var progress = new Progress<CloneProgress>(reached =>
+        {
+            ClonedBytes = reached.DoneBytes;
+            loop.Post(new ActivityNoted(Describe(reseed.Donor, reached)));
+        });
         using var tunnel = donor.Host.Contains(':', StringComparison.Ordinal) ? new LoopbackTunnel(donor.Host, donor.MysqlPort) : null;
         var (address, port) = tunnel?.Entrance ?? (donor.Host, donor.MysqlPort);
         var pace = new ClonePace(reseed.Donor.Id, loop.View?.Member(reseed.Donor.Id)?.SyncMilliseconds);

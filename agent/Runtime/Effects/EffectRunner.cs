@@ -83,6 +83,11 @@ internal sealed class EffectRunner : IAsyncDisposable
 
     public string Program => _setup.Options.Command;
 
+    /// <summary>What the newest attempt of a clone has received.</summary>
+    public long ClonedBytes => _data.ClonedBytes;
+
+    public JobProgress? ProgressOfStart() => MysqldProcess.ProgressOfStart(_setup.Options);
+
     /// <summary>What the agent finds at its start: nothing, data, or a running mysqld from before its restart, which is adopted.</summary>
     /// <param name="cluster">The cluster of this node; empty: none yet.</param>
     public (MysqldState State, int Pid) Find(string cluster)

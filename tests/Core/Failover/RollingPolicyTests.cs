@@ -34,8 +34,28 @@ public sealed class RollingPolicyTests
         Assert.Equal(Why, end.Reason.Text);
     }
 
+    [Theory]
+    [InlineData(9, false, null)]
+    [InlineData(10, false, "nb has made no progress for 10 minutes while reducing its lag: nb (10.0.0.2) is 40.0 s behind")]
+    [InlineData(0, true, "nb does not follow again")]
+    public void A_node_that_advances_is_waited_for_unless_the_restart_is_cancelled(int stillMinutes, bool isCancelled, string? why)
+    {
+        var job = new JobProgress("reducing its lag", 7);
+        var work = new JobWatch().After(TimeSpan.Zero, job).After(TimeSpan.FromMinutes(stillMinutes), job);
+        var step = new RollingStep(B, HandsOver: false, BeganAt: 1) { Token = 5, Pid = 76 };
+        var stopping = isCancelled ? new Reason("cancelled", "an operator cancelled it") : null;
+
+        var act = Decide(step, lag: 40, paused: false, Sight with { For = TimeSpan.FromHours(5), Work = work }, stopping);
+
+        var end = (act.Propose as SetRolling)?.Next.End;
+        Assert.Equal(why, end?.Reason.Text[..why!.Length]);
+    }
+
+    private static OperatorAnswer EndOf(RollingStep step, double lag, bool paused, RollingInput sight) =>
+        Assert.IsType<SetRolling>(Decide(step, lag, paused, sight, stopping: null).Propose).Next.End!;
+
     /// <summary>B follows A, and its mysqld has process id 77. C is the controller.</summary>
-    private static OperatorAnswer EndOf(RollingStep step, double lag, bool paused, RollingInput sight)
+    private static RollingAct Decide(RollingStep step, double lag, bool paused, RollingInput sight, Reason? stopping)
     {
         var report = Report(B, GtidSet.Empty);
         report = report with
@@ -53,7 +73,7 @@ public sealed class RollingPolicyTests
             LeaseLapsed = false,
             Self = C,
         };
-        var act = RollingPolicy.Decide(input, new RollingRestart { Revision = 1, At = 1, Driver = C, Steps = [step] }, sight);
-        return Assert.IsType<SetRolling>(act.Propose).Next.End!;
+        var rolling = new RollingRestart { Revision = 1, At = 1, Driver = C, Steps = [step], Stopping = stopping };
+        return RollingPolicy.Decide(input, rolling, sight);
     }
 }

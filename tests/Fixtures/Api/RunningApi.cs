@@ -25,7 +25,10 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
 
     private ApiServer? _server;
 
-    public required ClusterView View { get; set; }
+    public required ClusterView View { get => Changing?.Invoke() ?? field; set; }
+
+    /// <summary>Gives each reader its own view, in place of the one that was set.</summary>
+    public Func<ClusterView>? Changing { get; set; }
 
     public TimeSpan LeaseLeft { get; set; } = TimeSpan.FromSeconds(0.8);
 

@@ -1,3 +1,4 @@
+using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
@@ -34,6 +35,29 @@ internal static class RollingRebootScenarios
         DemandAllRebooted(s);
     });
 
+    public static readonly Scenario SlowRecovery = new("a rolling reboot waits for a recovery that advances", 3, s =>
+    {
+        Begin(s);
+        RecoverSlowly(s, RebootRequest.UsualTimeout);
+        DemandAllRebooted(s);
+    });
+
+    /// <summary>The recovery of n1 advances, while the wall clocks pass twice this time.</summary>
+    public static void RecoverSlowly(Script s, TimeSpan time)
+    {
+        const int Seconds = 10;
+        s[1].Mysqld.SlowStart = TimeSpan.FromSeconds(Seconds);
+        s.Until("n1 starts its mysqld", () => s[1].Boots == 2 && IsStarting(s[1]), seconds: 90);
+        for (var second = 0; second < Seconds; second++)
+        {
+            s[1].Step(new JobMeasured(new JobProgress("starting mysqld", second)));
+            s.For(1);
+            s.World.Nodes.ToList().ForEach(n => n.WallAhead += (long)(time.TotalMilliseconds * 2 / Seconds));
+        }
+
+        s[1].Step(new JobMeasured(null));
+    }
+
     public static RollingRestart? Known(Script s) => s.Controller?.Core?.State.Rolling;
 
     /// <summary>Gives each node a machine that needs a reboot.</summary>
@@ -54,6 +78,8 @@ internal static class RollingRebootScenarios
         s.Demand("Converges", ended && Known(s)!.End!.Outcome == OperatorOutcome.Done, $"the rolling reboot ended with '{Known(s)?.End}'");
         s.Demand("Converges", s.World.Nodes.All(n => n.Boots == 2), "not every machine was rebooted once");
     }
+
+    private static bool IsStarting(SimNode node) => node.Core?.View(node.LocalNow).Member(node.Id)?.Mysqld == MysqldState.Starting;
 
     private static void Begin(Script s)
     {

@@ -33,6 +33,15 @@ public sealed class RollingRebootTests
     }
 
     [Fact]
+    public void The_operators_time_limit_also_ends_the_wait_for_a_node_that_advances()
+    {
+        var s = Outdated();
+        _ = Ask(s, Hurried);
+        RecoverSlowly(s, TimeSpan.FromMilliseconds(Hurried.TimeoutMilliseconds!.Value));
+        Assert.Equal("not-back", End(s));
+    }
+
+    [Fact]
     public void A_machine_that_ignores_the_order_is_not_counted_as_rebooted()
     {
         var s = Outdated();

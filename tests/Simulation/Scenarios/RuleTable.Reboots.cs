@@ -17,5 +17,7 @@ internal static partial class RuleTable
             new() { Controller = new ControllerRules { RebootOnlyWhenSafe = false } }, "Undisturbed"),
         new("R23", RollingRebootScenarios.BackupBegins, "a machine is rebooted during a backup",
             new() { Controller = new ControllerRules { RebootAwaitsWork = false } }, "Undisturbed"),
+        new("R23", RollingRebootScenarios.SlowRecovery, "a node has ten minutes, whatever it does",
+            new() { Controller = new ControllerRules { AwaitNodeThatAdvances = false } }, "Converges"),
     ];
 }
