@@ -11,7 +11,7 @@ internal sealed class SourceChanges(TableReader source, LinkPosition position)
     /// <summary>Tables as the list of events prints them.</summary>
     private readonly HashSet<string> _written = [];
     private readonly HashSet<string> _prepared = [];
-    private LinkPosition _position = position;
+    private readonly LogCursor _log = new(position);
     private bool _wroteAny;
 
     /// <summary>The names in DDL that has changed a definition. Its reader empties it.</summary>
@@ -32,7 +32,7 @@ internal sealed class SourceChanges(TableReader source, LinkPosition position)
     public async Task AdvanceAsync(LinkPosition? end = null)
     {
         end ??= await SourceLog.EndAsync(source);
-        _position = await SourceLog.VisitAsync(source, _position, end, See);
+        await _log.AdvanceAsync(source, end, See);
     }
 
     /// <summary>Whether rows may have been written since <see cref="Restart"/>, other than by a cascade.</summary>

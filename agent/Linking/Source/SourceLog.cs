@@ -71,13 +71,8 @@ internal static partial class SourceLog
         });
     }
 
-    /// <summary>Passes on each event between two places.</summary>
-    public static Task<LinkPosition> VisitAsync(TableReader server, LinkPosition from, LinkPosition to, Action<Row> see) =>
-        ScanAsync(server, from, to, found =>
-        {
-            see(found);
-            return false;
-        });
+    /// <summary>MySQL lists the events of a compressed transaction at its end, and without a length. The end has only 32 bits.</summary>
+    public static bool IsCompressed(Row found) => (uint)found.Number("End_log_pos") == (uint)found.Number("Pos");
 
     /// <summary>Null: the event is no statement, or one about the system's tables.</summary>
     public static LoggedStatement? StatementIn(Row found)
@@ -120,7 +115,7 @@ internal static partial class SourceLog
         });
 
     /// <summary>The place of the first event that is wanted, or else the end.</summary>
-    private static async Task<LinkPosition> ScanAsync(
+    public static async Task<LinkPosition> ScanAsync(
         TableReader source, LinkPosition known, LinkPosition end, Func<Row, bool> isWanted)
     {
         var files = known.File == end.File
@@ -137,7 +132,7 @@ internal static partial class SourceLog
         {
             var start = await source.UseAsync(async connection => await connection
                 .StreamAsync(Events(file, file == known.File ? known.Offset : FirstEvent))
-                .TakeWhile(e => file != end.File || e.Number("Pos") < end.Offset)
+                .TakeWhile(e => file != end.File || e.Number("Pos") < end.Offset || IsCompressed(e))
                 .FirstOrDefaultAsync(isWanted));
             if (start is not null)
             {

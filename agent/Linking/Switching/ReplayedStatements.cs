@@ -19,7 +19,7 @@ internal sealed class ReplayedStatements(LinkPosition start)
         ["/", "AVG", "STD", "STDDEV", "STDDEV_POP", "STDDEV_SAMP", "VARIANCE", "VAR_POP", "VAR_SAMP", "WEEK", "GROUP_CONCAT"];
 
     private readonly Lock _gate = new();
-    private LinkPosition _position = start;
+    private readonly LogCursor _log = new(start);
     private Doubts _open = new();
 
     /// <summary>Counts the statements.</summary>
@@ -33,15 +33,13 @@ internal sealed class ReplayedStatements(LinkPosition start)
         var end = await SourceLog.EndAsync(writable);
         try
         {
-            _ = await SourceLog.VisitAsync(
-                writable, _position, end, found => See(SourceLog.StatementIn(found), replayAlike));
+            await _log.AdvanceAsync(writable, end, found => See(SourceLog.StatementIn(found), replayAlike));
         }
         catch (RefusedException)
         {
             Add(doubts => doubts.All = true); // the log was purged
+            _log.SkipTo(end);
         }
-
-        _position = end;
     }
 
     /// <summary>Returns what has to be compared, and forgets it.</summary>
