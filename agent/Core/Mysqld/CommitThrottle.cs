@@ -54,7 +54,7 @@ internal sealed class CommitThrottle(NodeContext node)
             && open.Number == node.Mysqld.RoleEpoch;
         var best = leads ? FlowControl.Best(node.State.Current!, node.Reports.Fresh) : null;
         var counts = best is null ? null : new CommitCounts(node.Mysqld.Status!.Executed.Count, best.Executed.Count);
-        _flow = FlowControl.Adjust(_flow with { Delay = _delay ?? 0 }, counts, best?.LagSeconds, Bound);
+        _flow = FlowControl.Adjust(_flow with { Delay = _delay ?? 0 }, counts, best?.LagSeconds, Bound, Every);
         _next = node.Now + Every;
         if (_flow.Delay != _delay)
         {

@@ -34,6 +34,12 @@ public static class FlowControl
     /// <summary>Up to this, the delay grows on mere suspicion.</summary>
     private const int MildDelay = 32_000;
 
+    /// <summary>If the leader commits more than this many times what followers apply, their transactions are of another kind.</summary>
+    private const int ReachableRatio = 4;
+
+    /// <summary>From this multiple of the bound, followers have to be twice as fast as the leader. A tenth would take too long.</summary>
+    private const int FarBehind = 4;
+
     /// <summary>The server of the follower that could lead soonest; null: no follower applies anything.</summary>
     public static MysqldStatus? Best(
         EpochRecord open, IReadOnlyDictionary<NodeId, MemberReport> heard) =>
@@ -45,9 +51,11 @@ public static class FlowControl
 
     /// <summary>The state after a new report of the best follower.</summary>
     /// <param name="counts">Null: no follower applies anything.</param>
-    public static FlowState Adjust(FlowState state, CommitCounts? counts, double? behind, TimeSpan bound)
+    /// <param name="interval">The time between two adjustments.</param>
+    public static FlowState Adjust(FlowState state, CommitCounts? counts, double? behind, TimeSpan bound, TimeSpan interval)
     {
-        var needsMore = counts is not null && FallsBehind(state.Last, counts) && MayGrow(state, counts);
+        var isFarBehind = behind > bound.TotalSeconds * FarBehind;
+        var needsMore = counts is not null && NeedsMore(state, counts, interval, isFarBehind);
         var next = state with { Delay = Next(state.Delay, behind, needsMore, bound), Last = counts };
         if (counts is null || next.Delay <= state.Delay)
         {
@@ -87,16 +95,19 @@ public static class FlowControl
     /// Compares how many transactions were committed and applied, because a lag shows the effect of a delay only after some seconds. The
     /// followers have to be a tenth faster, so that they catch up.
     /// </summary>
-    private static bool FallsBehind(CommitCounts? before, CommitCounts now)
+    private static bool NeedsMore(FlowState state, CommitCounts now, TimeSpan interval, bool isFarBehind)
     {
-        if (before is null)
+        if (state.Last is not { } before || now.Applied <= before.Applied)
         {
             return false;
         }
 
         var committed = now.Committed - before.Committed;
         var applied = now.Applied - before.Applied;
-        return applied > 0 && committed > applied * 0.9;
+        var delayLimitsCommits = committed * state.Delay >= interval.TotalMicroseconds / 2;
+        var moreWouldHelp = delayLimitsCommits && committed <= applied * ReachableRatio;
+        var allowedShare = moreWouldHelp && isFarBehind ? 0.5 : 0.9;
+        return committed > applied * allowedShare && (moreWouldHelp || MayGrow(state, now));
     }
 
     /// <summary>

@@ -48,6 +48,15 @@ public sealed class FlowControlTests
         Assert.Equal(500_000, delays[^1]);
     }
 
+    /// <summary>Before the delay begins, the leader commits as much as followers apply in 100 s.</summary>
+    [Fact]
+    public void Followers_catch_up_soon_while_a_flood_of_small_transactions_goes_on()
+    {
+        var course = Course(seconds: 180, _ => (Slow: 400, Quick: 7), slowPerSecond: 24);
+        Assert.InRange(course.Max(second => second.Lag), 60, 150);
+        Assert.Contains(course.Skip(60), second => second.Lag < 5);
+    }
+
     [Fact]
     public void There_is_no_delay_without_a_lag_limit_or_an_applying_follower()
     {
@@ -63,13 +72,16 @@ public sealed class FlowControlTests
         Assert.Null(FlowControl.Best(Epoch(1, A), Reports(b: null, c: null)));
     }
 
-    /// <summary>The delay after each second. Followers need half a second for a slow transaction, and no time for a quick one.</summary>
+    private static List<int> Delays(int seconds, Func<int, (int Slow, int Quick)> wanted) =>
+        [.. Course(seconds, wanted, slowPerSecond: 2).Select(second => second.Delay)];
+
+    /// <summary>The delay and the lag after each second. Followers need no time for a quick transaction.</summary>
     /// <param name="wanted">How many transactions two clients would commit in a second without a delay.</param>
-    private static List<int> Delays(int seconds, Func<int, (int Slow, int Quick)> wanted)
+    private static List<(int Delay, int Lag)> Course(int seconds, Func<int, (int Slow, int Quick)> wanted, int slowPerSecond)
     {
         var backlog = new Queue<(int At, bool IsSlow)>();
         var state = new FlowState(0);
-        var delays = new List<int>();
+        var course = new List<(int, int)>();
         var committed = 0L;
         for (var second = 0; second < seconds; second++)
         {
@@ -81,17 +93,18 @@ public sealed class FlowControlTests
                 committed++;
             }
 
-            for (var halves = 0; halves < 2 && backlog.TryDequeue(out var applied);)
+            for (var done = 0; done < slowPerSecond && backlog.TryDequeue(out var applied);)
             {
-                halves += applied.IsSlow ? 1 : 0;
+                done += applied.IsSlow ? 1 : 0;
             }
 
             var lag = backlog.TryPeek(out var oldest) ? second - oldest.At : 0;
-            state = FlowControl.Adjust(state, new CommitCounts(committed, committed - backlog.Count), lag, TimeSpan.FromSeconds(5));
-            delays.Add(state.Delay);
+            var counts = new CommitCounts(committed, committed - backlog.Count);
+            state = FlowControl.Adjust(state, counts, lag, bound: TimeSpan.FromSeconds(5), interval: TimeSpan.FromSeconds(1));
+            course.Add((state.Delay, lag));
         }
 
-        return delays;
+        return course;
     }
 
     private static ImmutableDictionary<NodeId, MemberReport> Reports(double? b, double? c) =>
