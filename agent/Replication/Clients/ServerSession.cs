@@ -36,6 +36,8 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
           WHERE locks OR open_for >= 1000 OR (command <> 'Sleep' AND age >= 1000)
         """;
 
+    private const int LongApplyingMilliseconds = 500;
+
     /// <summary>A worker that was told to stop has no thread id, but may still roll back. The applier is on until then.</summary>
     private const string Appliers =
         """
@@ -62,11 +64,14 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
             .OrderByDescending(s => s.Milliseconds).Take(Limit)];
     }
 
-    /// <summary>On a leader: applier threads that have been in one transaction for at least this time. A demotion would wait.</summary>
+    /// <summary>
+    /// On a leader: applier threads that have been in one transaction for at least this time, or for half a second. A demotion would wait.
+    /// Unlike a client's statement, one that is noticed too late cannot be ended.
+    /// </summary>
     internal static async Task<ImmutableArray<ServerSession>> AppliersAsync(DbConnection connection, TimeSpan atLeast) =>
     [
         .. from row in await connection.QueryAsync(Appliers)
-           where row.Number("age") >= atLeast.TotalMilliseconds
+           where row.Number("age") >= Math.Min(atLeast.TotalMilliseconds, LongApplyingMilliseconds)
            select new ServerSession(row.Number("id"), "the applier", "a long transaction", row.Number("age"), KeepsWritable: true),
     ];
 

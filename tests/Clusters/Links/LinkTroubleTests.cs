@@ -199,7 +199,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
             "ALTER TABLE my_shop.slow ADD h CHAR(128) AS (SHA2(REPEAT('x', 30000000 + id), 512)) STORED", "DROP TABLE my_shop.slow");
         await Eventually.HoldsAsync(
             "the leader applies the ALTER", async () => await Column.ReadAsync(leader, Applies, value => $"{value}") is ["1"]);
-        await Task.Delay(TimeSpan.FromSeconds(2)); // a transaction counts as long after half a lease
+        await Task.Delay(TimeSpan.FromSeconds(2)); // a transaction counts as long after half a second
 
         var refusal = await MysqlhaProgram.RunAsync("switchover", "--grace", "1s");
         Assert.Contains("the applier", $"{refusal}", StringComparison.Ordinal);
