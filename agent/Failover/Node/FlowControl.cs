@@ -34,8 +34,8 @@ public static class FlowControl
     /// <summary>Up to this, the delay grows on mere suspicion.</summary>
     private const int MildDelay = 32_000;
 
-    /// <summary>If the leader commits more than this many times what followers apply, their transactions are of another kind.</summary>
-    private const int ReachableRatio = 4;
+    /// <summary>Followers that apply fewer transactions in a second are busy with large ones, which no delay makes faster.</summary>
+    private const int SmallOnesPerSecond = 5;
 
     /// <summary>From this multiple of the bound, followers have to be twice as fast as the leader. A tenth would take too long.</summary>
     private const int FarBehind = 4;
@@ -105,7 +105,7 @@ public static class FlowControl
         var committed = now.Committed - before.Committed;
         var applied = now.Applied - before.Applied;
         var delayLimitsCommits = committed * state.Delay >= interval.TotalMicroseconds / 2;
-        var moreWouldHelp = delayLimitsCommits && committed <= applied * ReachableRatio;
+        var moreWouldHelp = delayLimitsCommits && applied >= interval.TotalSeconds * SmallOnesPerSecond;
         var allowedShare = moreWouldHelp && isFarBehind ? 0.5 : 0.9;
         return committed > applied * allowedShare && (moreWouldHelp || MayGrow(state, now));
     }

@@ -58,6 +58,13 @@ public sealed class FlowControlTests
     }
 
     [Fact]
+    public void The_delay_rises_without_a_pause_while_followers_apply_small_transactions_much_too_slowly()
+    {
+        var course = Course(seconds: 20, _ => (Slow: 250, Quick: 25), slowPerSecond: 10);
+        Assert.Equal(500_000, course[^1].Delay);
+    }
+
+    [Fact]
     public void There_is_no_delay_without_a_lag_limit_or_an_applying_follower()
     {
         Assert.Equal(0, FlowControl.Next(5_000, 100, fallsBehind: true, TimeSpan.Zero));
