@@ -210,6 +210,12 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         Assert.Equal(epoch + (patient.Exit == 0 ? 1 : 0), await Cluster.EpochAsync(before.LeaderNumber));
         await Eventually.HoldsAsync(
             "the table is dropped", async () => await Column.ReadAsync(leader, Exists, value => $"{value}") is ["0"], seconds: 300);
+        foreach (var node in SandboxCluster.Numbers)
+        {
+            await Eventually.HoldsAsync(
+                $"node {node} has applied the ALTER too", async () => await Cluster.ReadAsync(node, Exists) is [0], seconds: 300);
+        }
+
         _ = await UntilAsync("the rows are equal again", link => link is { EqualAt: not null, WaitsFor.Length: 1 });
         var after = await Cluster.HealthyAsync(within: 120);
         Assert.Equal(before.Nodes.Select(node => node.MysqldPid), after.Nodes.Select(node => node.MysqldPid));
