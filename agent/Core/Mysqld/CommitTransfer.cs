@@ -6,7 +6,7 @@ namespace MySqlHa.Core;
 /// <summary>R27: fetches <see cref="LastCommits"/> from another member, and answers such requests.</summary>
 internal sealed class CommitTransfer(NodeContext node)
 {
-    /// <summary>The pauses between requests double up to this, because a holder never answers if the next transaction is too large.</summary>
+    /// <summary>The pauses between requests double up to this, because a holder cannot send a transaction that is too large.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
     private long _epoch;

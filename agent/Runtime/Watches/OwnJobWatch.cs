@@ -36,5 +36,6 @@ internal sealed class OwnJobWatch(EffectRunner effects, NodeLoop loop)
     };
 
     /// <summary>The process's bytes would go on rising if each attempt failed at the same place.</summary>
-    private JobProgress Clone(int pid) => new("cloning", effects.ClonedBytes) { Busy = ProcessUsage.WorkOf(pid).IsBusy };
+    private JobProgress Clone(int pid) =>
+        new JobProgress("cloning", effects.ClonedBytes) { Busy = ProcessUsage.WorkOf(pid).IsBusy };
 }

@@ -37,10 +37,15 @@ public sealed partial class TierTests
         Projects.Order(),
         Repository.Lines("test").SelectMany(line => Stage().Match(line).Groups[1].Captures).Select(project => project.Value).Order());
 
-    [Fact]
-    public void The_nightly_tier_runs_each_project() => Assert.Contains(
-        Repository.Lines("test"),
-        line => line.Trim().Split(' ') is ["lanes", .. var projects] && projects.Order().SequenceEqual(Projects.Order()));
+    [Theory]
+    [InlineData(Tier.Full)]
+    [InlineData(Tier.Nightly)]
+    public void A_slow_tier_runs_each_project_once(string tier)
+    {
+        var steps = Repository.Lines("test").Select(line => line.Trim()).SkipWhile(line => line != $"{tier})").TakeWhile(l => l != ";;");
+        var projects = steps.Select(step => step.Split(' ')).Where(words => words[0] == "lanes").SelectMany(words => words[1..]);
+        Assert.Equal(Projects.Order(), projects.Order());
+    }
 
     [Fact]
     public void A_script_names_each_test_that_needs_arguments()

@@ -42,6 +42,8 @@ internal static partial class RuleTable
         new("R18", WayOutScenarios.SlowDisk, "each slow leader hands over",
             new() { Controller = new ControllerRules { LeaveSlowDisksRarely = false } }, "Undisturbed"),
 
+        new("R15", StatementScenarios.JustEnded, "reports from before the statement's end show that the next leader is ready",
+            new() { Core = new NodeRules { AwaitLagOfLongStatement = false } }, "Undisturbed"),
         new("R27", RemedyScenarios.Laggard, "logs stay until every member that is heard has executed them",
             new() { Core = new NodeRules { PurgeBeyondLaggards = false } }, "RoomReturns"),
         new("R27", RemedyScenarios.LastCommitsOnLaggard, "no node fetches the last commits",

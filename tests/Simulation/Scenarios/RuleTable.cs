@@ -260,8 +260,6 @@ internal static partial class RuleTable
             new() { Controller = new ControllerRules { WaitForClients = false } }, "Undisturbed"),
         new("R15", StatementScenarios.Forced, "clients' statements are waited for, forced or not",
             new() { Core = new NodeRules { EndClientsOnRequest = false } }, "Answered"),
-        new("R15", StatementScenarios.JustEnded, "reports from before the statement's end show that the next leader is ready",
-            new() { Core = new NodeRules { AwaitLagOfLongStatement = false } }, "Undisturbed"),
         new("R15", StatementScenarios.Restarted, "who restores a snapshot does not notice the switchover in it",
             new() { Core = new NodeRules { FindSwitchoverInSnapshot = false } }, "Answered"),
         new("R15", StatementScenarios.LastMoment, "a leader that stops waits for statements without end",
