@@ -61,7 +61,7 @@ public sealed class FlowControlTests
     public void The_delay_rises_without_a_pause_while_followers_apply_small_transactions_much_too_slowly()
     {
         var course = Course(seconds: 20, _ => (Slow: 250, Quick: 25), slowPerSecond: 10);
-        Assert.Equal(500_000, course[^1].Delay);
+        Assert.Equal(256_000, course[^1].Delay); // six commits in a second
     }
 
     [Fact]

@@ -38,16 +38,17 @@ public sealed class MissingPropertiesTests
         Assert.Equal("Reason.Text", MissingProperties.In(new ReportFrame(report with { Problems = [new Reason("code", null!)] })));
     }
 
-    /// <summary>The simulator has to remove the same properties, in <c>Sent.PartOf</c>.</summary>
+    /// <summary>The simulator has to remove the same properties, in <c>Sent.PartOf</c>. No report sets the last one.</summary>
     [Fact]
-    public void The_encoding_of_messages_leaves_out_only_two_properties()
+    public void The_encoding_of_messages_leaves_out_only_properties_that_no_peer_needs()
     {
         var types = new HashSet<Type>();
         Collect(typeof(PeerMessage), types);
 
         var leftOut = types.SelectMany(type => type.GetProperties().Where(p => p.CanWrite).Except(Written(type)));
 
-        Assert.Equal([nameof(MysqldStatus.ApplierTable), nameof(MysqldStatus.UnderWay)], leftOut.Select(p => p.Name).Order());
+        string[] local = [nameof(MysqldStatus.ApplierTable), nameof(MysqldStatus.UnderWay), nameof(JobProgress.WaitsFor)];
+        Assert.Equal(local, leftOut.Select(p => p.Name).Order());
     }
 
     private static string Line(Type type, string name, bool mayBeNull) => $"{type.Name}.{name.ToUpperInvariant()} {mayBeNull}";
