@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Clusters.Histories;
 /// <summary>An agent that is broken on purpose: its leader waits for an acknowledgement, but only for a millisecond.</summary>
 internal static class PlantedAgent
 {
-    private static readonly string[] Changed = ["agent/Replication/Statements.cs", "agent/Replication/Roles/Leading.cs"];
+    private static readonly string[] Changed = ["agent/Mysql/Replication/Statements.cs", "agent/Mysql/Replication/Roles/Leading.cs"];
 
     /// <summary>Builds it from a copy of the sources, and returns the path of the program.</summary>
     public static async Task<string> BuildAsync(string folder)

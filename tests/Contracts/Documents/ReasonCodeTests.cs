@@ -10,9 +10,9 @@ namespace MySqlHa.Tests.Contracts.Documents;
 public sealed partial class ReasonCodeTests
 {
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
-    private static readonly string[] Folders = ["agent/Failover/", "agent/Core/", "agent/Runtime/", "agent/Backups/Keeping/",
-        "agent/Verification/Requested", "agent/Model/DataDefect", "agent/Linking/", "agent/Replication/Accounts/ApplicationPassword",
-        "agent/Replication/Accounts/ToolAccounts", "agent/Replication/Clients/Loads", "agent/Transport/RingProbe", "agent/Standby/"];
+    private static readonly string[] Folders = ["agent/Decisions/Failover/", "agent/Decisions/Core/", "agent/Node/Runtime/", "agent/Data/Backups/Keeping/",
+        "agent/Data/Verification/Requested", "agent/Shared/Model/DataDefect", "agent/Data/Linking/", "agent/Mysql/Replication/Accounts/ApplicationPassword",
+        "agent/Mysql/Replication/Accounts/ToolAccounts", "agent/Mysql/Replication/Clients/Loads", "agent/Shared/Transport/RingProbe", "agent/Data/Standby/"];
 
     // Reasons for routine actions. Members do not report them (StatusReporter); they appear only in the node's log.
     private static readonly string[] RoutineCodes =
@@ -27,8 +27,8 @@ public sealed partial class ReasonCodeTests
         var used = UsedCodes().Except(RoutineCodes).ToList();
         Repository.None(
         [
-            .. used.Except(ReasonCodes.All).Select(c => $"'{c}' is reported: describe it in agent/Model/Codes"),
-            .. ReasonCodes.All.Except(used).Select(c => $"'{c}' is not reported: remove it from agent/Model/Codes"),
+            .. used.Except(ReasonCodes.All).Select(c => $"'{c}' is reported: describe it in agent/Shared/Model/Codes"),
+            .. ReasonCodes.All.Except(used).Select(c => $"'{c}' is not reported: remove it from agent/Shared/Model/Codes"),
         ]);
         Assert.Distinct(ReasonCodes.All);
         Assert.DoesNotContain(ReasonCodes.Descriptions, r => r.Meaning.Length == 0 || r.Remedy.Length == 0);
@@ -77,7 +77,7 @@ public sealed partial class ReasonCodeTests
     private static IEnumerable<string> UsedCodes() =>
         from file in Repository.Sources
         where Folders.Any(r => file.StartsWith(r, StringComparison.Ordinal))
-            || file is "agent/Api/Status/HealthChecks.cs" or "agent/Api/Operators/OperatorGateway.cs"
+            || file is "agent/Node/Api/Status/HealthChecks.cs" or "agent/Node/Api/Operators/OperatorGateway.cs"
         from code in Codes(string.Join('\n', Repository.Lines(file)))
         select code;
 

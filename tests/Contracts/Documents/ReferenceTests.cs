@@ -79,7 +79,7 @@ public sealed partial class ReferenceTests
     [Fact]
     public void Each_event_is_described_with_the_scope_that_it_is_published_in()
     {
-        var sources = string.Join('\n', Repository.Sources.Where(f => f.StartsWith("agent/Core/", StringComparison.Ordinal))
+        var sources = string.Join('\n', Repository.Sources.Where(f => f.StartsWith("agent/Decisions/Core/", StringComparison.Ordinal))
             .SelectMany(Repository.Lines));
         var agreed = Agreed().Matches(sources).SelectMany(m => Literal().Matches(m.Groups[1].Value)).Select(m => m.Groups[1].Value)
             .ToHashSet();
@@ -90,7 +90,7 @@ public sealed partial class ReferenceTests
     [Fact]
     public void The_generator_sees_every_metric()
     {
-        var inSources = Repository.Sources.Where(f => f.StartsWith("agent/Api/", StringComparison.Ordinal)).SelectMany(Repository.Lines)
+        var inSources = Repository.Sources.Where(f => f.StartsWith("agent/Node/Api/", StringComparison.Ordinal)).SelectMany(Repository.Lines)
             .SelectMany(l => MetricName().Matches(l)).Select(m => m.Groups[1].Value).ToHashSet();
         Assert.Empty(inSources.Where(n => !n.EndsWith('_')).Except(MetricList.Read().Select(m => m.Name)));
     }
@@ -101,7 +101,7 @@ public sealed partial class ReferenceTests
     {
         string[] places = ["agent/", "infra/Packaging/Debian/", "sandbox", "tools/"];
         var used = Repository.Tracked.Where(f => places.Any(p => f.StartsWith(p, StringComparison.Ordinal)))
-            .Where(f => !f.StartsWith("agent/Hooks/", StringComparison.Ordinal))
+            .Where(f => !f.StartsWith("agent/Node/Hooks/", StringComparison.Ordinal))
             .SelectMany(Repository.Lines).SelectMany(l => Variable().Matches(l)).Select(m => m.Value).ToHashSet();
         Assert.Contains("MYSQLHA_ADDRESS", used);
         Repository.None(FilesPage.Diff(

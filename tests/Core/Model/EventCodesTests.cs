@@ -13,7 +13,7 @@ public sealed partial class EventCodesTests
     public void The_list_of_event_codes_matches_the_source()
     {
         var emitted =
-            from file in Repository.Sources.Where(f => f.StartsWith("agent/Core/", StringComparison.Ordinal))
+            from file in Repository.Sources.Where(f => f.StartsWith("agent/Decisions/Core/", StringComparison.Ordinal))
             from made in EventCall().Matches(string.Join('\n', Repository.Lines(file)))
             from code in Literal().Matches(made.Groups[1].Value)
             from whole in code.Groups[1].Value == "member-"
@@ -24,11 +24,11 @@ public sealed partial class EventCodesTests
         // Maintenance tasks on the leader's server define their own event codes.
         string[] taskFiles =
         [
-            "agent/Replication/Accounts/AccountKeeper.cs", "agent/Runtime/Effects/DataEffects.cs", "agent/Runtime/Upkeep/EngineUpkeep.cs",
-            "agent/Backups/Keeping/BaseCopying.cs", "agent/Backups/Keeping/BackupProving.cs", "agent/Replication/Accounts/ChangeReaders.cs",
-            "agent/Replication/Clients/ReadLockWatch.cs", "agent/Replication/Accounts/AccountGate.cs",
-            "agent/Verification/AlteredTables.cs", "agent/Verification/Verifier.cs", "agent/Runtime/Mysqld/MysqldHost.cs",
-            "agent/Standby/ArchiveChannel.cs", "agent/Runtime/Proxies/SuspectEvents.cs", "agent/Replication/Clients/LeaderNotices.cs",
+            "agent/Mysql/Replication/Accounts/AccountKeeper.cs", "agent/Node/Runtime/Effects/DataEffects.cs", "agent/Node/Runtime/Upkeep/EngineUpkeep.cs",
+            "agent/Data/Backups/Keeping/BaseCopying.cs", "agent/Data/Backups/Keeping/BackupProving.cs", "agent/Mysql/Replication/Accounts/ChangeReaders.cs",
+            "agent/Mysql/Replication/Clients/ReadLockWatch.cs", "agent/Mysql/Replication/Accounts/AccountGate.cs",
+            "agent/Data/Verification/AlteredTables.cs", "agent/Data/Verification/Verifier.cs", "agent/Node/Runtime/Mysqld/MysqldHost.cs",
+            "agent/Data/Standby/ArchiveChannel.cs", "agent/Node/Runtime/Proxies/SuspectEvents.cs", "agent/Mysql/Replication/Clients/LeaderNotices.cs",
         ];
         var keeper = string.Join('\n', taskFiles.SelectMany(Repository.Lines));
         var accounts = EventReason().Matches(keeper).Select(m => m.Groups[1].Value);

@@ -8,13 +8,13 @@ namespace MySqlHa.Tests.Infra.Stacks;
 public sealed class AgentSourcesTests : IDisposable
 {
     // Documentation and analyzer input, which do not affect the built agent.
-    private static readonly string[] NotBuilt = ["agent/Cli/README.md", "agent/BannedSymbols.txt"];
+    private static readonly string[] NotBuilt = ["agent/Commands/Cli/README.md", "agent/BannedSymbols.txt"];
 
     // A subset of the sources that is enough to distinguish versions.
     private static readonly string[] SampleFiles =
     [
-        "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs", "agent/Model/GtidSet.cs",
-        "agent/Api/Page/words.js", "agent/ApplicationLeases/election.sql",
+        "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs", "agent/Shared/Model/GtidSet.cs",
+        "agent/Node/Api/Page/words.js", "agent/Clients/ApplicationLeases/election.sql",
     ];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mysqlha-sources-");
@@ -62,8 +62,8 @@ public sealed class AgentSourcesTests : IDisposable
 
                 break;
             case "the letters' case of an earlier name":
-                File.Move(PathOf("agent/Model/GtidSet.cs"), PathOf("agent/Model/gtidSet.cs2"));
-                File.Move(PathOf("agent/Model/gtidSet.cs2"), PathOf("agent/Model/gtidSet.cs"));
+                File.Move(PathOf("agent/Shared/Model/GtidSet.cs"), PathOf("agent/Shared/Model/gtidSet.cs2"));
+                File.Move(PathOf("agent/Shared/Model/gtidSet.cs2"), PathOf("agent/Shared/Model/gtidSet.cs"));
                 break;
             case "what ./test writes":
                 Write("agent/obj/project.assets.json", "{}");
@@ -72,9 +72,9 @@ public sealed class AgentSourcesTests : IDisposable
                 break;
             default:
                 Write("agent/.DS_Store", "x");
-                Write("agent/Api/Page/.DS_Store", "x");
-                Write("agent/Api/Page/._words.js", "x");
-                Write("agent/Api/Page/Thumbs.db", "x");
+                Write("agent/Node/Api/Page/.DS_Store", "x");
+                Write("agent/Node/Api/Page/._words.js", "x");
+                Write("agent/Node/Api/Page/Thumbs.db", "x");
                 Write("agent/.vs/settings.cs", "x");
                 Write("agent/Program.cs.orig", "x");
                 Write("agent/Program.cs~", "x");
@@ -89,8 +89,8 @@ public sealed class AgentSourcesTests : IDisposable
     [Theory]
     [InlineData("agent/Program.cs", "//")]
     [InlineData("agent/New.cs", "class New;")]
-    [InlineData("agent/Api/Page/words.js", "//")]
-    [InlineData("agent/ApplicationLeases/election.sql", "-- ")]
+    [InlineData("agent/Node/Api/Page/words.js", "//")]
+    [InlineData("agent/Clients/ApplicationLeases/election.sql", "-- ")]
     [InlineData("Directory.Packages.props", "<Project />")]
     public void A_source_change_changes_the_version(string file, string text)
     {

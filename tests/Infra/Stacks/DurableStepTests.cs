@@ -10,7 +10,7 @@ public sealed partial class DurableStepTests
 {
     [Theory]
     [InlineData("infra/Cluster/Plan/Scripts")]
-    [InlineData("agent/Installation/Scripts")]
+    [InlineData("agent/Commands/Installation/Scripts")]
     public void No_script_renames_a_file_before_a_sync(string folder)
     {
         var lines = Directory.GetFiles(Path.Combine(Repository.Root, folder), "*.sh").SelectMany(File.ReadLines);

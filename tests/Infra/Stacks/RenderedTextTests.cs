@@ -88,7 +88,7 @@ public sealed class RenderedTextTests
     {
         var scripts = Path.Combine(Repository.Root, "infra", "Cluster", "Plan", "Scripts");
         // These scripts are shared with 'mysqlha install' and with the package.
-        var shared = Path.Combine(Repository.Root, "agent", "Installation", "Scripts", "mysql.sh");
+        var shared = Path.Combine(Repository.Root, "agent", "Commands", "Installation", "Scripts", "mysql.sh");
         var fence = Path.Combine(Repository.Root, "infra", "Packaging", "Debian", "fence");
         foreach (var script in Directory.EnumerateFiles(scripts).Order(StringComparer.Ordinal).Append(shared).Append(fence))
         {
