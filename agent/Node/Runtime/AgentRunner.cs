@@ -9,18 +9,18 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Api;
 using MySqlHa.Backups;
-using MySqlHa.Model;
 using MySqlHa.Configuration;
 using MySqlHa.Consensus;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Forwarding;
 using MySqlHa.Hooks;
-using MySqlHa.Proxy;
+using MySqlHa.Model;
 using MySqlHa.Sessions;
-using MySqlHa.Transport;
 using MySqlHa.Storage;
 using MySqlHa.Supervision;
 using MySqlHa.Telemetry;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;
 

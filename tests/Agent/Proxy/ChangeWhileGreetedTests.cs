@@ -1,4 +1,4 @@
-using MySqlHa.Proxy;
+using MySqlHa.Forwarding;
 using MySqlHa.Tests.Support;
 using Xunit;
 

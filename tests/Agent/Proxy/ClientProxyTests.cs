@@ -4,8 +4,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using MySqlHa.Forwarding;
 using MySqlHa.Model;
-using MySqlHa.Proxy;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Text;
+using MySqlHa.Forwarding;
 using MySqlHa.Model;
-using MySqlHa.Proxy;
 using MySqlHa.Tests.Support;
 using Xunit;
 

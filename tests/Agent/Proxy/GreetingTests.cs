@@ -1,4 +1,4 @@
-using MySqlHa.Proxy;
+using MySqlHa.Forwarding;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Proxy;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
+using MySqlHa.Forwarding;
 using MySqlHa.Model;
-using MySqlHa.Proxy;
 using MySqlHa.Tests.Support;
 using Xunit;
 

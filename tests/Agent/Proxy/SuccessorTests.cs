@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
+using MySqlHa.Forwarding;
 using MySqlHa.Model;
-using MySqlHa.Proxy;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using MySqlHa.Forwarding;
 using MySqlHa.Model;
-using MySqlHa.Proxy;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;

@@ -1,4 +1,4 @@
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// The sessions by slot, and a list of those with a deadline. A token identifies one end of a session, and never matches a later session.

@@ -1,6 +1,6 @@
 using MySqlHa.Model;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>The shared state of a proxy's threads. Each thread has its own clients; the limits are for all together.</summary>
 internal sealed class ProxyCrew(ProxyOptions options, ProxyCounters counters)

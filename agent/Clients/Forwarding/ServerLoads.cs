@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using MySqlHa.Model;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// Counts the clients that this proxy has connected to each server, for all its threads, and chooses the server for the next one.

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>Log messages of the proxy: event ids 4300 to 4399.</summary>
 internal static partial class ProxyLog

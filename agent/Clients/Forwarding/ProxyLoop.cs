@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using MySqlHa.Model;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// One thread that passes on its clients' bytes. It decides nothing about the cluster, and only follows <see cref="ClientRoutes"/>. An idle

@@ -1,6 +1,6 @@
 using MySqlHa.Model;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>Chooses the server for a new client, by the routes of one thread.</summary>
 internal sealed class RouteSelector(ServerLoads loads)

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Runtime.InteropServices;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// Non-blocking sockets by file descriptor. .NET's sockets hand each completion to another thread, which costs more than the two system

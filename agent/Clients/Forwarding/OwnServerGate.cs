@@ -1,6 +1,6 @@
 using MySqlHa.Model;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>What may pass to and from this node's own mysqld. It goes by the lease, because a thread may get the routes late.</summary>
 internal sealed class OwnServerGate(ProxyOptions options)

@@ -1,4 +1,4 @@
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>Registers in the poller which events of a session's two sockets are needed.</summary>
 internal sealed class SocketInterest(Poller poller)

@@ -1,7 +1,7 @@
 using System.Net;
 using MySqlHa.Model;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>Connects sessions to servers, from their beginning to their end.</summary>
 internal sealed partial class ProxyLoop

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// The error packet that a client gets instead of a server's greeting. It has no SQL state, as servers send it before they know the

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// Lets a client begin its login to a leader that is not writable yet, because TLS and authentication take milliseconds. A client that is

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using MySqlHa.Model;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>Addresses and limits of the proxy.</summary>
 /// <param name="Host">An IP address of this node, or a wildcard.</param>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>Accepts clients for all threads of the proxy, on the thread that has the listeners.</summary>
 /// <param name="listeners">Null: this thread has none.</param>

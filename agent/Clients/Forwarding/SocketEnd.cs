@@ -1,4 +1,4 @@
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>One end of a session: a socket, and what waits to be sent to it.</summary>
 internal sealed class SocketEnd

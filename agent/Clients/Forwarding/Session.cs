@@ -1,6 +1,6 @@
 using MySqlHa.Model;
 
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 internal enum SessionStage
 {

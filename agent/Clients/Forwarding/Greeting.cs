@@ -1,4 +1,4 @@
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>The first packet of a MySQL server.</summary>
 internal static class Greeting

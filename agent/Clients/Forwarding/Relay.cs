@@ -1,4 +1,4 @@
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// Passes bytes from one end to the other unchanged. What an end does not accept at once is buffered, and nothing more is read for it until

@@ -1,4 +1,4 @@
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>The proxy's counters since its start. Its own threads write them, and any thread may read them.</summary>
 internal sealed class ProxyCounters

@@ -1,4 +1,4 @@
-namespace MySqlHa.Proxy;
+namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// Finds sessions with a peer that vanished before it acknowledged the last bytes. The kernel sends no keepalive probes then, and would
