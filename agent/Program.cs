@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
 using MySqlHa.Cli;
 using MySqlHa.Guard;
+using MySqlHa.Notifications;
 using MySqlHa.Runtime;
-using MySqlHa.Telemetry;
 
 var root = MysqlhaCommand.Build(async (options, stopping) =>
 {

@@ -14,12 +14,11 @@ using MySqlHa.Consensus;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Forwarding;
-using MySqlHa.Hooks;
 using MySqlHa.Model;
+using MySqlHa.Notifications;
 using MySqlHa.Sessions;
 using MySqlHa.Storage;
 using MySqlHa.Supervision;
-using MySqlHa.Telemetry;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;

@@ -1,6 +1,6 @@
 using MySqlHa.Api;
 using MySqlHa.Configuration;
-using MySqlHa.Hooks;
+using MySqlHa.Notifications;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;

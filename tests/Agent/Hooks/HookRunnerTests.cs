@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
-using MySqlHa.Hooks;
 using MySqlHa.Model;
+using MySqlHa.Notifications;
 using MySqlHa.Runtime;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Supervision;

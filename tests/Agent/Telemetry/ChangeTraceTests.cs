@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using MySqlHa.Model;
+using MySqlHa.Notifications;
 using MySqlHa.Runtime;
-using MySqlHa.Telemetry;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Telemetry;
 using MySqlHa.Tests.Fixtures.Transport;

@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Notifications;
 using MySqlHa.Runtime;
-using MySqlHa.Telemetry;
 using MySqlHa.Tests.Fixtures.Api;
 using Xunit;
 

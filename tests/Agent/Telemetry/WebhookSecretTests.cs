@@ -1,5 +1,5 @@
 using System.Text;
-using MySqlHa.Telemetry;
+using MySqlHa.Notifications;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Telemetry;

@@ -101,7 +101,7 @@ public sealed partial class ReferenceTests
     {
         string[] places = ["agent/", "infra/Packaging/Debian/", "sandbox", "tools/"];
         var used = Repository.Tracked.Where(f => places.Any(p => f.StartsWith(p, StringComparison.Ordinal)))
-            .Where(f => !f.StartsWith("agent/Node/Hooks/", StringComparison.Ordinal))
+            .Where(f => !f.StartsWith("agent/Node/Notifications/Hooks/", StringComparison.Ordinal))
             .SelectMany(Repository.Lines).SelectMany(l => Variable().Matches(l)).Select(m => m.Value).ToHashSet();
         Assert.Contains("MYSQLHA_ADDRESS", used);
         Repository.None(FilesPage.Diff(

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
-using MySqlHa.Hooks;
 using MySqlHa.Model;
-using MySqlHa.Telemetry;
+using MySqlHa.Notifications;
 using MySqlHa.Tests.Fixtures.Api;
 
 namespace MySqlHa.Tests.Contracts.Released;

@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using MySqlHa.Model;
 using MySqlHa.Runtime;
-using MySqlHa.Telemetry;
 using Xunit;
 
 namespace MySqlHa.Tests.Fixtures.Telemetry;

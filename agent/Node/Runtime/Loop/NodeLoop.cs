@@ -8,9 +8,9 @@ using MySqlHa.Failover;
 using MySqlHa.Forwarding;
 using MySqlHa.Gossip;
 using MySqlHa.Model;
+using MySqlHa.Notifications;
 using MySqlHa.Storage;
 using MySqlHa.Supervision;
-using MySqlHa.Telemetry;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;

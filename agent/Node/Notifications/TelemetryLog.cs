@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>Log messages about webhooks and traces: event ids 7000 to 7099.</summary>
 internal static partial class TelemetryLog

@@ -7,7 +7,7 @@ using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>
 /// Sends traces with OpenTelemetry's exporter. Only this class uses that library, so it is loaded with the first trace, and nothing else in

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Polly;
 using Polly.Retry;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>
 /// Sends posts to one receiver, one after the other, and repeats each until it is accepted. A post is dropped after an hour, or earlier if

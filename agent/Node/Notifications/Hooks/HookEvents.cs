@@ -1,7 +1,7 @@
 using System.Globalization;
 using MySqlHa.Model;
 
-namespace MySqlHa.Hooks;
+namespace MySqlHa.Notifications;
 
 /// <summary>Maps events to hooks, and builds the environment of each hook. Published names of hooks and variables never change.</summary>
 internal static class HookEvents

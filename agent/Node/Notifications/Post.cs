@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <param name="Id">Stays the same when the post is sent again.</param>
 /// <param name="Code">The code of the event.</param>

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>Reads the secret for signing a webhook's bodies from the content of its file.</summary>
 public static class WebhookSecret

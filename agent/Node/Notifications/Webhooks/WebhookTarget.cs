@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using MySqlHa.Model;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>A webhook that events are posted to.</summary>
 /// <param name="Events">Codes of the events to send; empty: all.</param>

@@ -1,4 +1,4 @@
-namespace MySqlHa.Hooks;
+namespace MySqlHa.Notifications;
 
 /// <summary>The folder of the operator's hooks, and their time limit.</summary>
 /// <param name="Directory">

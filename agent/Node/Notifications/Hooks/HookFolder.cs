@@ -1,4 +1,4 @@
-namespace MySqlHa.Hooks;
+namespace MySqlHa.Notifications;
 
 /// <summary>Looks up executables by name on every call, so hooks can be added or removed without a restart of the agent.</summary>
 internal static class HookFolder

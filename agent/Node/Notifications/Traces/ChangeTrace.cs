@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using MySqlHa.Model;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>
 /// Builds an OpenTelemetry trace of a change of leader: one span for the whole change, and below it one for each measured phase, which

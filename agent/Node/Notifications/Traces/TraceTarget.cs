@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>The collector that traces are sent to.</summary>
 /// <param name="Url">

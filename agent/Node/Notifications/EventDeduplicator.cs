@@ -1,6 +1,6 @@
 using MySqlHa.Model;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>
 /// Decides which events this node sends out of the cluster: its own events always, and events of the whole cluster while it is the

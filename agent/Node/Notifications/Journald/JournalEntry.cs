@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.Logging;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>
 /// An entry in journald's format: <c>FIELD=value</c> and a line feed. If the value itself has line feeds: the field, a line feed, the

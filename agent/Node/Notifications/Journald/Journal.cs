@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>
 /// Logs to journald with fields, over journald's own socket. It never waits: lines that journald does not accept at once are lost, and

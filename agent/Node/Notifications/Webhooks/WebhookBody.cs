@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using MySqlHa.Model;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>The JSON body of a webhook request.</summary>
 /// <param name="Id">The same for all attempts, and for all nodes that send the event.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MySqlHa.Hooks;
+namespace MySqlHa.Notifications;
 
 /// <summary>Log messages about hooks: event ids 7100 to 7199.</summary>
 internal static partial class HookLog

@@ -5,7 +5,7 @@ using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
-namespace MySqlHa.Hooks;
+namespace MySqlHa.Notifications;
 
 /// <summary>How a hook ended.</summary>
 /// <param name="ExitCode">Null: it was killed at its time limit, or did not start; <paramref name="Problem"/> says which.</param>

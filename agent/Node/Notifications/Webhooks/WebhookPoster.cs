@@ -1,6 +1,6 @@
 using System.Net.Http.Headers;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>Posts events to one receiver, as JSON.</summary>
 internal sealed class WebhookPoster(WebhookTarget target) : IDisposable

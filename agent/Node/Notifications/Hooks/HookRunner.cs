@@ -4,7 +4,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Model;
 
-namespace MySqlHa.Hooks;
+namespace MySqlHa.Notifications;
 
 /// <summary>The last result of the suitability hook on this node.</summary>
 /// <param name="Suitable">The hook ended with exit code 0, or there is none.</param>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Model;
 
-namespace MySqlHa.Telemetry;
+namespace MySqlHa.Notifications;
 
 /// <summary>Sends the node's events to webhooks, and traces of leader changes to a collector. The node's loop never waits for it.</summary>
 public sealed class EventPublisher : IAsyncDisposable
