@@ -1,6 +1,5 @@
 using System.Globalization;
 using MySqlHa.Failover;
-using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
 using MySqlHa.Tests.Support;
 using Xunit;

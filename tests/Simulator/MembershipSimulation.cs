@@ -1,5 +1,3 @@
-using MySqlHa.Model;
-
 namespace MySqlHa.Tests.Simulator;
 
 /// <summary>Runs one seed with membership changes: injects faults, heals them, then checks the requested membership.</summary>

@@ -1,5 +1,3 @@
-using MySqlHa.Model;
-
 namespace MySqlHa.Tests.Simulator;
 
 /// <summary>Connectivity between nodes, per direction, separately for the control plane (ring) and the data plane (3306).</summary>

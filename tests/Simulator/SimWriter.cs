@@ -1,5 +1,3 @@
-using MySqlHa.Model;
-
 namespace MySqlHa.Tests.Simulator;
 
 /// <summary>A client that writes one row after another and tries the nodes in turn.</summary>

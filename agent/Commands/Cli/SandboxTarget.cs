@@ -1,7 +1,6 @@
 using System.CommandLine;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
-using MySqlHa.Model;
 using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using MySqlHa.Model;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Sandbox;
 

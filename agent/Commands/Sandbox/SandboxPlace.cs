@@ -4,8 +4,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using MySqlHa.Backups;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Storage;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Sandbox;

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Text;
-using MySqlHa.Model;
+using MySqlHa.Linux;
 using MySqlHa.Supervision;
 using MySqlHa.Tables;
 

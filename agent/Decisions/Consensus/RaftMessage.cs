@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using MySqlHa.Model;
 
 namespace MySqlHa.Consensus;
 

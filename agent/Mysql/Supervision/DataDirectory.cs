@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MySqlHa.Model;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using MySqlHa.Model;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using MySqlHa.Storage;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;

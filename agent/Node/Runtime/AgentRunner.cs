@@ -14,10 +14,10 @@ using MySqlHa.Consensus;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Forwarding;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Notifications;
 using MySqlHa.Sessions;
-using MySqlHa.Storage;
 using MySqlHa.Supervision;
 using MySqlHa.Transport;
 

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Storage;
 
 namespace MySqlHa.Transport;
 

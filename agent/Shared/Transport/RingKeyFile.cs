@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Storage;
 
 namespace MySqlHa.Transport;
 

@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MySqlHa.Api;
-using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Support;
 using Xunit;

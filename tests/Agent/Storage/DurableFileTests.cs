@@ -1,4 +1,4 @@
-using MySqlHa.Storage;
+using MySqlHa.Linux;
 using MySqlHa.Tests.Support;
 using Xunit;
 

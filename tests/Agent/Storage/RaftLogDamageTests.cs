@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using MySqlHa.Consensus;
-using MySqlHa.Storage;
+using MySqlHa.Linux;
+using MySqlHa.Runtime;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MySqlHa.Model;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;

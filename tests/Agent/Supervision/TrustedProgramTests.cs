@@ -1,4 +1,4 @@
-using MySqlHa.Model;
+using MySqlHa.Linux;
 using MySqlHa.Supervision;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Transport;
 using MySqlHa.Transport;
 using Xunit;

@@ -1,5 +1,4 @@
 using System.Text;
-using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Transport;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
-using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Transport;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;

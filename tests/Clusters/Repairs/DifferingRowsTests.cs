@@ -1,4 +1,3 @@
-using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;

@@ -4,8 +4,9 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using MySqlHa.Consensus;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Storage;
+using MySqlHa.Runtime;
 using MySqlHa.Verification;
 
 namespace MySqlHa.Tests.Clusters.Rolling;

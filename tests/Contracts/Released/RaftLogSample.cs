@@ -1,5 +1,5 @@
 using MySqlHa.Consensus;
-using MySqlHa.Storage;
+using MySqlHa.Runtime;
 
 namespace MySqlHa.Tests.Contracts.Released;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
 using MySqlHa.Runtime;
 using MySqlHa.Sandbox;
-using MySqlHa.Storage;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Infra.Stacks;
 using MySqlHa.Tests.Support;

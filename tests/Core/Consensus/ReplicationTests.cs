@@ -1,5 +1,4 @@
 using MySqlHa.Consensus;
-using MySqlHa.Model;
 using Xunit;
 
 namespace MySqlHa.Tests.Core.Consensus;

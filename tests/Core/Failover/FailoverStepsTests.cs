@@ -1,5 +1,4 @@
 using MySqlHa.Failover;
-using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
 using Xunit;
 using static MySqlHa.Tests.Simulator.ThreeNodes;

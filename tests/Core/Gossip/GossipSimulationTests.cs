@@ -1,5 +1,4 @@
 using MySqlHa.Gossip;
-using MySqlHa.Model;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,4 +1,3 @@
-using MySqlHa.Model;
 using Xunit;
 
 namespace MySqlHa.Tests.Core.Model;

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;

@@ -1,5 +1,4 @@
 using MySqlHa.Core;
-using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
 using Xunit;
 

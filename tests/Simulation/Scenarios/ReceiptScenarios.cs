@@ -1,4 +1,3 @@
-using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;

@@ -1,6 +1,5 @@
 using MySqlHa.Core;
 using MySqlHa.Failover;
-using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulator;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
-using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tables;
 

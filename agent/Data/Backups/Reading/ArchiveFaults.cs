@@ -1,5 +1,3 @@
-using MySqlHa.Model;
-
 namespace MySqlHa.Backups;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 

@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using MySqlHa.Model;
 using MySqlHa.Consensus;
 using MySqlHa.Failover;
 using MySqlHa.Gossip;

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using MySqlHa.Binlogs;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;

@@ -1,5 +1,4 @@
 using MySqlHa.Binlogs;
-using MySqlHa.Model;
 using MySqlHa.SqlText;
 
 namespace MySqlHa.Supervision;

@@ -1,4 +1,3 @@
-using MySqlHa.Model;
 using MySqlHa.SqlText;
 
 namespace MySqlHa.Supervision;

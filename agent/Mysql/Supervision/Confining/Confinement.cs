@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MySqlHa.Model;
+using MySqlHa.Linux;
 using static MySqlHa.Supervision.PathGrant;
 
 namespace MySqlHa.Supervision;

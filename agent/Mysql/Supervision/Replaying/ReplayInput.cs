@@ -1,6 +1,6 @@
 using MySqlHa.Binlogs;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Storage;
 
 namespace MySqlHa.Supervision;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using MySqlHa.Model;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 

@@ -1,4 +1,4 @@
-using MySqlHa.Model;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 

@@ -7,9 +7,9 @@ using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Forwarding;
 using MySqlHa.Gossip;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Notifications;
-using MySqlHa.Storage;
 using MySqlHa.Supervision;
 using MySqlHa.Transport;
 

@@ -1,6 +1,6 @@
 using System.Text;
+using MySqlHa.Linux;
 using MySqlHa.Replication;
-using MySqlHa.Storage;
 
 namespace MySqlHa.Runtime;
 

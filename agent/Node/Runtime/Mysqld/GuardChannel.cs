@@ -1,5 +1,4 @@
 using MySqlHa.Guard;
-using MySqlHa.Model;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using MySqlHa.Model;
 using MySqlHa.Configuration;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
+using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Transport;
-using MySqlHa.Storage;
 using MySqlHa.Supervision;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;
 

@@ -1,4 +1,3 @@
-using MySqlHa.Model;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Failover;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Storage;
 
 namespace MySqlHa.Runtime;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using MySqlHa.Model;
 using MySqlHa.Configuration;
 using MySqlHa.Consensus;
 using MySqlHa.Failover;
-using MySqlHa.Storage;
+using MySqlHa.Linux;
+using MySqlHa.Model;
 
 namespace MySqlHa.Runtime;
 

@@ -2,11 +2,10 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using MySqlHa.Model;
 using MySqlHa.Configuration;
-using MySqlHa.Transport;
-using MySqlHa.Storage;
+using MySqlHa.Linux;
 using MySqlHa.Supervision;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Storage;
 
 namespace MySqlHa.Runtime;
 

@@ -1,5 +1,5 @@
 using MySqlHa.Backups;
-using MySqlHa.Model;
+using MySqlHa.Linux;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Backups.Restoring;

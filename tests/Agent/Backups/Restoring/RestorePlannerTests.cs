@@ -1,5 +1,4 @@
 using MySqlHa.Backups;
-using MySqlHa.Model;
 using Xunit;
 using static MySqlHa.Tests.Agent.Backups.Restoring.History;
 

@@ -1,5 +1,4 @@
 using MySqlHa.Consensus;
-using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Core.Consensus.Simulation;
 

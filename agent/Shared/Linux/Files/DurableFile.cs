@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace MySqlHa.Storage;
+namespace MySqlHa.Linux;
 
 /// <summary>
 /// Small files that are replaced as a whole. After <see cref="WriteAtomically"/> has returned, the new content survives a crash of the

@@ -1,7 +1,7 @@
 using MySqlHa.Consensus;
-using MySqlHa.Model;
+using MySqlHa.Linux;
 
-namespace MySqlHa.Storage;
+namespace MySqlHa.Runtime;
 
 /// <summary>
 /// The persistent state of a Raft node, in one file of a directory that no other process uses. Once <see cref="Save"/> has returned, the

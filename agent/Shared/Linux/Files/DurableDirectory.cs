@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace MySqlHa.Model;
+namespace MySqlHa.Linux;
 
 /// <summary>
 /// Fsyncs a directory, which makes the creation, renaming or deletion of its files durable. .NET cannot open a directory.

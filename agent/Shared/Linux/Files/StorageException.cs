@@ -1,4 +1,4 @@
-namespace MySqlHa.Storage;
+namespace MySqlHa.Linux;
 
 /// <summary>The disk failed, or contains data that must not be used. The message names the file and says what to do.</summary>
 public class StorageException : IOException

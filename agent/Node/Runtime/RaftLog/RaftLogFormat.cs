@@ -2,8 +2,9 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text.Json;
 using MySqlHa.Consensus;
+using MySqlHa.Linux;
 
-namespace MySqlHa.Storage;
+namespace MySqlHa.Runtime;
 
 /// <summary>
 /// The format of a Raft log file: a header (magic, version, checksum), then one frame for each save: length, checksum of length and payload

@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 
-namespace MySqlHa.Storage;
+namespace MySqlHa.Linux;
 
 /// <summary>CRC-32C (Castagnoli, RFC 3720), with the processor's instruction if it has one.</summary>
 internal static class Crc32C

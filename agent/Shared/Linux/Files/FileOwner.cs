@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace MySqlHa.Model;
+namespace MySqlHa.Linux;
 
 /// <summary>The numeric user and group that own a file.</summary>
 public readonly unsafe partial record struct FileOwner(uint User, uint Group)

@@ -1,4 +1,4 @@
-namespace MySqlHa.Storage;
+namespace MySqlHa.Linux;
 
 /// <summary>
 /// Makes sure that only one process at a time uses a directory. The kernel holds the lock (flock) and releases it when the process ends,

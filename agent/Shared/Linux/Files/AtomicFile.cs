@@ -1,6 +1,4 @@
-using MySqlHa.Model;
-
-namespace MySqlHa.Storage;
+namespace MySqlHa.Linux;
 
 /// <summary>What is on the disk when <see cref="AtomicFile.Replace"/> returns.</summary>
 public enum FileSync
