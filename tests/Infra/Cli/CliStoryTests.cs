@@ -2,7 +2,6 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlHa.Infra;
 using MySqlHa.Infra.Census;
-using MySqlHa.Infra.Plan;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Provisioning;
 using MySqlHa.Tests.Infra.DayTwo;

@@ -13,7 +13,7 @@ public sealed class AgentSourcesTests : IDisposable
     // A subset of the sources that is enough to distinguish versions.
     private static readonly string[] SampleFiles =
     [
-        "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs", "agent/Shared/Model/GtidSet.cs",
+        "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs", "agent/Shared/Model/Gtids/GtidSet.cs",
         "agent/Node/Api/Page/words.js", "agent/Clients/ApplicationLeases/election.sql",
     ];
 
@@ -62,7 +62,7 @@ public sealed class AgentSourcesTests : IDisposable
 
                 break;
             case "the letters' case of an earlier name":
-                File.Move(PathOf("agent/Shared/Model/GtidSet.cs"), PathOf("agent/Shared/Model/gtidSet.cs2"));
+                File.Move(PathOf("agent/Shared/Model/Gtids/GtidSet.cs"), PathOf("agent/Shared/Model/gtidSet.cs2"));
                 File.Move(PathOf("agent/Shared/Model/gtidSet.cs2"), PathOf("agent/Shared/Model/gtidSet.cs"));
                 break;
             case "what ./test writes":
