@@ -30,7 +30,7 @@ public sealed class ElectionSession : IAsyncDisposable
         {
             // On the thread pool, because a driver's asynchronous call may block.
             await Task.Run(() => MysqlDriver.OpenAsync(session._connection)).WaitAsync(ConnectTimeout);
-            _ = await session.AskAsync(Statements.NewSession);
+            _ = await session.AskAsync(MysqlSession.NewSession);
             return session;
         }
         catch (Exception e)

@@ -43,7 +43,7 @@ public sealed class LinkSessions(
         var id = holder.Number("id");
         if (id > 0)
         {
-            _ = await Source.TryAsync(Statements.Kill(id), Leading.UnknownThread);
+            _ = await Source.TryAsync(Kills.Sql(id), Kills.UnknownThread);
         }
 
         var locked = await Source.RowAsync($"SELECT GET_LOCK({name}, 5) AS taken");

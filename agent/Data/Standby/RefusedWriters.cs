@@ -54,7 +54,7 @@ internal sealed class RefusedWriters(IStandbyNode node)
             {
                 seen = refusals;
                 var found = await server.RunAsync(Sessions);
-                _ = await server.UseAsync(c => Leading.KillAllAsync(c, Sessions, [.. found.Select(row => row.Number("id"))]));
+                _ = await server.UseAsync(c => Kills.AllAsync(c, Sessions, [.. found.Select(row => row.Number("id"))]));
             }
 
             await Task.Delay(Every, ends.Token);

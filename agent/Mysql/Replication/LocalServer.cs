@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Model;
+using static MySqlHa.Replication.Outcomes;
 
 namespace MySqlHa.Replication;
 
@@ -151,7 +152,7 @@ public sealed class LocalServer : IAsyncDisposable
             var found = await ServerSession.AtWorkAsync(connection, atLeast);
             foreach (var session in found.Where(ends))
             {
-                await Leading.KillAsync(connection, session.Id);
+                await Kills.SessionAsync(connection, session.Id);
             }
 
             var commit = await ServerSession.CommittingAsync(connection);
@@ -179,12 +180,12 @@ public sealed class LocalServer : IAsyncDisposable
         {
             foreach (var id in statements)
             {
-                await Leading.InterruptAsync(connection, id);
+                await Kills.StatementAsync(connection, id);
             }
 
             foreach (var id in sessions)
             {
-                await Leading.KillAsync(connection, id);
+                await Kills.SessionAsync(connection, id);
             }
 
             return default(Nothing);
@@ -349,9 +350,6 @@ public sealed class LocalServer : IAsyncDisposable
     /// <summary>Runs regular work that no effect waits for.</summary>
     public Task<Outcome<T>> InspectAsync<T>(Func<DbConnection, Task<T>> work, CancellationToken life) =>
         RunAsync(_inspections, work, life);
-
-    public static Task<Outcome<T>> RunAsync<T>(MysqlSession session, Func<DbConnection, Task<T>> work, CancellationToken cancellation) =>
-        Outcomes.OfAsync(() => session.UseAsync(work, cancellation), () => session.LastSql);
 
     /// <summary>Uses a new connection, because the statement may wait for as long as a commit.</summary>
     private async Task<Outcome<Nothing>> OnOwnConnectionAsync(string statement, CancellationToken cancellation)

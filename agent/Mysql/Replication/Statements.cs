@@ -8,15 +8,6 @@ public static class Statements
 {
     public const string LockName = "mysqlha";
 
-    /// <summary>
-    /// For each new session: backslashes escape, whatever the server's mode; an idle connection is kept for a year; and no limit for
-    /// applications delays the agent.
-    /// </summary>
-    public const string NewSession =
-        "SET SESSION sql_mode = 'STRICT_TRANS_TABLES', wait_timeout = 31536000, lock_wait_timeout = 31536000, autocommit = 1,"
-        + " max_execution_time = 0, sql_big_selects = 1, sql_select_limit = 18446744073709551615, sql_safe_updates = 0,"
-        + " transaction_read_only = 0, transaction_isolation = 'REPEATABLE-READ', long_query_time = 31536000";
-
     // -- the effects lock ---------------------------------------------------------------------------------------------
 
     public const string LockHolder = $"SELECT CONNECTION_ID() AS me, IS_USED_LOCK('{LockName}') AS holder";
@@ -31,10 +22,6 @@ public static class Statements
           WHERE l.OBJECT_TYPE = 'USER LEVEL LOCK' AND l.OBJECT_NAME = '{LockName}'
             AND t.PROCESSLIST_USER <> SUBSTRING_INDEX(USER(), '@', 1)
         """;
-
-    public static string Kill(long connection) => string.Create(CultureInfo.InvariantCulture, $"KILL CONNECTION {connection}");
-
-    public static string KillQuery(long connection) => string.Create(CultureInfo.InvariantCulture, $"KILL QUERY {connection}");
 
     // -- status -------------------------------------------------------------------------------------------------------
 
@@ -164,46 +151,6 @@ public static class Statements
         $"START REPLICA SQL_THREAD UNTIL SQL_AFTER_GTIDS = {Sql.Quoted(set.ToString())} FOR CHANNEL ''";
 
     public const string ForgetSource = "RESET REPLICA ALL FOR CHANNEL ''";
-
-    /// <summary>
-    /// What may be shown about clients' sessions. A statement's digest contains no values. Times are relative to the start of this
-    /// statement; those of an idle session count from the end of its last statement.
-    /// </summary>
-    internal const string Sessions =
-        """
-        t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, COALESCE(t.PROCESSLIST_HOST, '') AS host, t.PROCESSLIST_COMMAND AS command,
-          LEFT(s.DIGEST_TEXT, 80) AS digest, COALESCE((CAST(me.TIMER_START AS SIGNED)
-            - CAST(IF(t.PROCESSLIST_COMMAND = 'Sleep', s.TIMER_END, s.TIMER_START) AS SIGNED)) DIV 1000000000, t.PROCESSLIST_TIME * 1000,
-              0) AS age
-        """;
-
-    internal const string OfAll =
-        """
-        FROM performance_schema.threads t
-          LEFT JOIN performance_schema.events_statements_current s ON s.THREAD_ID = t.THREAD_ID AND s.NESTING_EVENT_LEVEL = 0
-          LEFT JOIN performance_schema.events_statements_current me ON me.THREAD_ID = PS_CURRENT_THREAD_ID() AND me.NESTING_EVENT_LEVEL = 0
-        """;
-
-    internal const string OfClients =
-        $"{OfAll} WHERE t.PROCESSLIST_USER <> SUBSTRING_INDEX(USER(), '@', 1) AND t.NAME LIKE '%one_connection'";
-
-    /// <summary>
-    /// Clients' sessions that write, hold table locks, or are in a transaction that has written or locked something. SET GLOBAL
-    /// super_read_only waits for those that intend to write. Commits that only wait for their acknowledgement are left out.
-    /// </summary>
-    public const string ClientsAtWork =
-        $"""
-        SELECT * FROM (SELECT {Sessions}, COALESCE(t.PROCESSLIST_STATE, '') AS state,
-            t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks
-              WHERE OBJECT_TYPE = 'GLOBAL' AND LOCK_TYPE = 'INTENTION_EXCLUSIVE' AND LOCK_STATUS = 'GRANTED') AS keeps_writable,
-            t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM {MetadataLocks.Granted} h
-              WHERE LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE')) AS locks,
-            t.PROCESSLIST_ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX
-              WHERE trx_rows_modified + trx_rows_locked > 0) AS in_transaction
-          {OfClients}) c
-          WHERE (keeps_writable OR locks OR in_transaction) AND state NOT LIKE 'Waiting for semi-sync%'
-            AND state <> 'waiting for handler commit'
-        """;
 
     /// <summary>
     /// Needs both threads off, and deletes the relay log, which must be fully applied. With GTID_ONLY the applier does not write its
@@ -340,11 +287,6 @@ public static class Statements
     public const string Schemas = "SELECT SCHEMA_NAME AS name FROM information_schema.SCHEMATA";
 
     // -- accounts of other nodes --------------------------------------------------------------------------------------
-
-    /// <summary>Not written to the binary log, because it is only for this server, and must not wait for an acknowledgement.</summary>
-    public static string LockAccounts(IEnumerable<string> users, bool locked) =>
-        $"SET SESSION sql_log_bin = 0; ALTER USER IF EXISTS {string.Join(", ", users.Select(u => $"{Sql.Quoted(u)}@'%'"))}"
-        + $" ACCOUNT {(locked ? "LOCK" : "UNLOCK")}; SET SESSION sql_log_bin = 1";
 
     /// <summary>performance_schema.processlist is faster for the server, but empty if performance_schema is off.</summary>
     private const string AllSessions =

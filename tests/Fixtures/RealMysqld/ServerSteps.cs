@@ -16,7 +16,7 @@ internal static class ServerSteps
         server.InspectAsync(connection => Leading.LockOutAsync(connection, [user]), cancellation);
 
     public static Task<Outcome<Nothing>> LetInAsync(this LocalServer server, string user, CancellationToken cancellation) =>
-        server.ExecuteAsync(Statements.LockAccounts([user], locked: false), cancellation);
+        server.ExecuteAsync(AccountStatements.LockAccounts([user], locked: false), cancellation);
 
     /// <summary>Returns when all transactions of the set are applied.</summary>
     public static Task<Outcome<Nothing>> WaitForAsync(this LocalServer server, GtidSet set, CancellationToken cancellation) =>

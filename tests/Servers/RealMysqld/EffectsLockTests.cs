@@ -59,7 +59,7 @@ public sealed class EffectsLockTests(MysqldTemplate template) : IClassFixture<My
         _ = (await node.Server.OpenToClientsAsync(() => true, TestNode.Within(40))).OrThrow();
         await using var client = await node.ClientAsync();
         var holder = (await client.RowAsync($"SELECT IS_USED_LOCK('{Statements.LockName}') AS id")).Number("id");
-        await node.AgentDoesAsync(Statements.Kill(holder));
+        await node.AgentDoesAsync(Kills.Sql(holder));
         _ = await client.RowAsync($"SELECT GET_LOCK('{Statements.LockName}', 5) AS got");
 
         _ = await node.Server.OpenToClientsAsync(() => true, TestNode.Within(40)); // finds its connection broken

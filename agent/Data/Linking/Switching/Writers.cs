@@ -89,7 +89,7 @@ public static class Writers
         var suspects = xa.Flag("sees") ? Statements.WithinXa : Statements.Clients;
         var found = await cluster.RunAsync(suspects);
         _ = await cluster.UseAsync(
-            c => Leading.KillAllAsync(c, suspects, [.. found.Select(r => r.Number("id"))]));
+            c => Kills.AllAsync(c, suspects, [.. found.Select(r => r.Number("id"))]));
     }
 
     private static async Task EndSessionsAsync(LinkSessions both, ServerProfile source)
@@ -100,7 +100,7 @@ public static class Writers
             foreach (var id in left)
             {
                 var kill = source.CanKill ? $"KILL {id}" : $"CALL mysql.rds_kill({id})";
-                _ = await both.Source.TryAsync(kill, Leading.UnknownThread);
+                _ = await both.Source.TryAsync(kill, Kills.UnknownThread);
             }
 
             await Task.Delay(2, both.Cancellation);

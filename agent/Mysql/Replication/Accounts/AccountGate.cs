@@ -83,7 +83,7 @@ public sealed class AccountGate(ServerAccess access) : IAsyncDisposable
         {
             await using (MysqlSession holder = new(access), watcher = new(access))
             {
-                _ = await LocalServer.RunAsync(holder, async holding =>
+                _ = await Outcomes.RunAsync(holder, async holding =>
                 {
                     await holding.ExecuteAsync(Close);
                     // This is not abandoned, because the holder's connection must not be closed while it is in use.
@@ -112,7 +112,7 @@ public sealed class AccountGate(ServerAccess access) : IAsyncDisposable
             var passes = waiting[true].Any();
             foreach (var client in passes || _interrupts ? waiting[false] : [])
             {
-                await Leading.InterruptAsync(watching, client.Number("id"));
+                await Kills.StatementAsync(watching, client.Number("id"));
                 interrupted(new Reason("statement-ended", $"an account statement of session {client.Number("id")} of"
                     + $" {PlainText.OneLine(client.Text("account"))} was ended before it changed anything: it waited for followers, and"
                     + " kept them from connecting"));

@@ -114,4 +114,9 @@ public static class AccountStatements
         + $" WHERE PRIVILEGE_TYPE = 'SYSTEM_USER' AND IS_GRANTABLE = 'YES' AND {Mine}";
 
     public static string Account(string user, string host) => $"{Sql.Quoted(user)}@{Sql.Quoted(host)}";
+
+    /// <summary>Not written to the binary log, because it is only for this server, and must not wait for an acknowledgement.</summary>
+    public static string LockAccounts(IEnumerable<string> users, bool locked) =>
+        $"SET SESSION sql_log_bin = 0; ALTER USER IF EXISTS {string.Join(", ", users.Select(u => $"{Sql.Quoted(u)}@'%'"))}"
+        + $" ACCOUNT {(locked ? "LOCK" : "UNLOCK")}; SET SESSION sql_log_bin = 1";
 }

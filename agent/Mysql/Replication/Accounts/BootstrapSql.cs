@@ -2,12 +2,6 @@ using System.Text;
 
 namespace MySqlHa.Replication;
 
-/// <summary>A MySQL account. The password is never logged, and never an argument of a program.</summary>
-public sealed record MysqlAccount(string User, string Password)
-{
-    public override string ToString() => User;
-}
-
 /// <summary>
 /// The accounts that every node has from its first start. They are the same on all nodes, because a clone copies the donor's.
 /// </summary>
@@ -33,9 +27,6 @@ public static class BootstrapSql
     /// The schema with the leases of applications, if that is installed. The application's account can only call its procedures.
     /// </summary>
     public const string ElectionSchema = "mysqlha_election";
-
-    /// <summary>The address of the administrative interface.</summary>
-    public const string AdminHost = "127.0.0.1";
 
     private const string Root = "'root'@'localhost'";
 
@@ -100,7 +91,7 @@ public static class BootstrapSql
     /// <summary>The agent's account for the administrative interface, which has no Unix socket.</summary>
     public static IReadOnlyList<string> AdminAccount(MysqlAccount agent)
     {
-        var user = AccountStatements.Account(agent.User, AdminHost);
+        var user = AccountStatements.Account(agent.User, ServerAccess.AdminHost);
         return
         [
             $"CREATE USER IF NOT EXISTS {user}",

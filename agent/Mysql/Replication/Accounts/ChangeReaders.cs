@@ -63,7 +63,7 @@ internal sealed class ChangeReaders
         }
         finally
         {
-            _ = await Leading.KillAllAsync(connection, Sessions, [.. readers.Select(r => r.Number("id"))]);
+            _ = await Kills.AllAsync(connection, Sessions, [.. readers.Select(r => r.Number("id"))]);
         }
 
         var did = named || readers.Length == 1 ? "acknowledged" : "may be the reader that acknowledged";

@@ -51,7 +51,7 @@ internal static class MemberAccounts
 
     private static Task UnlockAsync(DbConnection connection, IReadOnlyList<MysqlAccount> accounts) => accounts.Count == 0
         ? Task.CompletedTask
-        : connection.ExecuteAsync(Statements.LockAccounts(accounts.Select(a => a.User), locked: false));
+        : connection.ExecuteAsync(AccountStatements.LockAccounts(accounts.Select(a => a.User), locked: false));
 
     /// <summary>
     /// An earlier version created the cluster, and its agent may not read accounts yet. So an existing account gets the member's password.

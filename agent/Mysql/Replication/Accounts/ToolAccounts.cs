@@ -113,7 +113,7 @@ internal static class ToolAccounts
         }
 
         await connection.ExecuteAsync(AccountStatements.Drop(AccountStatements.Account(name, "%")));
-        _ = await Leading.KillAllAsync(connection, Sessions(name));
+        _ = await Kills.AllAsync(connection, Sessions(name));
         return Done("user-removed", $"the account {Shown(name)} was removed") with { User = name };
     }
 

@@ -14,7 +14,7 @@ public sealed class Loads
 
     private const string Running =
         $"""
-        SELECT {Statements.Sessions}, LEFT(s.DIGEST_TEXT, 300) AS text, COUNT(*) OVER () AS n {Statements.OfClients}
+        SELECT {SessionQueries.Columns}, LEFT(s.DIGEST_TEXT, 300) AS text, COUNT(*) OVER () AS n {SessionQueries.OfClients}
           AND t.PROCESSLIST_USER NOT LIKE 'mysqlha\\_%' AND (t.PROCESSLIST_COMMAND IN ('Query', 'Prepare', 'Execute', 'Fetch')
             OR t.PROCESSLIST_ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX))
           ORDER BY age DESC
@@ -170,7 +170,7 @@ public sealed class Loads
 
         var threads = waits.SelectMany(w => new[] { w.Number("waits"), w.Number("blocks") }).Distinct();
         var sessions = (await connection.QueryAsync(
-            $"SELECT t.THREAD_ID AS thread, {Statements.Sessions} {Statements.OfAll} WHERE t.THREAD_ID IN ({string.Join(", ", threads)})"))
+            $"SELECT t.THREAD_ID AS thread, {SessionQueries.Columns} {SessionQueries.OfAll} WHERE t.THREAD_ID IN ({string.Join(", ", threads)})"))
             .ToDictionary(r => r.Number("thread"), SessionOf);
 
         // Sessions that have ended meanwhile block nobody.
@@ -208,7 +208,7 @@ public sealed class Loads
             return Refused("not-a-client", $"session {id} ({who}) is the cluster's own; it is left alone");
         }
 
-        await Leading.KillAsync(connection, id);
+        await Kills.SessionAsync(connection, id);
         return new OperatorAnswer(
             OperatorOutcome.Done, new Reason("killed", $"session {id} ({who}) was ended; its uncommitted changes are rolled back"));
     }

@@ -22,7 +22,7 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
     /// <summary>After FLUSH TABLES, the applier waits for sessions that use an old version of the table; these wait for nobody.</summary>
     private const string Blockers =
         $"""
-        SELECT DISTINCT {Statements.Sessions} {Statements.OfClients} AND t.THREAD_ID IN (
+        SELECT DISTINCT {SessionQueries.Columns} {SessionQueries.OfClients} AND t.THREAD_ID IN (
           SELECT h.OWNER_THREAD_ID FROM {MetadataLocks.Conflicts} AND w.OWNER_THREAD_ID IN ({Appliers})
           UNION SELECT BLOCKING_THREAD_ID FROM performance_schema.data_lock_waits WHERE REQUESTING_THREAD_ID IN ({Appliers})
           UNION SELECT u.OWNER_THREAD_ID FROM performance_schema.metadata_locks a
@@ -82,7 +82,7 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
         var found = await OfApplierAsync(connection);
         foreach (var session in found.Sessions)
         {
-            await Leading.KillAsync(connection, session.Id);
+            await Kills.SessionAsync(connection, session.Id);
         }
 
         if (found.Unknown && (await connection.RowAsync(Names)).Number("n") == 0)

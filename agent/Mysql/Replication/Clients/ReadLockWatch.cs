@@ -30,7 +30,7 @@ internal sealed class ReadLockWatch
         var notices = ImmutableArray.CreateBuilder<Reason>();
         foreach (var (id, holder) in holders.Where(h => h.Value.Flag("blocks") && Stopwatch.GetElapsedTime(_since[h.Key]) >= limit))
         {
-            await Leading.KillAsync(connection, id);
+            await Kills.SessionAsync(connection, id);
             _ = _since.Remove(id);
             notices.Add(new Reason("session-ended", $"session {id} of {PlainText.OneLine(holder.Text("user"))}@{holder.Text("host")} was"
                 + $" ended: its global read lock was older than {limit.TotalSeconds:0} s and blocked all writes. Dump from a follower, or"

@@ -14,9 +14,9 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
     /// <summary>The largest commit. All others wait until the followers have received it.</summary>
     private const string LargestCommit =
         $"""
-        SELECT {Statements.Sessions},
+        SELECT {SessionQueries.Columns},
           (SELECT trx_rows_modified FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id = t.PROCESSLIST_ID) AS changed
-          {Statements.OfClients} AND t.PROCESSLIST_STATE IN ('Waiting for semi-sync ACK from replica', 'waiting for handler commit')
+          {SessionQueries.OfClients} AND t.PROCESSLIST_STATE IN ('Waiting for semi-sync ACK from replica', 'waiting for handler commit')
           HAVING changed >= 100000 ORDER BY changed DESC LIMIT 1
         """;
 
@@ -26,13 +26,13 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
     /// </summary>
     private const string Busy =
         $"""
-        SELECT id, user, host, command, digest, GREATEST(age, open_for) AS age FROM (SELECT {Statements.Sessions},
+        SELECT id, user, host, command, digest, GREATEST(age, open_for) AS age FROM (SELECT {SessionQueries.Columns},
             COALESCE((SELECT MAX(TIMER_WAIT) DIV 1000000000 FROM performance_schema.events_transactions_current
               WHERE THREAD_ID = t.THREAD_ID AND STATE = 'ACTIVE' AND COALESCE(XA_STATE, '') <> 'PREPARED'), 0) AS open_for,
             t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM {MetadataLocks.Granted} h
               WHERE LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE')
                 OR (LOCK_TYPE = 'SHARED' AND OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK'))) AS locks
-          {Statements.OfClients} AND t.PROCESSLIST_COMMAND NOT LIKE 'Binlog Dump%') c
+          {SessionQueries.OfClients} AND t.PROCESSLIST_COMMAND NOT LIKE 'Binlog Dump%') c
           WHERE locks OR open_for >= 1000 OR (command <> 'Sleep' AND age >= 1000)
         """;
 
@@ -59,7 +59,7 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
     /// </summary>
     internal static async Task<ImmutableArray<ServerSession>> AtWorkAsync(DbConnection connection, TimeSpan atLeast)
     {
-        var rows = await connection.QueryAsync(Statements.ClientsAtWork);
+        var rows = await connection.QueryAsync(SessionQueries.ClientsAtWork);
         return [.. rows.Select(Of).Where(s => s.Milliseconds >= atLeast.TotalMilliseconds)
             .OrderByDescending(s => s.Milliseconds).Take(Limit)];
     }
@@ -96,7 +96,7 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
             {
                 if (ended.TryAdd(writer.Id, writer))
                 {
-                    await Leading.KillAsync(connection, writer.Id);
+                    await Kills.SessionAsync(connection, writer.Id);
                 }
             }
 

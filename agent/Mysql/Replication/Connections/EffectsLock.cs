@@ -27,7 +27,7 @@ internal sealed class EffectsLock
     public async Task TakeAsync(DbConnection connection, bool fromAnyone)
     {
         // Any account may request any lock, and the first in the queue gets it when it is free.
-        _ = await Leading.KillAllAsync(connection, Statements.LockContenders);
+        _ = await Kills.AllAsync(connection, Statements.LockContenders);
         var row = await connection.RowAsync(Statements.LockHolder);
         var me = row.Number("me");
         if (row["holder"] is { } text)
@@ -43,7 +43,7 @@ internal sealed class EffectsLock
                 return; // the check-and-set statements will find that it is not ours
             }
 
-            await Leading.KillAsync(connection, holder);
+            await Kills.SessionAsync(connection, holder);
         }
 
         var taken = await connection.RowAsync(Statements.TakeLock);

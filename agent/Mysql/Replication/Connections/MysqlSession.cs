@@ -11,6 +11,15 @@ public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
 {
     private const int TooManyConnections = 1040;
 
+    /// <summary>
+    /// For each new session: backslashes escape, whatever the server's mode; an idle connection is kept for a year; and no limit for
+    /// applications delays the agent.
+    /// </summary>
+    public const string NewSession =
+        "SET SESSION sql_mode = 'STRICT_TRANS_TABLES', wait_timeout = 31536000, lock_wait_timeout = 31536000, autocommit = 1,"
+        + " max_execution_time = 0, sql_big_selects = 1, sql_select_limit = 18446744073709551615, sql_safe_updates = 0,"
+        + " transaction_read_only = 0, transaction_isolation = 'REPEATABLE-READ', long_query_time = 31536000";
+
     private readonly SemaphoreSlim _turn = new(1);
     private DbConnection? _connection;
     private DbConnection? _last; // also when it was abandoned
@@ -104,15 +113,15 @@ public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
             }
             catch (DbException e) when (MysqlDriver.ErrorNumber(e) == TooManyConnections && access.AdminPort() is { } port)
             {
-                MysqlDriver.Redirect(connection, access with { Remote = (BootstrapSql.AdminHost, port) });
+                MysqlDriver.Redirect(connection, access with { Remote = (ServerAccess.AdminHost, port) });
                 await OpenAsync(connection);
             }
 
             try
             {
                 await (Blocks
-                    ? Task.FromResult(connection.QueryAll(Statements.NewSession))
-                    : connection.ExecuteAsync(Statements.NewSession));
+                    ? Task.FromResult(connection.QueryAll(NewSession))
+                    : connection.ExecuteAsync(NewSession));
                 await OnOpen(connection);
             }
             catch

@@ -5,6 +5,9 @@ namespace MySqlHa.Replication;
 /// <summary>Turns the result or the exception of work on a server into an <see cref="Outcome{T}"/>.</summary>
 public static class Outcomes
 {
+    public static Task<Outcome<T>> RunAsync<T>(MysqlSession session, Func<DbConnection, Task<T>> work, CancellationToken cancellation) =>
+        OfAsync(() => session.UseAsync(work, cancellation), () => session.LastSql);
+
     public static async Task<Outcome<T>> OfAsync<T>(Func<Task<T>> work, Func<string> lastAsked)
     {
         try

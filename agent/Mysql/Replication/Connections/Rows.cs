@@ -37,7 +37,7 @@ public sealed class Row(Dictionary<string, string?> values)
 /// <summary>Running SQL over any driver.</summary>
 public static class Sql
 {
-    /// <summary>A string literal. Correct if backslashes escape, which <see cref="Statements.NewSession"/> ensures.</summary>
+    /// <summary>A string literal. Correct if backslashes escape, which <see cref="MysqlSession.NewSession"/> ensures.</summary>
     public static string Quoted(string text)
     {
         var quoted = new StringBuilder("'");

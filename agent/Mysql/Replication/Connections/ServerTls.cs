@@ -21,7 +21,7 @@ public static class ServerTls
         ServerAccess access, string certificate, string authority, Func<string, bool> mayReplace, CancellationToken cancellation)
     {
         await using var aside = new MysqlSession(access);
-        return await LocalServer.RunAsync(aside, async connection =>
+        return await Outcomes.RunAsync(aside, async connection =>
         {
             var present = await connection.RowAsync(
                 "SELECT @@global.ssl_cert AS certificate, @@global.ssl_key AS private_key, @@global.ssl_ca AS authority");

@@ -42,7 +42,7 @@ public static class Adopting
         CancellationToken cancellation)
     {
         await using var session = new MysqlSession(new ServerAccess(socket, "root", ""));
-        return await LocalServer.RunAsync(session, connection => AdoptAsync(connection, statements, application, mark, warn), cancellation);
+        return await Outcomes.RunAsync(session, connection => AdoptAsync(connection, statements, application, mark, warn), cancellation);
     }
 
     private static async Task<Nothing> AdoptAsync(

@@ -19,7 +19,7 @@ internal sealed class CloneWatch(MysqlSession session, CloneThrottle throttle, T
 
     public async Task<Outcome<Nothing>> RunAsync(Func<CancellationToken, Task<Outcome<Nothing>>> clone, CancellationToken cancellation)
     {
-        _ = await LocalServer.RunAsync(session, throttle.AdjustAsync, ServerCalls.Within(patience, cancellation));
+        _ = await Outcomes.RunAsync(session, throttle.AdjustAsync, ServerCalls.Within(patience, cancellation));
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var job = new TimedJob(patience, TimeProvider.System);
         var cloning = clone(ends.Token);
@@ -30,7 +30,7 @@ internal sealed class CloneWatch(MysqlSession session, CloneThrottle throttle, T
             // A frozen server does not answer this query either, so it is not awaited.
             if (observing.IsCompleted)
             {
-                observing = LocalServer.RunAsync(session, ObserveAsync, ends.Token);
+                observing = Outcomes.RunAsync(session, ObserveAsync, ends.Token);
             }
 
             hasStalled = job.HasStalledAfter(new JobProgress("cloning", _changes) { Busy = Silent.Contains(_last.Stage) });

@@ -21,7 +21,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
 
     public async Task<Outcome<Nothing>> RunAsync(CloneOrder order, IProgress<CloneProgress> progress, CancellationToken cancellation)
     {
-        var prepared = await LocalServer.RunAsync(effects, PrepareAsync, ServerCalls.Within(order.Timeout, cancellation));
+        var prepared = await Outcomes.RunAsync(effects, PrepareAsync, ServerCalls.Within(order.Timeout, cancellation));
         if (prepared is not Outcome<Nothing>.Done)
         {
             return prepared;
@@ -30,7 +30,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         // CLONE would wait for a silent donor until it is cancelled. Its outcome is then unknown, so the data would count as lost.
         if (!await Greeting.WaitAsync(order.DonorHost, order.DonorPort, GreetingTimeout, cancellation))
         {
-            _ = await LocalServer.RunAsync(effects, CloseAsync, cancellation);
+            _ = await Outcomes.RunAsync(effects, CloseAsync, cancellation);
             return new Outcome<Nothing>.Failed(CannotConnect, "The donor does not answer; check its mysqld and the network.");
         }
 
@@ -39,7 +39,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         var throttle = new CloneThrottle(order.Pace);
         var watch = new CloneWatch(_watch, throttle, order.Timeout, progress.Report);
         var outcome = await watch.RunAsync(
-            ending => LocalServer.RunAsync(_clone, connection => CloneAsync(connection, order), ending), cancellation);
+            ending => Outcomes.RunAsync(_clone, connection => CloneAsync(connection, order), ending), cancellation);
         if (outcome is Outcome<Nothing>.Failed { ErrorNumber: NotSupervised })
         {
             return new Outcome<Nothing>.Done(default);
@@ -51,8 +51,8 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
             var after = await DroppedAsync(cancellation);
             var isUntouched = after is not null && (after.Length == 0 || after == before);
             DroppedData = !isUntouched;
-            _ = await LocalServer.RunAsync(_watch, throttle.RestoreAsync, cancellation);
-            _ = await LocalServer.RunAsync(effects, CloseAsync, cancellation);
+            _ = await Outcomes.RunAsync(_watch, throttle.RestoreAsync, cancellation);
+            _ = await Outcomes.RunAsync(effects, CloseAsync, cancellation);
         }
 
         return outcome;
@@ -79,7 +79,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         await connection.ExecuteAsync(Statements.CloseToClients);
         foreach (var other in await connection.QueryAsync(Statements.OtherSessions))
         {
-            await Leading.KillAsync(connection, other.Number("id"));
+            await Kills.SessionAsync(connection, other.Number("id"));
         }
 
         await Receiving.StopReceiverAsync(connection);
@@ -109,7 +109,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
 
     /// <summary>Returns when the last clone began to delete old data; empty: it did not; null: the query failed.</summary>
     private async Task<string?> DroppedAsync(CancellationToken cancellation) =>
-        await LocalServer.RunAsync(_watch, connection => connection.RowAsync(Statements.DataDropped), cancellation)
+        await Outcomes.RunAsync(_watch, connection => connection.RowAsync(Statements.DataDropped), cancellation)
             is Outcome<Row>.Done done
             ? done.Value.Text("began")
             : null;

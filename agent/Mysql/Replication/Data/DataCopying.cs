@@ -46,7 +46,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
     /// <summary>How long a copy may stand still. MySQL itself waits five minutes for DDL.</summary>
     internal TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(10);
 
-    public Task<Outcome<CopySource>> InspectAsync(CancellationToken cancellation) => LocalServer.RunAsync(_control, async connection =>
+    public Task<Outcome<CopySource>> InspectAsync(CancellationToken cancellation) => Outcomes.RunAsync(_control, async connection =>
     {
         var row = await connection.RowAsync($"{Settings}, {DataSettings.Columns}");
         var unfit = ImmutableArray.CreateBuilder<string>();
@@ -85,7 +85,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         var throttle = new CloneThrottle(pace) { KeepsLowerSetting = false };
         var watch = new CloneWatch(_control, throttle, Patience, _ => { });
         var outcome = await watch.RunAsync(ending => CloneAsync(directory, ending), cancellation);
-        _ = await LocalServer.RunAsync(_control, throttle.RestoreAsync, Deadline());
+        _ = await Outcomes.RunAsync(_control, throttle.RestoreAsync, Deadline());
         return outcome is Outcome<Nothing>.Failed failed && failed.Sentence.Contains("Permission denied", StringComparison.Ordinal)
             ? failed with { Sentence = $"{failed.Sentence.TrimEnd('.')}; if the folder is newer than a confined server, restart mysqld" }
             : outcome;
@@ -93,10 +93,10 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
 
     /// <summary>Ends running copies, also those of an earlier agent. Done: none is running.</summary>
     public Task<Outcome<Nothing>> EndAsync() =>
-        LocalServer.RunAsync(_control, connection => Leading.KillAllAsync(connection, Running), Deadline());
+        Outcomes.RunAsync(_control, connection => Kills.AllAsync(connection, Running), Deadline());
 
     /// <summary>Needed if an agent was killed that had changed the rate.</summary>
-    public Task<Outcome<Nothing>> ResetRateAsync() => LocalServer.RunAsync(_control, async connection =>
+    public Task<Outcome<Nothing>> ResetRateAsync() => Outcomes.RunAsync(_control, async connection =>
     {
         await connection.ExecuteAsync($"SET GLOBAL {Rate} = DEFAULT");
         return default(Nothing);
@@ -115,7 +115,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
     public static async Task<Outcome<GtidSet>> SettleAsync(string socket, string user, CancellationToken cancellation)
     {
         await using var session = new MysqlSession(new ServerAccess(socket, user, ""));
-        return await LocalServer.RunAsync(session, async connection =>
+        return await Outcomes.RunAsync(session, async connection =>
         {
             await connection.ExecuteAsync("RESET REPLICA ALL");
             return (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
@@ -136,7 +136,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         }
 
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var outcome = await LocalServer.RunAsync(_clone, async connection =>
+        var outcome = await Outcomes.RunAsync(_clone, async connection =>
         {
             try
             {

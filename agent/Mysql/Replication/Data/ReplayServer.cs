@@ -37,7 +37,7 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     private ProcessWork _work;
     private long _fileSteps;
 
-    public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) => LocalServer.RunAsync(
+    public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) => Outcomes.RunAsync(
         _session, async connection => (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed"),
         cancellation);
 
@@ -77,23 +77,23 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     /// know.
     /// </summary>
     public Task<Outcome<ImmutableArray<string>>> SettleAsync(CancellationToken cancellation) =>
-        LocalServer.RunAsync(_session, connection => RestoredData.SettleAsync(connection), cancellation);
+        Outcomes.RunAsync(_session, connection => RestoredData.SettleAsync(connection), cancellation);
 
     /// <summary>The same for a standby, whose own accounts these statements create.</summary>
     public Task<Outcome<ImmutableArray<string>>> SettleForStandbyAsync(IReadOnlyList<string> own, CancellationToken cancellation) =>
-        LocalServer.RunAsync(_session, connection => RestoredData.SettleForStandbyAsync(connection, own), cancellation);
+        Outcomes.RunAsync(_session, connection => RestoredData.SettleForStandbyAsync(connection, own), cancellation);
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 
     public Task<Outcome<Nothing>> DoAsync(
-        string statements, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
+        string statements, CancellationToken cancellation) => Outcomes.RunAsync(_session, async connection =>
     {
         await connection.ExecuteAsync(statements);
         return default(Nothing);
     }, cancellation);
 
     private Task<Outcome<ReplayState>> ReadAsync(
-        GtidSet set, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
+        GtidSet set, CancellationToken cancellation) => Outcomes.RunAsync(_session, async connection =>
     {
         _ = await connection.QueryAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, 1) AS late");
         var answers = await connection.QueryAllAsync($"SHOW REPLICA STATUS{_channel}; {State}");
@@ -129,7 +129,7 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     }
 
     private Task<Outcome<List<string>>> ListAsync(string query, Func<Row, string> text, CancellationToken cancellation) =>
-        LocalServer.RunAsync(_session, async connection => (await connection.QueryAsync(query)).Select(text).ToList(), cancellation);
+        Outcomes.RunAsync(_session, async connection => (await connection.QueryAsync(query)).Select(text).ToList(), cancellation);
 }
 
 /// <param name="Executed">All transactions of the server.</param>

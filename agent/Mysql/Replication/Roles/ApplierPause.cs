@@ -29,7 +29,7 @@ public sealed class ApplierPause
     {
         cancellation.ThrowIfCancellationRequested();
         await using var control = new MysqlSession(access);
-        var taking = LocalServer.RunAsync(control, connection => TakeAsync(connection, begin), cancellation);
+        var taking = Outcomes.RunAsync(control, connection => TakeAsync(connection, begin), cancellation);
         _ended = taking;
         var taken = await taking;
         cancellation.ThrowIfCancellationRequested();

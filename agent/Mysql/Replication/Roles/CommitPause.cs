@@ -21,7 +21,7 @@ public static class CommitPause
     {
         // The end of the session releases its lock.
         await using var control = new MysqlSession(access);
-        return await LocalServer.RunAsync(control, async connection =>
+        return await Outcomes.RunAsync(control, async connection =>
         {
             for (var attempt = 1; !await TryLockAsync(connection); attempt++)
             {

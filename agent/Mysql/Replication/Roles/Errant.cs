@@ -14,8 +14,6 @@ public sealed record ErrantTransaction(string Gtid, string? Statement);
 /// </summary>
 internal static partial class Errant
 {
-    public const int UnknownBranch = 1397;
-
     /// <summary>Returns when each commit was acknowledged.</summary>
     public static async Task<Nothing> ImportAsync(
         DbConnection connection, IEnumerable<ErrantTransaction> errant, bool asLeader, SemaphoreSlim writing)
@@ -55,7 +53,7 @@ internal static partial class Errant
         {
             await connection.ExecuteAsync(Statements.WithGtid(transaction.Gtid, transaction.Statement));
         }
-        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == UnknownBranch)
+        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == PreparedBranches.UnknownBranch)
         {
             // The XA transaction has ended here too, so only its GTID is missing.
             await connection.ExecuteAsync($"ROLLBACK; {Statements.AutomaticGtids}");

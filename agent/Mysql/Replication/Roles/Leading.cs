@@ -8,8 +8,6 @@ namespace MySqlHa.Replication;
 /// <summary>Operations on a leader: promote, open to clients, change W, demote, lock accounts.</summary>
 public static class Leading
 {
-    public const int UnknownThread = 1094;
-
     /// <summary>
     /// Makes the server writable in two round trips, because clients wait: one reads which transactions it holds, one sets W and opens it.
     /// After a hand-over nothing more can arrive from the old leader, so the receiver is stopped and its channel removed later
@@ -107,7 +105,7 @@ public static class Leading
         var executed = await RequireAppliedAsync(connection, answers, GtidSet.Empty);
         if (answers[^3] is [var half])
         {
-            await KillAsync(connection, half.Number("id"));
+            await Kills.SessionAsync(connection, half.Number("id"));
         }
 
         return executed;
@@ -209,7 +207,7 @@ public static class Leading
         if (found.Length > 0)
         {
             // Sessions that come later cannot have written anything.
-            _ = await KillAllAsync(connection, suspects, [.. found.Select(r => r.Number("id"))]);
+            _ = await Kills.AllAsync(connection, suspects, [.. found.Select(r => r.Number("id"))]);
             answers = await connection.QueryAllAsync(Statements.Sets);
         }
 
@@ -228,8 +226,8 @@ public static class Leading
 
     public static async Task<Nothing> LockOutAsync(DbConnection connection, IReadOnlyList<string> users)
     {
-        await connection.ExecuteAsync(Statements.LockAccounts(users, locked: true));
-        return await KillAllAsync(connection, Statements.SessionsOf(users));
+        await connection.ExecuteAsync(AccountStatements.LockAccounts(users, locked: true));
+        return await Kills.AllAsync(connection, Statements.SessionsOf(users));
     }
 
     /// <summary>On a writable server: creates and unlocks the accounts that may replicate from it, and locks the others.</summary>
@@ -247,43 +245,5 @@ public static class Leading
         }
 
         return default;
-    }
-
-    /// <summary>
-    /// Kills the sessions that the query returns, until it returns none: a dump thread notices only after a while, and may still send until
-    /// then.
-    /// </summary>
-    /// <param name="among">Only these sessions; null: all.</param>
-    public static async Task<Nothing> KillAllAsync(DbConnection connection, string query, HashSet<long>? among = null)
-    {
-        while ((await connection.QueryAsync(query)).Select(r => r.Number("id")).Where(id => among?.Contains(id) != false).ToList()
-            is { Count: > 0 } sessions)
-        {
-            foreach (var session in sessions)
-            {
-                await KillAsync(connection, session);
-            }
-
-            await Task.Delay(2);
-        }
-
-        return default;
-    }
-
-    public static Task KillAsync(DbConnection connection, long id) => EndAsync(connection, Statements.Kill(id));
-
-    /// <summary>Ends the session's statement. The session stays.</summary>
-    public static Task InterruptAsync(DbConnection connection, long id) => EndAsync(connection, Statements.KillQuery(id));
-
-    private static async Task EndAsync(DbConnection connection, string kill)
-    {
-        try
-        {
-            await connection.ExecuteAsync(kill);
-        }
-        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == UnknownThread)
-        {
-            // The session has already ended.
-        }
     }
 }

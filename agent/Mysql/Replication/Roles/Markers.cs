@@ -25,7 +25,7 @@ internal sealed class Markers(ServerAccess access, ChangeReaders readers) : IAsy
     public async Task ReadyAsync(CancellationToken cancellation)
     {
         var session = new MysqlSession(access);
-        _ = await LocalServer.RunAsync(session, connection => connection.RowAsync("SELECT 1 AS one"), cancellation);
+        _ = await Outcomes.RunAsync(session, connection => connection.RowAsync("SELECT 1 AS one"), cancellation);
         lock (_gate)
         {
             _idle.Push(session);
@@ -52,7 +52,7 @@ internal sealed class Markers(ServerAccess access, ChangeReaders readers) : IAsy
             _last = Stopwatch.GetTimestamp();
         }
 
-        var outcome = await LocalServer.RunAsync(session, connection => CommitAsync(connection, slot, epoch), cancellation);
+        var outcome = await Outcomes.RunAsync(session, connection => CommitAsync(connection, slot, epoch), cancellation);
         lock (_gate)
         {
             _underWay--;
@@ -80,7 +80,7 @@ internal sealed class Markers(ServerAccess access, ChangeReaders readers) : IAsy
         {
             // A session from when this server was a follower, such as a backup, may hold a global read lock that blocks every commit. It is
             // ended here and not during the promotion, because clients wait for that.
-            _ = await Leading.KillAllAsync(connection, Statements.GlobalReadLocks);
+            _ = await Kills.AllAsync(connection, Statements.GlobalReadLocks);
             // A reader from that time may be attached before any member is, and must not acknowledge the marker.
             _ = await readers.EndAsync(connection);
         }

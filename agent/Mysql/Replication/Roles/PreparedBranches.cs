@@ -8,8 +8,10 @@ namespace MySqlHa.Replication;
 /// The prepared XA transactions of a server. They belong to no session, and XA RECOVER does not say how old they are. So their age counts
 /// from the first query that found them.
 /// </summary>
-internal sealed class PreparedBranches
+public sealed class PreparedBranches
 {
+    public const int UnknownBranch = 1397;
+
     public const string List = "XA RECOVER CONVERT XID";
 
     private const int Limit = 20;
@@ -54,7 +56,7 @@ internal sealed class PreparedBranches
                 await connection.ExecuteAsync($"XA ROLLBACK {reader}");
                 ended.Add(reader);
             }
-            catch (DbException e) when (MysqlDriver.ErrorNumber(e) == Errant.UnknownBranch)
+            catch (DbException e) when (MysqlDriver.ErrorNumber(e) == UnknownBranch)
             {
                 // Its transaction manager was quicker.
             }

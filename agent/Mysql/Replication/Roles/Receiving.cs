@@ -125,7 +125,7 @@ internal static class Receiving
     /// </summary>
     private static async Task EndApplierAsync(DbConnection connection, long id)
     {
-        await Leading.KillAsync(connection, id);
+        await Kills.SessionAsync(connection, id);
         var patience = Task.Delay(ShortRollback);
         while (await ChannelAsync(connection) is { } channel && channel.Text("applier") != "OFF")
         {

@@ -35,7 +35,7 @@ public sealed class ClientCounter(ServerAccess access) : IAsyncDisposable
         (var before, _sent) = (_sent, null);
         // While a query hangs, each further one would cost the server a thread.
         if (_session.Abandoned > 0
-            || await LocalServer.RunAsync(_session, connection => Task.FromResult(connection.QueryAll(Counts)[0][0]), cancellation)
+            || await Outcomes.RunAsync(_session, connection => Task.FromResult(connection.QueryAll(Counts)[0][0]), cancellation)
                 is not Outcome<Row>.Done { Value: var row }
             || !row.Flag("counts"))
         {

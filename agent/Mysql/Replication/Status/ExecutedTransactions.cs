@@ -17,7 +17,7 @@ public sealed class ExecutedTransactions(ServerAccess access) : IAsyncDisposable
 {
     private readonly MysqlSession _session = new(access);
 
-    public async Task<Outcome<Executed>> ReadAsync(CancellationToken cancellation) => await LocalServer.RunAsync(
+    public async Task<Outcome<Executed>> ReadAsync(CancellationToken cancellation) => await Outcomes.RunAsync(
         _session,
         async connection =>
         {

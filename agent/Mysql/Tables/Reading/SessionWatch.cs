@@ -64,11 +64,11 @@ internal sealed class SessionWatch(ServerAccess access, long id, CancellationTok
                 return false;
             }
 
-            var answer = await LocalServer.RunAsync(aside, isInTheWay, done);
+            var answer = await Outcomes.RunAsync(aside, isInTheWay, done);
             if (answer is Outcome<bool>.Done { Value: true })
             {
                 // The end of the work must not cancel this, or the session might end later, within other work.
-                var killed = await LocalServer.RunAsync(aside, KillAsync, cancellation);
+                var killed = await Outcomes.RunAsync(aside, KillAsync, cancellation);
                 if (killed is Outcome<Nothing>.Done)
                 {
                     return true;
@@ -79,7 +79,7 @@ internal sealed class SessionWatch(ServerAccess access, long id, CancellationTok
 
     private async Task<Nothing> KillAsync(DbConnection aside)
     {
-        await Leading.KillAsync(aside, id);
+        await Kills.SessionAsync(aside, id);
         return default;
     }
 }

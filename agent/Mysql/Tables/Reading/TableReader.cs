@@ -292,12 +292,12 @@ public sealed class TableReader : IAsyncDisposable
     private async Task KillAsync()
     {
         await using var aside = new MysqlSession(_access);
-        _ = await LocalServer.RunAsync(aside, async connection =>
+        _ = await Outcomes.RunAsync(aside, async connection =>
         {
             // After a restart of the server the id would be another session's, but this one has then ended.
             if (_session.Abandoned > 0)
             {
-                await Leading.KillAsync(connection, _id);
+                await Kills.SessionAsync(connection, _id);
             }
 
             return default(Nothing);

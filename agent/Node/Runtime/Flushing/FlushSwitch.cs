@@ -116,7 +116,7 @@ internal sealed class FlushSwitch(string dataDirectory, Func<ServerAccess> acces
     private async Task<OneFlushState> SetInTurnAsync(string? obstacle)
     {
         _session ??= new MysqlSession(access());
-        var outcome = await LocalServer.RunAsync(_session, connection => SetAsync(connection, obstacle), CancellationToken.None);
+        var outcome = await Outcomes.RunAsync(_session, connection => SetAsync(connection, obstacle), CancellationToken.None);
         return outcome.OrThrow();
     }
 

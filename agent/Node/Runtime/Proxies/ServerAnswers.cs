@@ -77,8 +77,8 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
     private async Task<T?> QueryAsync<T>(Lazy<MysqlSession> session, Func<DbConnection, Task<T?>> query, TimeSpan? timeout = null)
     {
         var limit = ServerCalls.Within(timeout ?? Timeout, life());
-        var done = await LocalServer.RunAsync(session.Value, query, limit) as Outcome<T?>.Done
-            ?? await LocalServer.RunAsync(session.Value, query, limit) as Outcome<T?>.Done;
+        var done = await Outcomes.RunAsync(session.Value, query, limit) as Outcome<T?>.Done
+            ?? await Outcomes.RunAsync(session.Value, query, limit) as Outcome<T?>.Done;
         return done is null ? default : done.Value;
     }
 }
