@@ -1,7 +1,8 @@
 using System.Data.Common;
 using System.Diagnostics;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;

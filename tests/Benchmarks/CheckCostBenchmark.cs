@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Clusters.Repairs;
 using MySqlHa.Tests.Fixtures.Repairs;

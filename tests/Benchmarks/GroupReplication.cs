@@ -1,7 +1,8 @@
 using System.Data.Common;
 using System.Globalization;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Benchmarks;

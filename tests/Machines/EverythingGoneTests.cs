@@ -1,6 +1,6 @@
 using System.Data.Common;
+using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.Cli;

@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Http;
 using MySqlHa.Machines.Commands;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Infra.Cli;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.SqlText;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;

@@ -4,10 +4,10 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MySqlHa.Connections;
 using MySqlHa.Machines.Commands;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
+using MySqlHa.Cli;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Replication;
 using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;

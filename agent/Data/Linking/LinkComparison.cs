@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tables;

@@ -1,5 +1,6 @@
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Linking;
 

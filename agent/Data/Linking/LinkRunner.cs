@@ -1,3 +1,4 @@
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
@@ -42,7 +43,7 @@ public sealed class LinkRunner(ILinkNode node) : IDisposable
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             var why = $"unexpected error {Quoted.Of(e.Message)}";
-            return new Outcome<T>.Refused(new Replication.Refusal(RefusalReason.Unfit, why));
+            return new Outcome<T>.Refused(new ServerRefusal(RefusalReason.Unfit, why));
         }
     }
 

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Replication;

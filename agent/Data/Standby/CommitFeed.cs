@@ -1,4 +1,5 @@
 using MySqlHa.Binlogs;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 

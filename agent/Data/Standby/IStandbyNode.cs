@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Standby;
 

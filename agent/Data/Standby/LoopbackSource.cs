@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MySqlHa.Binlogs;
+using MySqlHa.Connections;
 using MySqlHa.Packets;
 using MySqlHa.Replication;
 

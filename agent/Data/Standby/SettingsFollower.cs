@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Standby;
 

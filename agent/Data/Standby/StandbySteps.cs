@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Replication;

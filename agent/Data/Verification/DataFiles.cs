@@ -1,4 +1,4 @@
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Verification;

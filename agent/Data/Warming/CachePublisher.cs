@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Warming;

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Text.Json;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Warming;

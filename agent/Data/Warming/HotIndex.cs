@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 
 namespace MySqlHa.Warming;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Numerics;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.SqlText;
 using static System.FormattableString;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Warming;

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using static MySqlHa.Replication.Outcomes;
+using static MySqlHa.Connections.Outcomes;
 
 namespace MySqlHa.Replication;
 
@@ -122,7 +124,7 @@ public sealed class LocalServer : IAsyncDisposable
             return default(Nothing);
         }, soon.Token);
         return stopped is Outcome<Nothing>.Unknown && !cancellation.IsCancellationRequested
-            ? new Outcome<Nothing>.Refused(new Refusal(RefusalReason.Busy, "The receiver is still stopping."))
+            ? new Outcome<Nothing>.Refused(new ServerRefusal(RefusalReason.Busy, "The receiver is still stopping."))
             : stopped is Outcome<Nothing>.Done ? await RunAsync(_effects, Leading.ForgetSourceAsync, cancellation) : stopped;
     }
 

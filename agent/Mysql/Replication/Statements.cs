@@ -1,4 +1,5 @@
 using System.Globalization;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Linking;
 using MySqlHa.Model;

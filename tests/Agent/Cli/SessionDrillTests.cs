@@ -1,5 +1,4 @@
 using MySqlHa.Cli;
-using MySqlHa.Replication;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Cli;

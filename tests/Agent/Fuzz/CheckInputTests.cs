@@ -1,6 +1,6 @@
 using MySqlHa.Cli;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.SqlText;
 using MySqlHa.Supervision;
 using MySqlHa.Tables;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Cli;
 using Xunit;

@@ -1,5 +1,5 @@
 using System.Text;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Fuzz;

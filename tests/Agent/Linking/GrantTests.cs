@@ -1,6 +1,6 @@
+using MySqlHa.Connections;
 using MySqlHa.Linking;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Linking;

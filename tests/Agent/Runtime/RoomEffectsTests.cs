@@ -1,6 +1,6 @@
+using MySqlHa.Administration;
 using MySqlHa.Failover;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Runtime;
 using MySqlHa.Supervision;
 using Xunit;

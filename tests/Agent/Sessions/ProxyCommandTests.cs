@@ -1,5 +1,5 @@
 using System.Net;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
 using MySqlHa.Tests.Fixtures.Cli;
 using Xunit;
 

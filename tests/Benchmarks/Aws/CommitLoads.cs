@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using static System.FormattableString;
 
 namespace MySqlHa.Tests.Benchmarks;

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using static System.FormattableString;
 
 namespace MySqlHa.Tests.Benchmarks;

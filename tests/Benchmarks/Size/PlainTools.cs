@@ -1,3 +1,4 @@
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Links;

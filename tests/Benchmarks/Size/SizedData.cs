@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 
 namespace MySqlHa.Tests.Benchmarks.Size;

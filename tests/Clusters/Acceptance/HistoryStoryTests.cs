@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Histories;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MySqlHa.Cloud;
+using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cloud;
 using MySqlHa.Tests.Support;

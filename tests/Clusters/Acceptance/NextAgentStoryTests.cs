@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using MySqlHa.Connections;
 using MySqlHa.Failover;
 using MySqlHa.Linux;
 using MySqlHa.Model;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
+using MySqlHa.Connections;
 using MySqlHa.Guard;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;

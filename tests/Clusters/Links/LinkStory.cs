@@ -1,6 +1,6 @@
 using System.Text.Json;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Links;
 using Xunit;

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Text.RegularExpressions;
 using MySqlConnector;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Fixtures.Standbys;

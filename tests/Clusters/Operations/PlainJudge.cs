@@ -1,5 +1,5 @@
 using System.Data.Common;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Links;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Text.Json;
-using MySqlHa.Replication;
+using MySqlHa.Cli;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Text.Json;
 using MySqlHa.Backups;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Clusters.Links;
 using MySqlHa.Tests.Clusters.Repairs;

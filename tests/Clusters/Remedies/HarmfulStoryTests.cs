@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;

@@ -1,4 +1,3 @@
-using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Repairs;

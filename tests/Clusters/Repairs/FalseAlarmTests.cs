@@ -1,5 +1,5 @@
 using System.Data.Common;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;

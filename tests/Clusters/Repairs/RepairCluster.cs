@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;

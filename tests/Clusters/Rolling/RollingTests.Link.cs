@@ -1,6 +1,6 @@
 using System.Text.Json;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Links;
 using MySqlHa.Tests.Clusters.Sessions;
 using MySqlHa.Tests.Fixtures.Acceptance;

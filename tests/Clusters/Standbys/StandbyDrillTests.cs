@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Standbys;

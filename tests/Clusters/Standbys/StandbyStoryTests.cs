@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Text.Json.Nodes;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using MySqlHa.ApplicationLeases;
 
 namespace MySqlHa.Tests.Contracts.Released;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using MySqlHa.Administration;
 using MySqlHa.Api;
-using MySqlHa.ApplicationLeases;
 using MySqlHa.Tests.Fixtures.Cli;
 
 namespace MySqlHa.Tests.Contracts.Released;

@@ -24,11 +24,11 @@ public sealed partial class EventCodesTests
         // Maintenance tasks on the leader's server define their own event codes.
         string[] taskFiles =
         [
-            "agent/Mysql/Replication/Accounts/AccountKeeper.cs", "agent/Node/Runtime/Effects/DataEffects.cs", "agent/Node/Runtime/Upkeep/EngineUpkeep.cs",
-            "agent/Data/Backups/Keeping/BaseCopying.cs", "agent/Data/Backups/Keeping/BackupProving.cs", "agent/Mysql/Replication/Accounts/ChangeReaders.cs",
-            "agent/Mysql/Replication/Clients/ReadLockWatch.cs", "agent/Mysql/Replication/Accounts/AccountGate.cs",
+            "agent/Mysql/Administration/Accounts/AccountKeeper.cs", "agent/Node/Runtime/Effects/DataEffects.cs", "agent/Node/Runtime/Upkeep/EngineUpkeep.cs",
+            "agent/Data/Backups/Keeping/BaseCopying.cs", "agent/Data/Backups/Keeping/BackupProving.cs", "agent/Mysql/Administration/Accounts/ChangeReaders.cs",
+            "agent/Mysql/Administration/Activity/ReadLockWatch.cs", "agent/Mysql/Administration/Accounts/AccountGate.cs",
             "agent/Data/Verification/AlteredTables.cs", "agent/Data/Verification/Verifier.cs", "agent/Node/Runtime/Mysqld/MysqldHost.cs",
-            "agent/Data/Standby/ArchiveChannel.cs", "agent/Node/Runtime/Proxies/SuspectEvents.cs", "agent/Mysql/Replication/Clients/LeaderNotices.cs",
+            "agent/Data/Standby/ArchiveChannel.cs", "agent/Node/Runtime/Proxies/SuspectEvents.cs", "agent/Mysql/Administration/Activity/LeaderNotices.cs",
         ];
         var keeper = string.Join('\n', taskFiles.SelectMany(Repository.Lines));
         var accounts = EventReason().Matches(keeper).Select(m => m.Groups[1].Value);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
 

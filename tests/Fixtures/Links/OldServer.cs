@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 

@@ -1,4 +1,5 @@
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;

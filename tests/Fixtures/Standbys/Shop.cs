@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Text.Json.Nodes;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;

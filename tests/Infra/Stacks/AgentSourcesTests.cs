@@ -14,7 +14,7 @@ public sealed class AgentSourcesTests : IDisposable
     private static readonly string[] SampleFiles =
     [
         "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs", "agent/Shared/Model/Gtids/GtidSet.cs",
-        "agent/Node/Api/Page/words.js", "agent/Clients/ApplicationLeases/election.sql",
+        "agent/Node/Api/Page/words.js", "agent/Mysql/Administration/ApplicationLeases/election.sql",
     ];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mysqlha-sources-");
@@ -90,7 +90,7 @@ public sealed class AgentSourcesTests : IDisposable
     [InlineData("agent/Program.cs", "//")]
     [InlineData("agent/New.cs", "class New;")]
     [InlineData("agent/Node/Api/Page/words.js", "//")]
-    [InlineData("agent/Clients/ApplicationLeases/election.sql", "-- ")]
+    [InlineData("agent/Mysql/Administration/ApplicationLeases/election.sql", "-- ")]
     [InlineData("Directory.Packages.props", "<Project />")]
     public void A_source_change_changes_the_version(string file, string text)
     {

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
+using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Support;
 using Xunit;
 

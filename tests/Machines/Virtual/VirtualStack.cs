@@ -1,10 +1,10 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using MySqlHa.Connections;
 using MySqlHa.Infra;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Support;

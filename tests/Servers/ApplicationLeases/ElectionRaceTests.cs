@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
-using MySqlHa.ApplicationLeases;
+using MySqlHa.Administration;
 using MySqlHa.Tests.Fixtures.ApplicationLeases;
 using MySqlHa.Tests.Support;
 using Xunit;

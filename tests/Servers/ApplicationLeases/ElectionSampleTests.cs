@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Text.RegularExpressions;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Support;
 using Xunit;
 

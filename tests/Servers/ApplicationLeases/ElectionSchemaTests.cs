@@ -1,4 +1,4 @@
-using MySqlHa.ApplicationLeases;
+using MySqlHa.Administration;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
-using MySqlHa.ApplicationLeases;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 

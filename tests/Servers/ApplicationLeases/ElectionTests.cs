@@ -1,4 +1,4 @@
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;

@@ -1,6 +1,7 @@
 using System.Data.Common;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Runtime;
 using MySqlHa.Sandbox;
 using MySqlHa.Supervision;

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MySqlHa.Cli;
+using MySqlHa.Connections;
 using MySqlHa.Importing;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;

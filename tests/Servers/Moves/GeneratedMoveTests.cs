@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Importing;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;

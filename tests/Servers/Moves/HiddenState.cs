@@ -1,5 +1,5 @@
 using System.Data.Common;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 
 namespace MySqlHa.Tests.Servers.Moves;
 

@@ -1,7 +1,7 @@
+using MySqlHa.Connections;
 using MySqlHa.Failover;
 using MySqlHa.Linking;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;

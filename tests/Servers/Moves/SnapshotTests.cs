@@ -1,6 +1,6 @@
+using MySqlHa.Connections;
 using MySqlHa.Linking;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;

@@ -1,4 +1,6 @@
 using System.Data.Common;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;

@@ -1,3 +1,4 @@
+using MySqlHa.Administration;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;

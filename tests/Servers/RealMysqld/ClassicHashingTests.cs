@@ -1,4 +1,4 @@
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,4 +1,4 @@
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;

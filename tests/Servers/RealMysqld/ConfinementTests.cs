@@ -1,6 +1,8 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging.Abstractions;
+using MySqlHa.Administration;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Runtime;
 using MySqlHa.Supervision;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using MySqlHa.Connections;
 using MySqlHa.Forwarding;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;

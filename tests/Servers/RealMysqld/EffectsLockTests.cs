@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;

@@ -1,4 +1,3 @@
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;

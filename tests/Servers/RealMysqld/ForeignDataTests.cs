@@ -1,3 +1,5 @@
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.Acceptance;

@@ -1,4 +1,5 @@
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Servers.Backups.Restoring;

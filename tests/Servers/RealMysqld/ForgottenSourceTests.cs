@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.RealMysqld;

@@ -1,5 +1,4 @@
 using MySqlHa.Failover;
-using MySqlHa.Replication;
 using MySqlHa.Standby;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;

@@ -1,8 +1,8 @@
 using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Binlogs;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.Fuzz;
 using MySqlHa.Tests.Fixtures.RealMysqld;

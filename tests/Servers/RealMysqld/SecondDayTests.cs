@@ -1,7 +1,8 @@
 using System.Data.Common;
+using MySqlHa.Administration;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;

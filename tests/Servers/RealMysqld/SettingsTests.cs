@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;

@@ -2,6 +2,8 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Supervision;

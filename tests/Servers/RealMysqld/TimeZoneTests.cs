@@ -1,5 +1,6 @@
+using MySqlHa.Administration;
 using MySqlHa.Configuration;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;

@@ -1,5 +1,6 @@
 using System.Data.Common;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using MySqlHa.Warming;

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tables;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using MySqlHa.Administration;
 using MySqlHa.ApiClient;
-using MySqlHa.ApplicationLeases;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cli;

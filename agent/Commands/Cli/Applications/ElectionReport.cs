@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using MySqlHa.ApplicationLeases;
+using MySqlHa.Administration;
 
 namespace MySqlHa.Cli;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
+using MySqlHa.Administration;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Binlogs;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
 

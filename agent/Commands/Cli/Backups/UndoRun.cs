@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Data.Common;
+using MySqlHa.Administration;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
 

@@ -1,7 +1,8 @@
 using System.CommandLine;
+using MySqlHa.Administration;
 using MySqlHa.ApiClient;
+using MySqlHa.Connections;
 using MySqlHa.Importing;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
 

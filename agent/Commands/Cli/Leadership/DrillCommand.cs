@@ -3,7 +3,6 @@ using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;

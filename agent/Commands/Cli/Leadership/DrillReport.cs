@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
 

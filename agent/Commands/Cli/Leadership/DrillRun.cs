@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
 

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using MySqlHa.Administration;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
 

@@ -1,3 +1,4 @@
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;

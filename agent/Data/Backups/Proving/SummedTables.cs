@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;

@@ -1,5 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using MySqlHa.Administration;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;

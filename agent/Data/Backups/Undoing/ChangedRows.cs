@@ -1,7 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Binlogs;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Backups;
 

@@ -1,6 +1,8 @@
 using System.Data.Common;
 using System.Text;
+using MySqlHa.Administration;
 using MySqlHa.Binlogs;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.SqlText;

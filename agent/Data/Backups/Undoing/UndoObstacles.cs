@@ -1,7 +1,8 @@
 using System.Data.Common;
+using MySqlHa.Administration;
 using MySqlHa.Binlogs;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Backups;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using System.Security.Cryptography;
 using MySqlHa.Binlogs;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.SqlText;
 using MySqlHa.Tables;
 

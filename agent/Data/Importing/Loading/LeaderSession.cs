@@ -4,9 +4,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Packets;
-using MySqlHa.Replication;
 using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;

@@ -1,5 +1,5 @@
+using MySqlHa.Administration;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Importing;
 

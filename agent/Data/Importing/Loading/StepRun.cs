@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Packets;
-using MySqlHa.Replication;
 using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;

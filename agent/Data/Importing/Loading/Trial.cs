@@ -1,6 +1,6 @@
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Packets;
-using MySqlHa.Replication;
 using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;

@@ -1,6 +1,6 @@
 using System.Text;
+using MySqlHa.Administration;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Importing;
 

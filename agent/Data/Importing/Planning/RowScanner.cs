@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text.Unicode;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.SqlText;
 
 namespace MySqlHa.Importing;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.SqlText;
 
 namespace MySqlHa.Importing;

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 
 namespace MySqlHa.Linking;
 

@@ -1,4 +1,5 @@
-using MySqlHa.Replication;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tables;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Replication;
+using MySqlHa.Administration;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;

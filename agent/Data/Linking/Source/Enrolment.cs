@@ -1,8 +1,9 @@
 using System.Data.Common;
 using System.Net;
 using System.Net.Sockets;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;

@@ -1,7 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.SqlText;
 using MySqlHa.Tables;
 using static System.FormattableString;

@@ -1,5 +1,7 @@
 using System.Data.Common;
 using System.Text.RegularExpressions;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;

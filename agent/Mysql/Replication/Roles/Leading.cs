@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Diagnostics;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;

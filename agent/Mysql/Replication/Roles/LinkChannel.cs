@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlHa.Connections;
 
 namespace MySqlHa.Replication;
 

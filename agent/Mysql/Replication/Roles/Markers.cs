@@ -1,5 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 
 namespace MySqlHa.Replication;
 
@@ -41,7 +43,7 @@ internal sealed class Markers(ServerAccess access, ChangeReaders readers) : IAsy
             if (_underWay >= MaxInFlight && Stopwatch.GetElapsedTime(_last) < TimeSpan.FromSeconds(1))
             {
                 return new Outcome<MarkerCommitted>.Refused(
-                    new Refusal(RefusalReason.Busy, $"{_underWay} markers still wait for their acknowledgements."));
+                    new ServerRefusal(RefusalReason.Busy, $"{_underWay} markers still wait for their acknowledgements."));
             }
 
             session = _idle.TryPop(out var idle) ? idle : new MysqlSession(access);

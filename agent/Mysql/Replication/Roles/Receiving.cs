@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Globalization;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MySqlHa.Administration;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;

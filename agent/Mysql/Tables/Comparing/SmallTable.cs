@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Text.RegularExpressions;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Tables;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.SqlText;
 
 namespace MySqlHa.Tables;

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Globalization;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
-using static MySqlHa.Replication.UserSchemas;
+using static MySqlHa.Administration.UserSchemas;
 
 namespace MySqlHa.Tables;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.SqlText;
 
 namespace MySqlHa.Tables;

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using System.Diagnostics;
 using System.Text;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
+using MySqlHa.Administration;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Model;

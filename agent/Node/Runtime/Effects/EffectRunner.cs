@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Linking;

@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using static MySqlHa.Replication.ServerCalls;
+using static MySqlHa.Connections.ServerCalls;
 using static MySqlHa.Runtime.EffectResults;
 
 namespace MySqlHa.Runtime;

@@ -1,6 +1,8 @@
 using System.Globalization;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Model;
@@ -8,7 +10,7 @@ using MySqlHa.Replication;
 using MySqlHa.Standby;
 using MySqlHa.Supervision;
 using MySqlHa.Verification;
-using static MySqlHa.Replication.ServerCalls;
+using static MySqlHa.Connections.ServerCalls;
 using static MySqlHa.Runtime.EffectResults;
 
 namespace MySqlHa.Runtime;

@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -1,6 +1,6 @@
 using System.Text;
+using MySqlHa.Connections;
 using MySqlHa.Linux;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Runtime;
 

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Transport;

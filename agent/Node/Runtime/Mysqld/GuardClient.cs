@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
-using MySqlHa.Model;
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Guard;
-using MySqlHa.Replication;
+using MySqlHa.Model;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;

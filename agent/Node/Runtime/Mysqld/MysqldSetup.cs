@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using MySqlHa.Administration;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Failover;
 using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Transport;
 

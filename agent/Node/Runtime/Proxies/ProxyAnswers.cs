@@ -1,8 +1,8 @@
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Failover;
 using MySqlHa.Linking;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Model;
 using MySqlHa.Replication;

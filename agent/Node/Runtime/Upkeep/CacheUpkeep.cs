@@ -1,8 +1,8 @@
 using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Warming;
 
 namespace MySqlHa.Runtime;

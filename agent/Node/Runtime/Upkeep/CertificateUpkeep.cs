@@ -1,6 +1,6 @@
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;

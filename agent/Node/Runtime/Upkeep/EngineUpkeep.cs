@@ -1,5 +1,6 @@
-using MySqlHa.Model;
+using MySqlHa.Connections;
 using MySqlHa.Core;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using MySqlHa.Administration;
+using MySqlHa.Connections;
 using MySqlHa.Replication;
 
 namespace MySqlHa.Runtime;

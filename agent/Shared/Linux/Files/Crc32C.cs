@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace MySqlHa.Linux;
 
 /// <summary>CRC-32C (Castagnoli, RFC 3720), with the processor's instruction if it has one.</summary>
-internal static class Crc32C
+public static class Crc32C
 {
     public static uint Of(ReadOnlySpan<byte> bytes)
     {

@@ -4,7 +4,7 @@ namespace MySqlHa.Linux;
 /// Makes sure that only one process at a time uses a directory. The kernel holds the lock (flock) and releases it when the process ends,
 /// however that happens. The lock file is empty and is never deleted.
 /// </summary>
-internal sealed class DirectoryLock : IDisposable
+public sealed class DirectoryLock : IDisposable
 {
     private readonly FileStream _file;
 

@@ -17,7 +17,7 @@ public class StorageException : IOException
 /// <summary>
 /// A file contains bytes that this agent did not write. None of it is used, because a node with an incomplete log could vote twice.
 /// </summary>
-internal sealed class StorageCorruptException : StorageException
+public sealed class StorageCorruptException : StorageException
 {
     public StorageCorruptException(string file, long offset, string what)
         : base($"{file} is damaged at offset {offset}: {what}. Restore the file from a copy of this disk, or remove this node from the "

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using MySqlHa.Backups;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;

@@ -1,5 +1,6 @@
+using MySqlHa.Administration;
 using MySqlHa.Backups;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Applications;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using MySqlHa.Backups;
-using MySqlHa.Replication;
+using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;

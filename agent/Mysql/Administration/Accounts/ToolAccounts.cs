@@ -1,0 +1,188 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using System.Globalization;
+using System.Text.Json;
+using MySqlHa.Connections;
+using MySqlHa.Model;
+
+namespace MySqlHa.Administration;
+
+/// <summary>
+/// Tools' accounts, created on the leader and replicated. Each has its purpose as an attribute, and SYSTEM_USER, which only the cluster
+/// grants.
+/// </summary>
+internal static class ToolAccounts
+{
+    private const string All =
+        """
+        SELECT u.User AS user, u.account_locked AS locked,
+            JSON_UNQUOTE(JSON_EXTRACT(u.User_attributes, '$.metadata.mysqlha.for')) AS purpose,
+            JSON_UNQUOTE(JSON_EXTRACT(u.User_attributes, '$.metadata.mysqlha.schema')) AS `schema`,
+            EXISTS (SELECT 1 FROM mysql.global_grants g WHERE g.USER = u.User AND g.HOST = u.Host AND g.PRIV = 'SYSTEM_USER') AS shielded
+          FROM mysql.user u WHERE u.Host = '%'
+        """;
+
+    private static string Sessions(string user) =>
+        $"SELECT ID AS id FROM information_schema.PROCESSLIST WHERE USER = {Sql.Quoted(user)}";
+
+    public static async Task<ImmutableArray<UserView>> ListAsync(DbConnection connection) =>
+    [
+        .. (await connection.QueryAsync(All)).Where(IsOurs).Select(r => new UserView(r.Text("user"), r.Text("purpose"), r["schema"]))
+            .OrderBy(u => u.Name, StringComparer.Ordinal),
+    ];
+
+    public static async Task<OperatorAnswer> AnswerListAsync(DbConnection connection)
+    {
+        var all = await ListAsync(connection);
+        return Done("users", string.Create(CultureInfo.InvariantCulture, $"{all.Length} accounts of tools")) with { Users = all };
+    }
+
+    /// <summary>Restores the account in client.cnf as in a new cluster.</summary>
+    public static async Task<OperatorAnswer> RepairAsync(DbConnection connection, MysqlAccount application)
+    {
+        await RequireAcknowledgementsAsync(connection);
+        foreach (var statement in BootstrapSql.ApplicationAccount(application))
+        {
+            await connection.ExecuteAsync(statement);
+        }
+
+        await AllowInspectingAsync(connection, application.User, always: true);
+        return Done(
+            "user-repaired", $"the account {Shown(application.User)} has its rights and the password in client.cnf again") with
+        {
+            User = application.User,
+        };
+    }
+
+    /// <summary>In a cluster of an earlier version, the agent can grant these rights after the next start of its mysqld.</summary>
+    /// <param name="always">Also if the account seems to have them.</param>
+    public static async Task AllowInspectingAsync(DbConnection connection, string application, bool always)
+    {
+        if (await connection.QueryAsync(AccountStatements.MayInspect(application)) is [var row] && (always || !row.Flag("granted")))
+        {
+            await connection.ExecuteAsync(string.Join("; ", Rights.Inspecting(AccountStatements.Account(application, "%"))));
+        }
+    }
+
+    /// <summary>The account is locked until it has all its rights, so that an incomplete one is recognised and created again.</summary>
+    public static async Task<OperatorAnswer> AddAsync(DbConnection connection, AddUserRequest add, string password)
+    {
+        if ((UserRules.AgainstName(add.Name) ?? UserRules.AgainstSchema(add.Schema, add.For)) is { } wrong)
+        {
+            return Refused("bad-user", wrong);
+        }
+
+        await RequireAcknowledgementsAsync(connection);
+        var user = AccountStatements.Account(add.Name, "%");
+        if ((await connection.QueryAsync(All)).FirstOrDefault(r => r.Text("user") == add.Name) is { } there)
+        {
+            if (!IsOurs(there) || there.Text("locked") != "Y")
+            {
+                var purpose = IsOurs(there) ? $", for {there.Text("purpose")}" : "";
+                return Refused("user-exists", $"there is an account {Shown(add.Name)} already{purpose}; nothing was changed");
+            }
+
+            await connection.ExecuteAsync(AccountStatements.Drop(user));
+        }
+
+        if (await connection.QueryAsync(AccountStatements.DefinedBy(add.Name)) is [var first, ..])
+        {
+            return Refused(
+                "user-is-definer",
+                $"{first.Text("name")} names {Shown(add.Name)} as its definer and would run with its rights; choose another name");
+        }
+
+        var mark = JsonSerializer.Serialize(
+            new Dictionary<string, ToolMark> { ["mysqlha"] = new(add.For, add.Schema) }, ToolJson.Default.DictionaryStringToolMark);
+        await connection.ExecuteAsync(
+            $"CREATE USER {user} IDENTIFIED BY {Sql.Quoted(password)} PASSWORD EXPIRE NEVER ACCOUNT LOCK ATTRIBUTE {Sql.Quoted(mark)}");
+        foreach (var statement in StatementsOf(add, user))
+        {
+            await connection.ExecuteAsync(statement);
+        }
+
+        await connection.ExecuteAsync($"ALTER USER {user} ACCOUNT UNLOCK");
+        return Done("user-added", $"the account {Shown(add.Name)} for {add.For} was created") with { User = add.Name, Password = password };
+    }
+
+    public static async Task<OperatorAnswer> RemoveAsync(DbConnection connection, string name)
+    {
+        await RequireAcknowledgementsAsync(connection);
+        if (await MissingAsync(connection, name) is { } missing)
+        {
+            return missing;
+        }
+
+        await connection.ExecuteAsync(AccountStatements.Drop(AccountStatements.Account(name, "%")));
+        _ = await Kills.AllAsync(connection, Sessions(name));
+        return Done("user-removed", $"the account {Shown(name)} was removed") with { User = name };
+    }
+
+    public static async Task<OperatorAnswer> ChangePasswordAsync(DbConnection connection, string name, string password)
+    {
+        await RequireAcknowledgementsAsync(connection);
+        if (await MissingAsync(connection, name) is { } missing)
+        {
+            return missing;
+        }
+
+        await connection.ExecuteAsync($"ALTER USER {AccountStatements.Account(name, "%")} IDENTIFIED BY {Sql.Quoted(password)}");
+        return Done("user-password", $"the account {Shown(name)} has a new password; the old one is refused") with
+        {
+            User = name,
+            Password = password,
+        };
+    }
+
+    /// <summary>The statements that grant an account the privileges for its tool.</summary>
+    internal static IEnumerable<string> StatementsOf(AddUserRequest add, string user)
+    {
+        var rights = add.For switch
+        {
+            UserRules.Exporter => Rights.Exporter(user),
+            UserRules.ChangeReader => Rights.ChangeReader(user),
+            UserRules.SchemaChange => Rights.SchemaChange(user),
+            UserRules.Backup => Rights.Backup(user),
+            UserRules.Operator => Rights.Operator(user),
+            _ => throw new RefusedException(
+                RefusalReason.Unfit, $"there are no accounts for {add.For}; allowed: {string.Join(", ", UserRules.Purposes)}"),
+        };
+        string[] schema = add.Schema is not { } name ? []
+            : [add.For == UserRules.Exporter ? Rights.Procedures(user, name) : Rights.Schema(user, name)];
+        return [Rights.Shield(user), .. rights, .. schema];
+    }
+
+    /// <summary>
+    /// While a statement about accounts waits for its acknowledgement, nobody can log in, not even a follower that could acknowledge it.
+    /// </summary>
+    internal static async Task RequireAcknowledgementsAsync(DbConnection connection)
+    {
+        var seen = await connection.RowAsync(AccountStatements.State);
+        if (seen.Number("rights") < Rights.Version)
+        {
+            throw new RefusedException(RefusalReason.NotInForce, "the cluster's accounts still have the rights of an earlier version: "
+                + "restart each mysqld once (mysqlha restart-mysqld --rolling --all), or try again in a moment");
+        }
+
+        if (!seen.Flag("acknowledged"))
+        {
+            throw new RefusedException(RefusalReason.SessionsWait, "commits wait: too few followers are attached; nothing was changed");
+        }
+    }
+
+    private static async Task<OperatorAnswer?> MissingAsync(DbConnection connection, string name)
+    {
+        var all = await ListAsync(connection);
+        var there = all.IsEmpty ? "none" : string.Join(", ", all.Select(u => Shown(u.Name)));
+        return all.Any(u => u.Name == name) ? null : Refused("no-such-user", $"no tool has an account {Shown(name)}; there are: {there}."
+            + " For the application's password use 'mysqlha user rotate'");
+    }
+
+    private static bool IsOurs(Row row) => row["purpose"] is not null && row.Flag("shielded");
+
+    private static string Shown(string name) => $"'{PlainText.OneLine(name)}'";
+
+    private static OperatorAnswer Done(string code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
+
+    private static OperatorAnswer Refused(string code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));
+}

@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using MySqlHa.Connections;
+using MySqlHa.Model;
+
+namespace MySqlHa.Administration;
+
+/// <summary>Finds clients of a leader that operators should know about. It ends none of them.</summary>
+public static class LeaderNotices
+{
+    private const int MostNamed = 10;
+    private const int BlockedSeconds = 3;
+
+    private const string Readers =
+        """
+        SELECT USER AS user, HOST AS host FROM information_schema.PROCESSLIST
+          WHERE COMMAND LIKE 'Binlog Dump%' AND USER NOT LIKE 'mysqlha\\_%'
+        """;
+
+    /// <summary>
+    /// Only ordinary statements show that a table is blocked: the age of an ALTER that waits includes the time for which it has worked.
+    /// </summary>
+    private static readonly string Holders =
+        $"""
+        SELECT DISTINCT b.name AS name, b.waiting AS waiting, t.PROCESSLIST_ID AS id
+          FROM (SELECT CONCAT(w.OBJECT_SCHEMA, '.', w.OBJECT_NAME) AS name, COUNT(DISTINCT w.OWNER_THREAD_ID) AS waiting
+              FROM performance_schema.metadata_locks w JOIN performance_schema.threads s ON s.THREAD_ID = w.OWNER_THREAD_ID
+              WHERE w.OBJECT_TYPE = 'TABLE' AND w.LOCK_STATUS = 'PENDING' GROUP BY name
+              HAVING MAX(w.LOCK_TYPE IN ('SHARED_READ', 'SHARED_WRITE') AND s.PROCESSLIST_TIME >= {BlockedSeconds})) b
+            JOIN performance_schema.metadata_locks h
+              ON h.OBJECT_TYPE = 'TABLE' AND h.LOCK_STATUS = 'GRANTED' AND CONCAT(h.OBJECT_SCHEMA, '.', h.OBJECT_NAME) = b.name
+            JOIN performance_schema.threads t ON t.THREAD_ID = h.OWNER_THREAD_ID
+          WHERE t.PROCESSLIST_ID IS NOT NULL AND COALESCE(t.PROCESSLIST_STATE, '') <> 'Waiting for table metadata lock'
+        """;
+
+    /// <summary>The readers of the binary log that are no members, as user@host in order.</summary>
+    public static async Task<ImmutableArray<string>> BinlogReadersAsync(DbConnection connection)
+    {
+        var readers = await connection.QueryAsync(Readers);
+        var names = readers.Select(r => PlainText.OneLine($"{r.Text("user")}@{WithoutPort(r.Text("host"))}"));
+        return [.. names.Distinct().Order(StringComparer.Ordinal).Take(MostNamed)];
+    }
+
+    /// <summary>A blocked table has a holder and a waiting session that are both busy, so other servers need no query.</summary>
+    public static bool MayBlockTable(ImmutableArray<ServerSession> busy) => busy.Length >= 2;
+
+    /// <summary>Null: no table is blocked by one of these sessions.</summary>
+    /// <param name="busy">The busy sessions, longest first.</param>
+    public static async Task<BlockedTable?> BlockedTableAsync(DbConnection connection, ImmutableArray<ServerSession> busy)
+    {
+        var held = await connection.QueryAsync(Holders);
+        var blocked =
+            from session in busy
+            join row in held on session.Id equals row.Number("id")
+            select new BlockedTable(
+                PlainText.OneLine(row.Text("name")), row.Number("waiting"), session.Id, PlainText.OneLine(session.Account),
+                PlainText.OneLine(session.Doing));
+        return blocked.FirstOrDefault();
+    }
+
+    public static Reason EventOf(BlockedTable blocked) => new Reason("table-blocked", blocked.Describe());
+
+    private static string WithoutPort(string host) => host.LastIndexOf(':') is >= 0 and var colon ? host[..colon] : host;
+}
