@@ -8,7 +8,7 @@ using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Clusters.Failover;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Transport;

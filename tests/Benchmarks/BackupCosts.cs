@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Backups;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Benchmarks;

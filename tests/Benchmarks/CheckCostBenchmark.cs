@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Clusters.Repairs;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Benchmarks;

@@ -21,7 +21,7 @@ public sealed class OldVersionsOnMachinesTests(StackFixture room) : IClassFixtur
     public async Task A_released_agent_and_a_dropped_MySQL_give_a_node_and_a_warning()
     {
         using var folder = new TemporaryDirectory();
-        var release = Repository.Lines("tests/Clusters/Rolling/releases").Last(line => line.Length > 0).Split(' ');
+        var release = Repository.Lines("tests/Clusters/Node/Rolling/releases").Last(line => line.Length > 0).Split(' ');
         var packages = Path.Combine(Programs.Tool("machine-root --where")!, "var/cache/apt/archives");
         var offered = Path.GetFileName(Directory.GetFiles(packages, "mysql-server-core_*")[0]).Split('_')[1];
         var dropped = $"{string.Join('.', offered.Split('.')[..2])}.0-0";

@@ -44,7 +44,7 @@ internal static class Plan
 
     private static string? LaneOf(TestCase test) => test.Trait(Lane.Name) ?? test.Project switch
     {
-        "Core" or "Simulation" => Lane.Idle,
+        "Decisions" or "Simulation" => Lane.Idle,
         "Infra" or "Contracts" or "Machines" => Lane.Host,
         "Servers" => Lane.Alone, // its classes run side by side
         _ => null,

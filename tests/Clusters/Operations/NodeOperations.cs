@@ -1,7 +1,7 @@
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Clusters.Failover;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Standbys;
 

@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Text.Json;
 using MySqlHa.Backups;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Clusters.Links;
 using MySqlHa.Tests.Clusters.Repairs;
 using MySqlHa.Tests.Fixtures.Acceptance;

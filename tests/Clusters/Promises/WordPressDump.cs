@@ -21,7 +21,7 @@ internal sealed record WordPressDump(string File, IReadOnlyList<string> Contents
         terminal["DB_USER"] = "admin";
         terminal["DB_PASSWORD"] = OldServer.Password;
         terminal["EXTRAS"] = Programs.Extras;
-        terminal["PROGRAMS"] = Path.Combine(Repository.Root, "tests/Clusters/Applications/programs/sessions");
+        terminal["PROGRAMS"] = Path.Combine(Repository.Root, "tests/Clusters/Clients/Applications/programs/sessions");
         _ = await terminal.RunAsync(
             """
             cp -r "$EXTRAS/usr/share/wordpress" . && cp "$PROGRAMS/wp-config.php" wordpress &&

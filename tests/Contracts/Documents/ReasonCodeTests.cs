@@ -10,9 +10,21 @@ namespace MySqlHa.Tests.Contracts.Documents;
 public sealed partial class ReasonCodeTests
 {
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
-    private static readonly string[] Folders = ["agent/Decisions/Failover/", "agent/Decisions/Core/", "agent/Node/Runtime/", "agent/Data/Backups/Keeping/",
-        "agent/Data/Verification/Requested", "agent/Shared/Model/DataDefect", "agent/Data/Linking/", "agent/Mysql/Administration/Accounts/ApplicationPassword",
-        "agent/Mysql/Administration/Accounts/ToolAccounts", "agent/Mysql/Administration/Activity/Loads", "agent/Shared/Transport/RingProbe", "agent/Data/Standby/"];
+    private static readonly string[] Folders =
+    [
+        "agent/Data/Backups/Keeping/",
+        "agent/Data/Linking/",
+        "agent/Data/Standby/",
+        "agent/Data/Verification/Requested",
+        "agent/Decisions/Core/",
+        "agent/Decisions/Failover/",
+        "agent/Mysql/Administration/Accounts/ApplicationPassword",
+        "agent/Mysql/Administration/Accounts/ToolAccounts",
+        "agent/Mysql/Administration/Activity/Loads",
+        "agent/Node/Runtime/",
+        "agent/Shared/Model/DataDefect",
+        "agent/Shared/Transport/RingProbe",
+    ];
 
     // Reasons for routine actions. Members do not report them (StatusReporter); they appear only in the node's log.
     private static readonly string[] RoutineCodes =

@@ -90,7 +90,8 @@ public sealed partial class ReferenceTests
     [Fact]
     public void The_generator_sees_every_metric()
     {
-        var inSources = Repository.Sources.Where(f => f.StartsWith("agent/Node/Api/", StringComparison.Ordinal)).SelectMany(Repository.Lines)
+        var inSources = Repository.Sources.Where(f => f.StartsWith("agent/Node/Api/", StringComparison.Ordinal))
+            .SelectMany(Repository.Lines)
             .SelectMany(l => MetricName().Matches(l)).Select(m => m.Groups[1].Value).ToHashSet();
         Assert.Empty(inSources.Where(n => !n.EndsWith('_')).Except(MetricList.Read().Select(m => m.Name)));
     }

@@ -7,7 +7,7 @@ using MySqlHa.Gossip;
 using MySqlHa.Model;
 using MySqlHa.Runtime;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Fixtures.Transport;

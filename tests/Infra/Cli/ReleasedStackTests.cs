@@ -23,7 +23,7 @@ public sealed class ReleasedStackTests
 
     public static TheoryData<string, string> Releases =>
     [
-        .. Repository.Lines("tests/Clusters/Rolling/releases").Where(line => line is [not '#', ..])
+        .. Repository.Lines("tests/Clusters/Node/Rolling/releases").Where(line => line is [not '#', ..])
             .Select(line => line.Split(' ')).Select(words => (words[0], words[1])),
     ];
 

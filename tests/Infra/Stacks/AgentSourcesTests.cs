@@ -13,8 +13,8 @@ public sealed class AgentSourcesTests : IDisposable
     // A subset of the sources that is enough to distinguish versions.
     private static readonly string[] SampleFiles =
     [
-        "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs", "agent/Shared/Model/Gtids/GtidSet.cs",
-        "agent/Node/Api/Page/words.js", "agent/Mysql/Administration/ApplicationLeases/election.sql",
+        "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs",
+        "agent/Shared/Model/Gtids/GtidSet.cs", "agent/Node/Api/Page/words.js", "agent/Mysql/Administration/ApplicationLeases/election.sql",
     ];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mysqlha-sources-");

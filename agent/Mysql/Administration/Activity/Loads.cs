@@ -171,7 +171,8 @@ public sealed class Loads
 
         var threads = waits.SelectMany(w => new[] { w.Number("waits"), w.Number("blocks") }).Distinct();
         var sessions = (await connection.QueryAsync(
-            $"SELECT t.THREAD_ID AS thread, {SessionQueries.Columns} {SessionQueries.OfAll} WHERE t.THREAD_ID IN ({string.Join(", ", threads)})"))
+            $"SELECT t.THREAD_ID AS thread, {SessionQueries.Columns} {SessionQueries.OfAll}"
+            + $" WHERE t.THREAD_ID IN ({string.Join(", ", threads)})"))
             .ToDictionary(r => r.Number("thread"), SessionOf);
 
         // Sessions that have ended meanwhile block nobody.

@@ -1,0 +1,129 @@
+using System.Data.Common;
+using System.Diagnostics;
+using System.Text;
+using MySqlHa.Model;
+using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Forwarding;
+
+/// <summary>Applications that know one address: a node's ports 6446, 6447 and 6451, with MySQL's protocol and TLS through them.</summary>
+[Collection(ClusterCollection.Name)]
+public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
+{
+    private const int ReadWrite = 6446;
+    private const int ReadOnly = 6447;
+    private const int Binlog = 6451;
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Writers_on_one_port_continue_through_switchovers_and_a_failover_and_lose_nothing()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        await using var probe = await WritersProbe.StartAsync(
+            (node, within) => cluster.ConnectThroughAsync(node, ReadWrite, within), [1], 1, nodeOf: SandboxCluster.NodeOfAsync);
+        var began = Stopwatch.GetTimestamp();
+        for (var time = 0; time < 4; time++)
+        {
+            var next = SandboxCluster.Numbers.First(n => n != leader);
+            await SandboxCluster.RunAsync("switchover", $"{next}");
+            var switched = Stopwatch.GetTimestamp();
+            await probe.ProgressAsync(switched, within: 15, notBy: leader);
+            leader = (await cluster.HealthyAsync(within: 40)).LeaderNumber;
+            output.WriteLine($"gap {probe.LargestGap(began).TotalSeconds:0.000} s, refused {probe.Refused(began)}, "
+                + $"unanswered {probe.Unanswered(began)}");
+        }
+
+        await SandboxCluster.RunAsync("kill", "leader", "--mysqld");
+        await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30, notBy: leader);
+        _ = await cluster.HealthyAsync(within: 40);
+        await probe.EveryRowIsEverywhereAsync(cluster);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Each_node_routes_writers_to_the_leader_and_readers_to_the_followers()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        var followers = SandboxCluster.Numbers.Where(n => n != leader).ToList();
+        foreach (var node in SandboxCluster.Numbers)
+        {
+            // Each node routes by the reports that it has received, and the status shows those of only one node.
+            await Eventually.HoldsAsync($"node {node} sees only healthy members", async () =>
+            {
+                var json = await cluster.ViewAsync(node);
+                var view = ViewReader.View(Encoding.UTF8.GetBytes(json.GetRawText()));
+                return view.Members.All(member => member.Health == MemberHealth.Ok);
+            });
+            await using var writer = await cluster.ConnectThroughAsync(node, ReadWrite, within: 5);
+            Assert.Equal(leader, await SandboxCluster.NodeOfAsync(writer));
+            await using var first = await cluster.ConnectThroughAsync(node, ReadOnly, within: 5);
+            await using var second = await cluster.ConnectThroughAsync(node, ReadOnly, within: 5);
+            int[] read = [await SandboxCluster.NodeOfAsync(first), await SandboxCluster.NodeOfAsync(second)];
+            Assert.Equal(followers, read.Order());
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task The_port_for_the_binary_log_never_leads_to_the_leader_also_when_its_follower_is_promoted()
+    {
+        var old = (await cluster.ReadyAsync()).LeaderNumber;
+        await using var forwarded = await cluster.ConnectThroughAsync(old, Binlog, within: 10);
+        var next = await SandboxCluster.NodeOfAsync(forwarded);
+        var third = SandboxCluster.Numbers.Single(n => n != old && n != next);
+        await using var staying = await cluster.ConnectThroughAsync(third, Binlog, within: 10);
+        await using var ofPlainPort = await cluster.ConnectAsync(next, within: 10);
+        var asking = Task.Run(async () =>
+        {
+            while (true)
+            {
+                Assert.Equal([1L], await Column.ReadAsync(forwarded, "SELECT @@super_read_only", Convert.ToInt64));
+            }
+        });
+
+        await SandboxCluster.RunAsync("switchover", $"{next}");
+
+        var ended = await Record.ExceptionAsync(() => asking.WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.True(ended is DbException or IOException, $"the connection was to end before the promotion: {ended}");
+        Assert.Equal(third, await SandboxCluster.NodeOfAsync(staying));
+        Assert.Equal(next, await SandboxCluster.NodeOfAsync(ofPlainPort));
+        foreach (var node in SandboxCluster.Numbers)
+        {
+            await using var reader = await cluster.ConnectThroughAsync(node, Binlog, within: 10);
+            Assert.NotEqual(next, await SandboxCluster.NodeOfAsync(reader));
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task The_mysql_client_prints_an_error_if_there_is_no_leader()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        foreach (var follower in SandboxCluster.Numbers.Where(n => n != leader))
+        {
+            await SandboxCluster.RunAsync("kill", $"{follower}");
+        }
+
+        // The remaining node is fenced when its lease expires.
+        var (since, error) = (Stopwatch.GetTimestamp(), "");
+        while (!error.Contains("no writable leader for 2 s", StringComparison.Ordinal))
+        {
+            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 60, $"last error: {error}");
+            try
+            {
+                _ = await MysqlClient.LinesAsync(
+                    SandboxCluster.AddressOf(leader), cluster.Client!.User, cluster.Client.Password, "SELECT 1", ReadWrite);
+            }
+            catch (IOException e)
+            {
+                error = e.Message;
+            }
+        }
+
+        Assert.Contains("ERROR 1053", error, StringComparison.Ordinal);
+        _ = await cluster.ReadyAsync(within: 60);
+    }
+}

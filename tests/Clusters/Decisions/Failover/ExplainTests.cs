@@ -1,0 +1,64 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Failover;
+
+/// <summary>The predictions of <c>/explain</c> match what a real cluster then does.</summary>
+[Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
+public sealed class ExplainTests(SandboxCluster cluster)
+{
+    [Fact]
+    public async Task Every_node_names_the_next_leader_and_failover_is_reported_impossible_after_a_node_is_lost()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        foreach (var node in SandboxCluster.Numbers)
+        {
+            var calm = await UntilAsync(node, e => e.GetProperty("failoverPossible").GetBoolean());
+            Assert.Equal("leads", calm.GetProperty("why").GetProperty("code").GetString());
+            Assert.Equal("nothing-acknowledged", calm.GetProperty("loss").GetProperty("code").GetString());
+            Assert.NotEqual(calm.GetProperty("leader").GetString(), calm.GetProperty("next").GetString());
+        }
+
+        var follower = SandboxCluster.Numbers.First(n => n != leader);
+        await SandboxCluster.RunAsync("kill", Text(follower));
+        var alone = await UntilAsync(leader, e => !e.GetProperty("failoverPossible").GetBoolean()
+            && Codes(e.GetProperty("obstacles")).Contains("no-quorum-left"));
+        Assert.Contains("waiting-for-promises", Codes(alone.GetProperty("obstacles")));
+        var lost = alone.GetProperty("members").EnumerateArray()
+            .Single(m => m.GetProperty("address").GetString() == SandboxCluster.AddressOf(follower));
+        Assert.Equal(["not-heard"], Codes(lost.GetProperty("reasons")));
+        await SandboxCluster.RunAsync("start", Text(follower));
+        _ = await cluster.HealthyAsync(within: 40);
+
+        var before = await UntilAsync(leader, e => e.GetProperty("failoverPossible").GetBoolean());
+        Assert.True(before.GetProperty("promisesPossible").GetInt32() >= before.GetProperty("promisesNeeded").GetInt32());
+    }
+
+    private async Task<JsonElement> UntilAsync(int node, Func<JsonElement, bool> condition)
+    {
+        var since = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            var explained = (await cluster.ViewAsync(node)).GetProperty("explanation");
+            if (condition(explained))
+            {
+                return explained;
+            }
+
+            var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < 20;
+            await cluster.AssertAsync(soon, $"node {node} explains something else: {explained}");
+            await Task.Delay(50);
+        }
+    }
+
+    private static List<string?> Codes(JsonElement reasons) =>
+        [.. reasons.EnumerateArray().Select(r => r.GetProperty("code").GetString())];
+
+    private static string Text(int node) => node.ToString(CultureInfo.InvariantCulture);
+}

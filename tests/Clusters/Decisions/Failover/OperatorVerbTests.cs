@@ -1,0 +1,159 @@
+using System.Diagnostics;
+using System.Text.Json;
+using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Failover;
+
+/// <summary>Operator commands against a real cluster: a scheduled switchover, its cancellation, and a drill.</summary>
+[Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
+public sealed class OperatorVerbTests(SandboxCluster cluster)
+{
+    [Fact]
+    public async Task A_switchover_begins_at_its_time_unless_it_was_cancelled()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        var epoch = await cluster.EpochAsync(leader);
+        var target = SandboxCluster.Numbers.First(n => n != leader);
+
+        await cluster.AssertAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 4, "--cancel succeeded without a plan");
+        var planned = await MysqlhaAsync("switchover", "--at", "+1h");
+        await cluster.AssertAsync(
+            planned.Exit == 0 && planned.Output.Contains("is planned", StringComparison.Ordinal), $"not planned: {planned}");
+        var headline = (await MysqlhaAsync("status")).Output.Split('\n')[0];
+        Assert.Contains("is planned", headline, StringComparison.Ordinal);
+        var group = (await cluster.CensusAsync(leader)).GetProperty("census_groups").EnumerateObject().Single().Value;
+        Assert.Equal(JsonValueKind.Null, group.GetProperty("planned_switchover").GetProperty("to").ValueKind);
+        await cluster.AssertAsync((await MysqlhaAsync("switchover", "--at", "+1m")).Exit == 4, "two were planned");
+        await cluster.AssertAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 0, "the plan was not cancelled");
+
+        var asked = Stopwatch.GetTimestamp();
+        var soon = await MysqlhaAsync("switchover", "--at", "+3s", "--to", SandboxCluster.AddressOf(target));
+        await cluster.AssertAsync(soon.Exit == 0, $"not planned: {soon}");
+        _ = await cluster.ExpectAsync("the target leads", 30, s => s.LeaderNumber == target);
+        Assert.True(Stopwatch.GetElapsedTime(asked).TotalSeconds >= 3, "it began before its time");
+        await cluster.HealthyAsync(within: 30);
+        Assert.Equal(epoch + 1, await cluster.EpochAsync(target));
+        var history = (await MysqlhaAsync("history")).Output;
+        Assert.Contains("was cancelled", history, StringComparison.Ordinal);
+        Assert.Contains("an operator planned a switchover for", history, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("mysqld", "mysqldEnd")]
+    [InlineData("switchover", "asked")]
+    public async Task A_drill_reports_the_cost_of_losing_the_leader_and_cleans_up(string kind, string zero)
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        // Right after a failover, the drill would be refused because the followers have only just attached.
+        _ = await UntilAsync(async () => (await MysqlhaAsync("explain")).Output.Contains("would lead next", StringComparison.Ordinal));
+        var refused = await SandboxCluster.TryAsync("drill", "--kind", kind);
+        await cluster.AssertAsync(
+            refused.Exit == 4 && refused.Errors.Contains("pass --yes", StringComparison.Ordinal), $"began without --yes: {refused}");
+
+        var (exit, output, errors) = await SandboxCluster.TryAsync("drill", "--yes", "--json", "--kind", kind);
+        await cluster.AssertAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
+        var report = JsonDocument.Parse(output).RootElement;
+        Assert.Equal(0, report.GetProperty("lost").GetInt32());
+        Assert.Equal(0, report.GetProperty("twice").GetInt32());
+        Assert.True(report.GetProperty("acknowledged").GetInt32() >= 100);
+        Assert.Contains(SandboxCluster.AddressOf(leader), report.GetProperty("oldLeader").GetString(), StringComparison.Ordinal);
+        Assert.True(report.GetProperty("outage").GetDouble() <= report.GetProperty("longestWait").GetDouble());
+        Assert.True(report.GetProperty("oldLeaderBack").GetDouble() > 0);
+        Assert.NotEqual(leader, (await cluster.HealthyAsync(within: 30)).LeaderNumber);
+        var phases = report.GetProperty("phases");
+        if (phases.ValueKind != JsonValueKind.Null)
+        {
+            Assert.Equal(zero, phases.GetProperty("zero").GetString());
+        }
+
+        if (kind == "mysqld")
+        {
+            Assert.Contains("a drill killed the leader's mysqld", (await MysqlhaAsync("history")).Output, StringComparison.Ordinal);
+        }
+
+        var now = (await cluster.StatusAsync()).LeaderNumber;
+        Assert.Equal([0], await cluster.ReadAsync(
+            now, "SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = 'mysqlha_drill'"));
+    }
+
+    [Theory]
+    [InlineData("mysqld")]
+    [InlineData("switchover")]
+    [Trait(Lane.Name, Lane.Alone)]
+    public async Task A_repeated_drill_through_the_session_proxies_gets_only_true_answers(string kind)
+    {
+        var epoch = await cluster.EpochAsync((await cluster.ReadyAsync()).LeaderNumber);
+        _ = await UntilAsync(async () => (await MysqlhaAsync("explain")).Output.Contains("would lead next", StringComparison.Ordinal));
+
+        var (exit, output, errors) = await SandboxCluster.TryAsync("drill", "--yes", "--json", "--kind", kind, "--sessions", "--repeat=2");
+
+        await cluster.AssertAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
+        var report = JsonDocument.Parse(output).RootElement;
+        Assert.Equal(64, report.GetProperty("clients").GetInt32());
+        Assert.True(report.GetProperty("sessions").GetProperty("ok").GetInt32() >= 64);
+        Assert.True(await cluster.EpochAsync((await cluster.HealthyAsync(within: 30)).LeaderNumber) >= epoch + 2);
+    }
+
+    [Fact]
+    public async Task A_drill_keeps_a_schema_of_its_name_that_has_other_tables()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        await using var connection = await cluster.ConnectThroughAsync(leader, 6446, 10);
+        _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE mysqlha_drill; CREATE TABLE mysqlha_drill.t (n INT PRIMARY KEY)", 10);
+
+        _ = await UntilAsync(
+            async () => (await SandboxCluster.TryAsync("drill", "--yes")).Errors.Contains("is left alone", StringComparison.Ordinal));
+
+        Assert.Equal([0], await cluster.ReadAsync(leader, "SELECT COUNT(*) FROM mysqlha_drill.t"));
+        _ = await SandboxCluster.DoAsync(connection, "DROP DATABASE mysqlha_drill", 10);
+    }
+
+    [Fact]
+    public async Task A_drill_is_refused_with_all_reasons_if_the_cluster_would_not_survive_it()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        await cluster.AssertAsync((await MysqlhaAsync("pause")).Exit == 0, "not paused");
+        var follower = SandboxCluster.Numbers.First(n => n != leader);
+        await SandboxCluster.RunAsync("kill", $"{follower}");
+        try
+        {
+            var reasons = await UntilAsync(async () =>
+            {
+                var (exit, _, errors) = await SandboxCluster.TryAsync("drill", "--yes");
+                return exit == 4 && errors.Contains("1 followers are attached and ready", StringComparison.Ordinal) ? errors : null;
+            });
+            Assert.Contains("automatic failover is paused", reasons, StringComparison.Ordinal);
+            Assert.Equal(leader, (await cluster.StatusAsync()).LeaderNumber);
+        }
+        finally
+        {
+            _ = await MysqlhaAsync("resume");
+            await SandboxCluster.RunAsync("start", $"{follower}");
+        }
+
+        _ = await cluster.HealthyAsync(within: 40);
+    }
+
+    private static async Task<string> UntilAsync(Func<Task<string?>> ask)
+    {
+        var since = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            if (await ask() is { } answer)
+            {
+                return answer;
+            }
+
+            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 40, "not within 40 s");
+            await Task.Delay(200);
+        }
+    }
+
+    private static async Task<bool> UntilAsync(Func<Task<bool>> ask) => await UntilAsync(async () => await ask() ? "yes" : null) == "yes";
+
+    private static Task<(int Exit, string Output, string Errors)> MysqlhaAsync(params string[] words) => MysqlhaProgram.RunAsync(words);
+}

@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ApplicationLeases;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Administration;
+
+/// <summary>Applications that elect a leader among themselves, by port 6446 of any node, while the cluster changes its own.</summary>
+[Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
+public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHelper output)
+{
+    private const int ReadWrite = 6446;
+
+    [Fact]
+    public async Task At_most_one_candidate_leads_across_failovers_and_switchovers_and_one_soon_leads_again()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        var (exit, _, errors) = await MysqlhaProgram.RunAsync("election", "install");
+        Assert.True(exit == 0, errors);
+        var lease = TimeSpan.FromSeconds(3);
+        var beliefs = new ConcurrentQueue<Belief>();
+        using var stop = new CancellationTokenSource();
+        var candidates = Enumerable.Range(0, 10)
+            .Select(i => new Candidate(
+                "jobs", $"c{i}", lease, timeout: lease, () => cluster.ConnectThroughAsync((i % 3) + 1, ReadWrite, within: 3), beliefs,
+                seed: i))
+            .ToList();
+        var running = candidates.Select(c => Task.Run(() => c.RunAsync(stop.Token))).ToList();
+        _ = await WaitForLeaderAsync(beliefs, since: 0, within: 15);
+        foreach (var fault in (string[][])[["kill", "leader", "--mysqld"], ["switchover"], ["kill", "leader", "--mysqld"], ["switchover"]])
+        {
+            var injected = Stopwatch.GetTimestamp();
+            await SandboxCluster.RunAsync(fault);
+            leader = (await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber;
+            var others = Stopwatch.GetTimestamp();
+            var next = await WaitForLeaderAsync(beliefs, others, lease.TotalSeconds + 20);
+            output.WriteLine($"{string.Join(' ', fault)}: {next.Candidate} was confirmed under the next leader, in term {next.Term}, "
+                + $"{Stopwatch.GetElapsedTime(injected, next.From).TotalSeconds:0.0} s after the command began");
+            _ = await cluster.HealthyAsync(within: 60);
+        }
+
+        var calm = Stopwatch.GetTimestamp();
+        while (beliefs.Select(b => b.Term).Distinct().Count() < 6)
+        {
+            Assert.True(Stopwatch.GetElapsedTime(calm).TotalSeconds < 120, "too few elections took place");
+            await Task.Delay(100);
+        }
+
+        await stop.CancelAsync();
+        await Task.WhenAll(running);
+        output.WriteLine($"{beliefs.Count} beliefs, {beliefs.Max(b => b.Term)} terms; errors: {Candidate.ErrorsOf(candidates)}");
+        Assert.Empty(BeliefCheck.Violations(beliefs));
+    }
+
+    /// <summary>Waits for the first candidate that is confirmed as leader after the given timestamp.</summary>
+    private static async Task<Belief> WaitForLeaderAsync(ConcurrentQueue<Belief> beliefs, long since, double within)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            if (beliefs.Where(b => b.From > since).MinBy(b => b.From) is { } first)
+            {
+                return first;
+            }
+
+            Assert.True(Stopwatch.GetElapsedTime(began).TotalSeconds < within, $"nobody leads within {within} s");
+            await Task.Delay(20);
+        }
+    }
+}

@@ -1,0 +1,323 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using MySqlHa.Connections;
+using MySqlHa.Sessions;
+using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Rolling;
+
+/// <summary>
+/// Upgrades a cluster from a released version to the current agent, node by node and under write load, with the commands from
+/// the manual. The leader changes while the versions are mixed. A script's results before and after are compared.
+/// </summary>
+[Collection(AgentCollection.Name)]
+[Trait(Lane.Name, Lane.Alone)] // a leader's agent has only seconds for its restart
+public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifetime
+{
+    private const string Today = "today";
+
+    private static readonly int[] Lasts = [181, 182, 183];
+
+    /// <summary>The changelog has an upgrade step for each. Its two others show only after ten minutes, or with a gap in the log.</summary>
+    private static readonly string[] DifferencesSince039 =
+    [
+        "node down: wait --timeout 2s: exit: 0, now 1",
+        "healthy: backup now: returns with the copy complete: False, now True",
+        "again: config set long_query_time=3 --json: exit: 4, now 0",
+        "again: config set long_query_time=3 --json: .outcome: refused, now done",
+        "again: PATCH /v1/config: 409 refused, now 200 done",
+    ];
+
+    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
+    private readonly List<InstalledNode> _nodes = [];
+    private readonly long _began = Stopwatch.GetTimestamp();
+
+    public static TheoryData<Release> Releases => [.. Release.All];
+
+    public static TheoryData<Release> OlderReleases => [.. Release.All.SkipLast(1)];
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var node in _nodes)
+        {
+            await node.DisposeAsync();
+        }
+
+        Directory.Delete(_home, recursive: true);
+    }
+
+    [Fact(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task A_cluster_of_the_newest_release_is_upgraded_under_writes() => UpgradeClusterAsync(Release.All[^1]);
+
+    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
+    [MemberData(nameof(OlderReleases))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public Task A_cluster_of_an_older_release_is_upgraded_under_writes(Release release) => UpgradeClusterAsync(release);
+
+    private async Task UpgradeClusterAsync(Release release)
+    {
+        // 0.1.0 lacks most commands of the script.
+        using var script = release == Release.All[0] ? null : new OperatorScript(_nodes, _home);
+        await CreateClusterAsync(release, script);
+        if (script is null)
+        {
+            await RollOutAsync();
+            return;
+        }
+
+        var released = await RunAsync(script, () => LoseLastNodeOfReleaseAsync(script));
+        _nodes[^1].Start();
+        await AllOkAsync();
+        await RollOutAsync();
+        var current = await RunAsync(script, script.LoseLastNodeAsync);
+        var differences = released.DifferencesTo(current).ToList();
+        var documented = release.Version == "0.3.9" ? DifferencesSince039 : [];
+        Repository.None([.. differences.Except(documented), .. documented.Except(differences).Select(line => $"not seen: {line}")]);
+    }
+
+    /// <summary>
+    /// If the lost node was the controller, a slow election can cost the release its leader. Its results are the reference, so the first
+    /// node has to lead again.
+    /// </summary>
+    private async Task LoseLastNodeOfReleaseAsync(OperatorScript script)
+    {
+        await script.LoseLastNodeAsync();
+        await FirstTwoServeAsync();
+        var leader = await LeaderAsync();
+        if (leader != _nodes[0])
+        {
+            Note("the release lost its leader together with the last node");
+            await SwitchOverAsync(leader, _nodes[0]);
+            await FirstTwoServeAsync();
+        }
+    }
+
+    /// <summary>Leaves the last node down.</summary>
+    private async Task<ScriptResults> RunAsync(OperatorScript script, Func<Task> loseLastNode)
+    {
+        var leader = await LeaderAsync();
+        _ = await leader.TypeAsync($"mysqlha wait --address {leader.Agent.Host}");
+        if (leader != _nodes[0])
+        {
+            await SwitchOverAsync(leader, _nodes[0]);
+            await AllOkAsync();
+        }
+
+        var results = await script.RunAsync(loseLastNode);
+        Note($"the script has run:\n{results}");
+        return results;
+    }
+
+    private async Task RollOutAsync()
+    {
+        await using var writers = await WriteAsync();
+        var leader = await LeaderAsync();
+        var (first, second) = (_nodes.First(n => n != leader), _nodes.Last(n => n != leader));
+        var alarms = new StackAlarms(_nodes.Select(n => n.Agent.Host));
+        await alarms.QuietDuringAsync(UpgradeAsync(first, Today));
+
+        // Switch over from an old agent to the new one, then fail over from the new one to an old one.
+        await alarms.QuietDuringAsync(SwitchOverAsync(leader, first));
+        await AllOkAsync();
+        await KillMysqldAsync(first, writers);
+        await AllOkAsync();
+
+        foreach (var node in new[] { leader, second }.OrderBy(n => n == leader))
+        {
+            await alarms.QuietDuringAsync(UpgradeAsync(node, Today));
+        }
+
+        await AllRunAsync(Today);
+        // On two nodes, the old agent started the server.
+        await first.Agent.UntilAsync(
+            "clients can verify every server",
+            async () => IsHealthy(await first.Agent.ViewAsync(), m => m.GetProperty("certificate").GetString() == "cluster"),
+            within: 60);
+        await CheckRowsAsync(writers);
+    }
+
+    /// <summary>Changes the leader at every mix of versions. Uses no feature that the old version lacks.</summary>
+    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
+    [MemberData(nameof(Releases))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task The_leader_can_be_upgraded_first_and_all_nodes_can_be_downgraded(Release release)
+    {
+        await CreateClusterAsync(release);
+        await using var writers = await WriteAsync();
+        foreach (var version in new[] { Today, release.Version })
+        {
+            var leader = await LeaderAsync();
+            foreach (var node in _nodes.OrderBy(n => n != leader).ToList())
+            {
+                await UpgradeAsync(node, version);
+                leader = await LeaderAsync();
+                var next = _nodes[(_nodes.IndexOf(leader) + 1) % _nodes.Count];
+                await SwitchOverAsync(leader, next);
+                await AllOkAsync();
+                await KillMysqldAsync(next, writers);
+                await AllOkAsync();
+            }
+
+            await AllRunAsync(version);
+        }
+
+        await CheckRowsAsync(writers);
+    }
+
+    private async Task CreateClusterAsync(Release release, OperatorScript? script = null)
+    {
+        var old = release.Folder();
+        var today = Path.GetDirectoryName(TestedAgent.Packaged) ?? AppContext.BaseDirectory;
+        _nodes.AddRange(Lasts.Select(last => new InstalledNode(_home, last, Lasts, (release.Version, old), (Today, today))));
+        if (script is not null)
+        {
+            await script.ConfigureAsync();
+        }
+
+        _nodes.ForEach(n => n.Start());
+        var first = _nodes[0].Agent;
+        await first.UntilAsync("the release has founded a cluster", async () => await first.LeaderAsync() != "", within: 120);
+        await AllRunAsync(release.Version);
+        Note($"three nodes of {release} are a cluster");
+    }
+
+    /// <summary>Runs the documented commands, which must replace the session proxy, but neither mysqld nor the epoch.</summary>
+    private async Task UpgradeAsync(InstalledNode node, string version)
+    {
+        var (mysqld, epoch) = (await node.MysqldAsync(), await EpochAsync());
+        foreach (var line in Documented())
+        {
+            _ = await node.TypeAsync(DocumentedVersion().Replace(line, $"versions/{version}")
+                .Replace("10.0.0.11", node.Agent.Host, StringComparison.Ordinal));
+        }
+
+        if (version == Today)
+        {
+            var proxy = NodeProxy.ControlOf(node.Agent.Data).Identify();
+            Assert.StartsWith($"{await node.VersionOfAsync(Today)} ", proxy, StringComparison.Ordinal);
+        }
+
+        Assert.True(mysqld == await node.MysqldAsync(), $"{node.Agent.Host}: mysqld was restarted\n{node.Agent.Printed}");
+        Assert.Equal(epoch, await EpochAsync());
+        Note($"{node.Agent.Host} runs {version}");
+    }
+
+    /// <summary>The commands from the manual for nodes without a package. Releases before 0.2.0 had none.</summary>
+    private static IReadOnlyList<string> Documented()
+    {
+        var lines = Repository.Lines("docs/operation/upgrade-agent.md")
+            .SkipWhile(l => !l.StartsWith("ln -sfn versions/", StringComparison.Ordinal)).TakeWhile(l => l != "```").ToList();
+        Assert.Equal(3, lines.Count);
+        return lines;
+    }
+
+    [GeneratedRegex(@"versions/\d[\w.-]*")]
+    private static partial Regex DocumentedVersion();
+
+    /// <summary>The node that is asked for the leader may learn of the change a moment after the command has returned.</summary>
+    private async Task SwitchOverAsync(InstalledNode leader, InstalledNode next)
+    {
+        _ = await leader.TypeAsync($"mysqlha switchover --to {next.Agent.Host}");
+        await _nodes[0].Agent.UntilAsync($"{next.Agent.Host} leads", async () => await LeaderAsync() == next, within: 10);
+    }
+
+    private async Task KillMysqldAsync(InstalledNode leader, WritersProbe writers)
+    {
+        var epoch = await EpochAsync();
+        var killed = Stopwatch.GetTimestamp();
+        using (var process = Process.GetProcessById((await leader.SelfAsync()).GetProperty("mysqldPid").GetInt32()))
+        {
+            process.Kill();
+        }
+
+        await writers.ProgressAsync(killed, within: 30, notBy: leader.Agent.Last);
+        Assert.Equal(epoch + 1, await EpochAsync());
+        Note($"{(await LeaderAsync()).Agent.Host} took over, {writers.LargestGap(killed).TotalSeconds:0.0} s without a write");
+    }
+
+    /// <summary>Waits until every node reports that all are healthy.</summary>
+    private async Task AllOkAsync()
+    {
+        foreach (var node in _nodes)
+        {
+            await node.Agent.UntilAsync("all are ok", async () => IsHealthy(await node.Agent.ViewAsync(), _ => true), within: 60);
+        }
+    }
+
+    /// <summary>A former leader follows for a while before it has caught up, and its health shows that.</summary>
+    private async Task FirstTwoServeAsync()
+    {
+        static bool Serves(JsonElement member) =>
+            member.GetProperty("health").ValueEquals("ok") && !member.GetProperty("role").ValueEquals("none");
+        foreach (var node in _nodes.Take(2))
+        {
+            await node.Agent.UntilAsync("the first two nodes serve", async () =>
+            {
+                var members = (await node.Agent.ViewAsync()).GetProperty("members").EnumerateArray().Take(2).ToList();
+                return members.TrueForAll(Serves) && members.Exists(member => member.GetProperty("writable").GetBoolean());
+            }, within: 60);
+        }
+    }
+
+    private static bool IsHealthy(JsonElement view, Func<JsonElement, bool> fits) =>
+        view.GetProperty("members").EnumerateArray().ToList() is { Count: 3 } members
+        && members.All(m => m.GetProperty("health").GetString() == "ok" && m.GetProperty("role").GetString() != "none" && fits(m));
+
+    /// <summary>Waits until every node reports that all are healthy and run this version.</summary>
+    private async Task AllRunAsync(string version)
+    {
+        foreach (var node in _nodes)
+        {
+            var program = await node.VersionOfAsync(version);
+            await node.Agent.UntilAsync(
+                $"all are ok in version {program}",
+                async () => IsHealthy(await node.Agent.ViewAsync(), m => m.GetProperty("agentVersion").GetString() == program),
+                within: 60);
+        }
+    }
+
+    private Task<WritersProbe> WriteAsync()
+    {
+        var (user, password) = _nodes[0].Agent.Account();
+        return StartAsync();
+
+        async Task<WritersProbe> StartAsync() => await WritersProbe.StartAsync(
+            (last, within) => SandboxCluster.OpenAsync(MysqlDriver.Remote(AgentNode.Address(last), 3306, user, password), within),
+            Lasts,
+            (await LeaderAsync()).Agent.Last,
+            pause: TimeSpan.FromMilliseconds(20));
+    }
+
+    private async Task CheckRowsAsync(WritersProbe writers)
+    {
+        var (user, password) = _nodes[0].Agent.Account();
+        await writers.EveryRowIsEverywhereAsync([.. _nodes.Select(n => n.Agent.Host)], user, password);
+        Note($"{writers.Count} acknowledged rows are on all nodes");
+    }
+
+    private async Task<InstalledNode> LeaderAsync()
+    {
+        InstalledNode? leader = null;
+        await _nodes[0].Agent.UntilAsync(
+            "there is a leader",
+            async () => await _nodes[0].Agent.LeaderAsync() is var host
+                && (leader = _nodes.FirstOrDefault(n => n.Agent.Host == host)) is not null,
+            within: 30);
+        return leader!;
+    }
+
+    private async Task<long> EpochAsync()
+    {
+        JsonElement[] views = await Task.WhenAll(_nodes.Select(n => n.Agent.ViewAsync()));
+        return views.Max(v => v.GetProperty("epoch").GetInt64());
+    }
+
+    private void Note(string what) => output.WriteLine($"{Stopwatch.GetElapsedTime(_began).TotalSeconds,5:0.0} s  {what}");
+}

@@ -1,4 +1,0 @@
-namespace MySqlHa.Tests.Core.Consensus.Simulation;
-
-/// <summary>A checker saw something that Raft forbids.</summary>
-internal sealed class Violation(string message) : Exception(message);
