@@ -24,7 +24,7 @@ public sealed partial class AddedKeysOnMachinesTests
         await SetScratchAsync(null);
         await UntilAsync("mysqlha status", "name another one in 'backup.scratch'");
 
-        await using var writer = await RowWriter.StartAsync(stack.Room);
+        await using var writer = await RowWriter.StartAsync(stack.Fixture);
         await SetScratchAsync(10);
         await UntilAsync("mysqlha backup list", "tables are equal");
 
@@ -44,7 +44,7 @@ public sealed partial class AddedKeysOnMachinesTests
         // Remove the volume while a base copy is being written to it.
         await UntilAsync("mysqlha backup now --no-wait", "is making a base copy");
         await SetScratchAsync(null);
-        Assert.Equal(3, new Volumes(stack.Room.Place).All.Count);
+        Assert.Equal(3, new Volumes(stack.Fixture.Place).All.Count);
         Assert.All(await OnAllAsync("cat /etc/fstab /proc/mounts"), all => Assert.DoesNotContain(Scratch, all, StringComparison.Ordinal));
         Assert.Equal(boots, await OnAllAsync("cat /proc/sys/kernel/random/boot_id"));
         await writer.NothingIsLostAsync(atLeast: 10);
@@ -53,13 +53,14 @@ public sealed partial class AddedKeysOnMachinesTests
     private async Task SetScratchAsync(int? gib) =>
         _ = await UpAsync(new() { ["backup"] = stack.Backup["backup"].Insert(1, $"\"scratchGb\": {gib ?? 0}, ") });
 
-    private Task<string[]> OnAllAsync(string command) => Task.WhenAll(stack.Room.Machines.Select(m => stack.Room.ExecAsync(m, command)));
+    private Task<string[]> OnAllAsync(string command) =>
+        Task.WhenAll(stack.Fixture.Machines.Select(m => stack.Fixture.ExecAsync(m, command)));
 
     private async Task UntilAsync(string command, string words)
     {
         var said = "";
         var good = await Shell.UntilAsync(
-            async () => (said = await stack.Room.ExecAsync(stack.Room.Leader(), $"sleep 3; sudo {command} 2>&1 || true"))
+            async () => (said = await stack.Fixture.ExecAsync(stack.Fixture.Leader(), $"sleep 3; sudo {command} 2>&1 || true"))
                 .Contains(words, StringComparison.Ordinal),
             TimeSpan.FromMinutes(10));
         Assert.True(good, said);

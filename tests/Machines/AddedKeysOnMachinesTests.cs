@@ -20,11 +20,11 @@ public sealed partial class AddedKeysOnMachinesTests(BackedUpStack stack) : ICla
     [Step(1)]
     public async Task LinkFrom_moves_a_server_in_and_is_ignored_afterwards()
     {
-        var room = stack.Room;
+        var fixture = stack.Fixture;
 
         // The old server listens on the machines' bridge, which the first run creates.
         _ = await UpAsync([]);
-        await using var old = new OldServer { BindAddress = MachineNetwork.Gateway(room.Network).ToString() };
+        await using var old = new OldServer { BindAddress = MachineNetwork.Gateway(fixture.Network).ToString() };
         await old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: true, gtids: false);
         await old.DoAsync([.. OldShop.Statements(1), "SET sql_log_bin = 1", "DROP EVENT tick"]);
         var keys = new Dictionary<string, string>
@@ -36,25 +36,25 @@ public sealed partial class AddedKeysOnMachinesTests(BackedUpStack stack) : ICla
         Assert.Contains("is being copied", told, StringComparison.Ordinal);
         Assert.DoesNotContain(OldServer.Password, told, StringComparison.Ordinal);
 
-        var (node, said) = (room.Machines[0], "");
+        var (node, said) = (fixture.Machines[0], "");
         Assert.True(await Shell.UntilAsync(SwitchAsync, TimeSpan.FromMinutes(3)), said);
-        _ = await room.ExecAsync(node, $"{Link} end --yes");
+        _ = await fixture.ExecAsync(node, $"{Link} end --yes");
         await using var application =
             await SandboxCluster.OpenAsync(MysqlDriver.Remote(node.Record.Address, 6450, "admin", OldServer.Password), within: 30);
         await using (var before = await old.ConnectAsync())
-        await using (var after = await room.ConnectToLiveLeaderAsync())
+        await using (var after = await fixture.ConnectToLiveLeaderAsync())
         {
             Assert.Equal(await OldShop.ReadAsync(before), await OldShop.ReadAsync(after));
         }
 
-        File.Delete(room.Place.SettingsFile); // removes the keys
+        File.Delete(fixture.Place.SettingsFile); // removes the keys
         _ = await UpAsync([]);
         Assert.Contains("already has tables", await UpAsync(keys), StringComparison.Ordinal);
-        File.Delete(room.Place.SettingsFile);
+        File.Delete(fixture.Place.SettingsFile);
 
         async Task<bool> SwitchAsync()
         {
-            var result = await room.SshAsync(node, $"{Link} switch");
+            var result = await fixture.SshAsync(node, $"{Link} switch");
             said = result.Error;
             return result.Good;
         }
@@ -62,7 +62,7 @@ public sealed partial class AddedKeysOnMachinesTests(BackedUpStack stack) : ICla
 
     private async Task<string> UpAsync(Dictionary<string, string> keys)
     {
-        var (good, told) = await stack.Room.UpAsync(new Dictionary<string, string>(keys) { ["timing"] = "wan" });
+        var (good, told) = await stack.Fixture.UpAsync(new Dictionary<string, string>(keys) { ["timing"] = "wan" });
         Assert.True(good, told);
         return told;
     }

@@ -9,7 +9,7 @@ public sealed class BackedUpStack : IAsyncLifetime, IDisposable
 {
     private S3Server? _bucket;
 
-    public StackFixture Room { get; } = new();
+    public StackFixture Fixture { get; } = new();
 
     /// <summary>The text of the backup key, once a stack has made it.</summary>
     internal string Key { get; set; } = "";
@@ -25,12 +25,12 @@ public sealed class BackedUpStack : IAsyncLifetime, IDisposable
             """,
     };
 
-    public ValueTask InitializeAsync() => Room.InitializeAsync();
+    public ValueTask InitializeAsync() => Fixture.InitializeAsync();
 
     public async ValueTask DisposeAsync()
     {
         Dispose();
-        await Room.DisposeAsync();
+        await Fixture.DisposeAsync();
     }
 
     public void Dispose() => _bucket?.Dispose();
@@ -40,10 +40,10 @@ public sealed class BackedUpStack : IAsyncLifetime, IDisposable
     /// </summary>
     internal async Task OpenAsync()
     {
-        await new MachineNetwork(Room.Place).UpAsync(Room.Network);
+        await new MachineNetwork(Fixture.Place).UpAsync(Fixture.Network);
         if (_bucket is null)
         {
-            _bucket = new S3Server(MachineNetwork.Gateway(Room.Network));
+            _bucket = new S3Server(MachineNetwork.Gateway(Fixture.Network));
             await _bucket.InitializeAsync();
         }
     }
@@ -51,9 +51,9 @@ public sealed class BackedUpStack : IAsyncLifetime, IDisposable
     /// <summary>Installs the bucket's credentials on all machines.</summary>
     internal async Task AdmitAsync()
     {
-        foreach (var machine in Room.Machines)
+        foreach (var machine in Fixture.Machines)
         {
-            var put = await Room.SshAsync(machine, BucketAccess.Command, BucketAccess.Credentials);
+            var put = await Fixture.SshAsync(machine, BucketAccess.Command, BucketAccess.Credentials);
             Assert.True(put.Good, put.Out + put.Error);
         }
     }

@@ -32,13 +32,13 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
     public async Task Backups_can_be_enabled_on_an_existing_stack()
     {
         await stack.OpenAsync();
-        var (good, told) = await stack.Room.UpAsync(new Dictionary<string, string> { ["backup"] = """{"to": "none"}""" });
+        var (good, told) = await stack.Fixture.UpAsync(new Dictionary<string, string> { ["backup"] = """{"to": "none"}""" });
         Assert.True(good, told);
         await stack.AdmitAsync();
 
-        (good, told) = await stack.Room.UpAsync(stack.Backup);
+        (good, told) = await stack.Fixture.UpAsync(stack.Backup);
         Assert.True(good, told);
-        await using (var connection = await stack.Room.ConnectToLeaderAsync())
+        await using (var connection = await stack.Fixture.ConnectToLeaderAsync())
         {
             _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE shop", within: 10);
             _ = await SandboxCluster.DoAsync(connection, "CREATE TABLE shop.orders (id INT PRIMARY KEY)", within: 10);
@@ -48,9 +48,9 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
 
         var written = DateTimeOffset.UtcNow;
         await ListedBackups.ExpectAsync(
-            command => stack.Room.ExecAsync(stack.Room.Leader(), command),
+            command => stack.Fixture.ExecAsync(stack.Fixture.Leader(), command),
             backups => backups.Copies.Count > 0 && backups.Until > written);
-        stack.Key = stack.Room.Output("backupKey");
+        stack.Key = stack.Fixture.Output("backupKey");
     }
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
@@ -58,28 +58,28 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
     public async Task A_new_stack_restores_the_backups_after_a_failed_run_and_with_slow_clones()
     {
         Assert.NotEmpty(stack.Key);
-        Assert.Equal(0, (await stack.Room.DeskAsync(desk => desk.DownAsync(force: false, default))).Exit);
+        Assert.Equal(0, (await stack.Fixture.ActAsync(actions => actions.DownAsync(force: false, default))).Exit);
         var restored = new Dictionary<string, string>(SlowClones)
         {
             ["restoreFrom"] = $"s3://{S3Server.Bucket}/mysql", ["restoreKey"] = stack.Key,
         };
 
         // The new machines have no credentials for the bucket.
-        var (good, told) = await stack.Room.UpAsync(restored);
+        var (good, told) = await stack.Fixture.UpAsync(restored);
         Assert.False(good, told);
         Assert.Contains("credentials", told, StringComparison.Ordinal);
         Assert.DoesNotContain(stack.Key.Split(' ')[^1].Trim(), told, StringComparison.Ordinal);
         await stack.AdmitAsync();
 
-        (good, told) = await stack.Room.UpAsync(restored);
+        (good, told) = await stack.Fixture.UpAsync(restored);
         Assert.True(good, told);
-        await using (var connection = await stack.Room.ConnectToLeaderAsync())
+        await using (var connection = await stack.Fixture.ConnectToLeaderAsync())
         {
             Assert.Equal([1, 2, 3], await Column.ReadAsync(connection, "SELECT id FROM shop.orders ORDER BY id", Convert.ToInt32));
         }
 
         await AssertClonesOutlastedTheWaitAsync();
-        (good, told) = await stack.Room.UpAsync(restored);
+        (good, told) = await stack.Fixture.UpAsync(restored);
         Assert.True(good, told);
         Assert.Matches(@"Resources: \d+ unchanged \(", told);
     }
@@ -89,7 +89,7 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
     public async Task A_new_stack_becomes_a_standby_with_slow_clones()
     {
         const string Place = $"s3://{S3Server.Bucket}/primary";
-        Assert.Equal(0, (await stack.Room.DeskAsync(desk => desk.DownAsync(force: false, default))).Exit);
+        Assert.Equal(0, (await stack.Fixture.ActAsync(actions => actions.DownAsync(force: false, default))).Exit);
         await stack.OpenAsync();
         await using var regions = new RegionPair();
         await regions.PrepareAsync();
@@ -110,12 +110,12 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
         };
 
         // The new machines have no credentials for the bucket.
-        var (good, told) = await stack.Room.UpAsync(standby);
+        var (good, told) = await stack.Fixture.UpAsync(standby);
         Assert.False(good, told);
         Assert.True(told.Contains("backup.credentials", StringComparison.Ordinal), told);
         await stack.AdmitAsync();
 
-        (good, told) = await stack.Room.UpAsync(standby);
+        (good, told) = await stack.Fixture.UpAsync(standby);
         Assert.True(good, told);
         await AssertClonesOutlastedTheWaitAsync();
         Assert.All(await AskEachAsync("SELECT COUNT(*) FROM shop.totals"), rows => Assert.Equal(Fixtures.Standbys.Shop.Chains, rows));
@@ -123,22 +123,22 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
 
     private async Task AssertClonesOutlastedTheWaitAsync()
     {
-        var seconds = await Task.WhenAll(stack.Room.Machines.Select(LongestCloneStageAsync));
+        var seconds = await Task.WhenAll(stack.Fixture.Machines.Select(LongestCloneStageAsync));
         Assert.True(seconds.Count(took => took > WaitSeconds) == 2, $"the clones took {string.Join(", ", seconds)} s");
     }
 
     /// <summary>In seconds, from MySQL's record in the cloned data. Its performance_schema may show a later base copy instead.</summary>
     private async Task<long> LongestCloneStageAsync(Machine machine)
     {
-        var record = await stack.Room.ExecAsync(machine, "sudo cat '/var/lib/mysqlha/mysql/#clone/#view_progress' 2>/dev/null || true");
+        var record = await stack.Fixture.ExecAsync(machine, "sudo cat '/var/lib/mysqlha/mysql/#clone/#view_progress' 2>/dev/null || true");
         var stages = record.Split('\n').Select(line => line.Split(' ')).Where(fields => fields.Length > 3);
         var microseconds = stages.Select(stage => long.Parse(stage[3], provider: null) - long.Parse(stage[2], provider: null));
         return microseconds.DefaultIfEmpty(0).Max() / 1_000_000;
     }
 
-    private Task<int[]> AskEachAsync(string query) => Task.WhenAll(stack.Room.Machines.Select(async machine =>
+    private Task<int[]> AskEachAsync(string query) => Task.WhenAll(stack.Fixture.Machines.Select(async machine =>
     {
-        await using var connection = await stack.Room.ConnectAsync(machine.Record.Address);
+        await using var connection = await stack.Fixture.ConnectAsync(machine.Record.Address);
         return (await Column.ReadAsync(connection, query, Convert.ToInt32)).Single();
     }));
 }

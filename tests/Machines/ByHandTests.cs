@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Machines;
 [Collection("machines")]
 [TestMethodOrderer(typeof(StoryOrder))]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class ByHandTests(InstallFixture room) : IClassFixture<InstallFixture>
+public sealed class ByHandTests(InstallFixture fixture) : IClassFixture<InstallFixture>
 {
     private const string Mysqld = "cut -d ' ' -f 1,22 /proc/$(cat /var/lib/mysqlha/run/mysqld.pid)/stat";
 
@@ -17,61 +17,62 @@ public sealed class ByHandTests(InstallFixture room) : IClassFixture<InstallFixt
     [Step(1)]
     public async Task The_documented_commands_create_a_three_node_cluster()
     {
-        await room.OpenAsync();
-        await room.OpenArchiveAsync();
-        await room.BootAsync("db1", "db2", "db3");
-        await CopyPackageAsync(room.Machines);
+        await fixture.OpenAsync();
+        await fixture.OpenArchiveAsync();
+        await fixture.BootAsync("db1", "db2", "db3");
+        await CopyPackageAsync(fixture.Machines);
         // As on Debian 12 or 13, whose archive has no MySQL.
-        _ = await room.TypeAsync(
-            room.Named("db3"),
+        _ = await fixture.TypeAsync(
+            fixture.Named("db3"),
             "printf 'Package: mysql-server-core mysql-client-core\\nPin: release *\\nPin-Priority: -1\\n' >/etc/apt/preferences.d/none");
 
         foreach (var (on, line, said) in Lines.TakeWhile(l => l.On != On.Repository))
         {
             if (line.Contains("agent.yaml --check", StringComparison.Ordinal))
             {
-                await ConfigureAsync(room.Machines);
+                await ConfigureAsync(fixture.Machines);
             }
 
             await TypeAsync(on, line, said);
         }
 
         Assert.Contains(
-            "mysql-community-server-core", await room.TypeAsync(room.Named("db3"), "dpkg -S /usr/sbin/mysqld"), StringComparison.Ordinal);
+            "mysql-community-server-core", await fixture.TypeAsync(fixture.Named("db3"), "dpkg -S /usr/sbin/mysqld"),
+            StringComparison.Ordinal);
     }
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
     [Step(2)]
     public async Task Nodes_stop_restart_and_reboot_as_the_page_says()
     {
-        var (first, second) = (room.Named("db1"), room.Named("db2"));
-        Assert.Contains("mysqlconnector", await room.TypeAsync(first, "mysqlha dsn"), StringComparison.OrdinalIgnoreCase);
-        _ = await room.TypeAsync(first, "mysqlha config set innodb_buffer_pool_size=128M");
-        Assert.Contains("leads", await room.TypeAsync(first, "journalctl -u mysqlha"), StringComparison.Ordinal);
+        var (first, second) = (fixture.Named("db1"), fixture.Named("db2"));
+        Assert.Contains("mysqlconnector", await fixture.TypeAsync(first, "mysqlha dsn"), StringComparison.OrdinalIgnoreCase);
+        _ = await fixture.TypeAsync(first, "mysqlha config set innodb_buffer_pool_size=128M");
+        Assert.Contains("leads", await fixture.TypeAsync(first, "journalctl -u mysqlha"), StringComparison.Ordinal);
 
-        Assert.Contains("is stopped", await room.TypeAsync(second, "mysqlha stop --yes"), StringComparison.Ordinal);
+        Assert.Contains("is stopped", await fixture.TypeAsync(second, "mysqlha stop --yes"), StringComparison.Ordinal);
         Assert.False(second.Runs("mysqld"));
-        _ = await room.TypeAsync(second, "systemctl start mysqlha && mysqlha wait");
+        _ = await fixture.TypeAsync(second, "systemctl start mysqlha && mysqlha wait");
 
-        var mysqld = await room.TypeAsync(first, Mysqld);
-        _ = await room.TypeAsync(first, "systemctl restart mysqlha && mysqlha wait");
-        Assert.Equal(mysqld, await room.TypeAsync(first, Mysqld));
+        var mysqld = await fixture.TypeAsync(first, Mysqld);
+        _ = await fixture.TypeAsync(first, "systemctl restart mysqlha && mysqlha wait");
+        Assert.Equal(mysqld, await fixture.TypeAsync(first, Mysqld));
 
-        _ = await room.TypeAsync(second, "systemd-run --on-active=1 reboot");
+        _ = await fixture.TypeAsync(second, "systemd-run --on-active=1 reboot");
         Assert.True(await Shell.UntilAsync(() => Task.FromResult(!second.IsRunning), TimeSpan.FromSeconds(90)), "db2 does not go down");
         // A container exits instead of rebooting.
-        await room.Room.BootAsync(second);
+        await fixture.Hosts.BootAsync(second);
         await second.WaitForSshAsync(TimeSpan.FromSeconds(90));
-        _ = await room.TypeAsync(second, "mysqlha wait --timeout 120");
+        _ = await fixture.TypeAsync(second, "mysqlha wait --timeout 120");
     }
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
     [Step(3)]
     public async Task A_manually_installed_agent_migrates_to_the_package_while_running()
     {
-        await room.BootAsync("db4");
-        var other = room.Named("db4");
-        _ = await room.TypeAsync(other, "apt-get install -y --no-install-recommends mysql-server-core mysql-client-core");
+        await fixture.BootAsync("db4");
+        var other = fixture.Named("db4");
+        _ = await fixture.TypeAsync(other, "apt-get install -y --no-install-recommends mysql-server-core mysql-client-core");
         var lines = Lines.SkipWhile(l => l.On != On.Repository).ToList();
         foreach (var (on, line, said) in lines.TakeWhile(l => l.On == On.Repository))
         {
@@ -79,10 +80,10 @@ public sealed class ByHandTests(InstallFixture room) : IClassFixture<InstallFixt
         }
 
         var archive = $"mysqlha-{Repository.Version}.tar.gz";
-        await room.Room.CopyAsync(other, Path.Combine(Repository.Root, "artifacts", archive), archive);
+        await fixture.Hosts.CopyAsync(other, Path.Combine(Repository.Root, "artifacts", archive), archive);
         foreach (var file in Directory.GetFiles(Path.Combine(Repository.Root, "infra", "Packaging", "Debian")))
         {
-            await room.Room.CopyAsync(other, file, $"Debian/{Path.GetFileName(file)}");
+            await fixture.Hosts.CopyAsync(other, file, $"Debian/{Path.GetFileName(file)}");
         }
 
         foreach (var (on, line, said) in lines.SkipWhile(l => l.On == On.Repository))
@@ -91,19 +92,19 @@ public sealed class ByHandTests(InstallFixture room) : IClassFixture<InstallFixt
         }
 
         var key = Lines.First(l => l.On == On.Workstation).Line.Replace("ssh db2", "ssh db4", StringComparison.Ordinal);
-        _ = await room.TypeHereAsync(key, room.Room.Folder);
+        _ = await fixture.TypeHereAsync(key, fixture.Hosts.Folder);
         await ConfigureAsync([other]);
-        _ = await room.TypeAsync(other, "systemctl start mysqlha && mysqlha wait --timeout 120");
+        _ = await fixture.TypeAsync(other, "systemctl start mysqlha && mysqlha wait --timeout 120");
 
-        var mysqld = await room.TypeAsync(other, Mysqld);
+        var mysqld = await fixture.TypeAsync(other, Mysqld);
         await CopyPackageAsync([other]);
         foreach (var line in Moving)
         {
-            _ = await room.TypeAsync(other, line);
+            _ = await fixture.TypeAsync(other, line);
         }
 
-        Assert.Equal(mysqld, await room.TypeAsync(other, Mysqld));
-        Assert.Equal("/usr/lib/systemd/system/mysqlha.service", await room.TypeAsync(other, "systemctl show -P FragmentPath mysqlha"));
+        Assert.Equal(mysqld, await fixture.TypeAsync(other, Mysqld));
+        Assert.Equal("/usr/lib/systemd/system/mysqlha.service", await fixture.TypeAsync(other, "systemctl show -P FragmentPath mysqlha"));
     }
 
     /// <summary>Writes the file that the page shows, with each machine's own name and address.</summary>
@@ -113,16 +114,16 @@ public sealed class ByHandTests(InstallFixture room) : IClassFixture<InstallFixt
         var yaml = string.Join('\n', page.SkipWhile(l => l != "```yaml").Skip(1).TakeWhile(l => l != "```"));
         foreach (var machine in machines)
         {
-            var own = room.Here(yaml).Replace("name: db1", $"name: {machine.Record.Name}", StringComparison.Ordinal)
-                .Replace($"listen: {room.Room.At(11)}", $"listen: {machine.Record.Address}", StringComparison.Ordinal);
-            _ = await room.Room.ExecAsync(machine, "sudo tee /etc/mysqlha/agent.yaml", own + "\n");
+            var own = fixture.Here(yaml).Replace("name: db1", $"name: {machine.Record.Name}", StringComparison.Ordinal)
+                .Replace($"listen: {fixture.Hosts.At(11)}", $"listen: {machine.Record.Address}", StringComparison.Ordinal);
+            _ = await fixture.Hosts.ExecAsync(machine, "sudo tee /etc/mysqlha/agent.yaml", own + "\n");
         }
     }
 
     private async Task CopyPackageAsync(IEnumerable<Machine> machines)
     {
-        var package = await AgentPackage.MakeAsync(Repository.Version, room.Room.Folder);
-        await Task.WhenAll(machines.Select(machine => room.Room.CopyAsync(machine, package, Path.GetFileName(package))));
+        var package = await AgentPackage.MakeAsync(Repository.Version, fixture.Hosts.Folder);
+        await Task.WhenAll(machines.Select(machine => fixture.Hosts.CopyAsync(machine, package, Path.GetFileName(package))));
     }
 
     private async Task TypeAsync(On on, string line, string said)
@@ -130,12 +131,12 @@ public sealed class ByHandTests(InstallFixture room) : IClassFixture<InstallFixt
         var told = on switch
         {
             On.OneCommand => [said], // InstallCommandOnMachinesTests
-            On.WithoutMysql => [await room.TypeAsync(room.Named("db3"), line)],
-            On.Each => await Task.WhenAll(room.Machines.Select(machine => room.TypeAsync(machine, line))),
-            On.First => [await room.TypeAsync(room.Named("db1"), line)],
-            On.Workstation => [await room.TypeHereAsync(line, room.Room.Folder)],
-            On.Repository => [await room.TypeHereAsync(line, Repository.Root)],
-            _ => new[] { await room.TypeAsync(room.Named("db4"), line) },
+            On.WithoutMysql => [await fixture.TypeAsync(fixture.Named("db3"), line)],
+            On.Each => await Task.WhenAll(fixture.Machines.Select(machine => fixture.TypeAsync(machine, line))),
+            On.First => [await fixture.TypeAsync(fixture.Named("db1"), line)],
+            On.Workstation => [await fixture.TypeHereAsync(line, fixture.Hosts.Folder)],
+            On.Repository => [await fixture.TypeHereAsync(line, Repository.Root)],
+            _ => new[] { await fixture.TypeAsync(fixture.Named("db4"), line) },
         };
         Assert.All(told, t => Assert.Contains(said, t, StringComparison.Ordinal));
     }

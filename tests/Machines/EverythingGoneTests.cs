@@ -19,20 +19,20 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
 {
     private const int Rows = 500;
 
-    private MachineFixture _room = null!;
+    private MachineFixture _fixture = null!;
     private S3Server _bucket = null!;
 
     public async ValueTask InitializeAsync()
     {
-        _room = await MachineFixture.OpenAsync();
-        _bucket = new S3Server(MachineNetwork.Gateway(_room.Network));
+        _fixture = await MachineFixture.OpenAsync();
+        _bucket = new S3Server(MachineNetwork.Gateway(_fixture.Network));
         await _bucket.InitializeAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
         Dispose();
-        await _room.DisposeAsync();
+        await _fixture.DisposeAsync();
     }
 
     public void Dispose() => _bucket.Dispose();
@@ -40,8 +40,8 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
     public async Task New_machines_restore_all_acknowledged_rows_with_only_the_backup_key()
     {
-        var package = await AgentPackage.MakeAsync(Repository.Version, _room.Folder);
-        var key = Path.Combine(_room.Folder, "backup.key");
+        var package = await AgentPackage.MakeAsync(Repository.Version, _fixture.Folder);
+        var key = Path.Combine(_fixture.Folder, "backup.key");
         (await CommandLineRun.OfAsync("backup", "key", "new", "--out", key)).Expect(0);
 
         var (lost, former) = await BeginAsync(package, key, 11, 12, 13);
@@ -58,12 +58,12 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
 
         var written = DateTimeOffset.UtcNow;
         await ListedAsync(lost[0], backups => backups.Copies.Count > 0 && backups.Until > written);
-        var kept = await _room.ExecAsync(lost[1], "sudo mysqlha backup key check backup.key");
+        var kept = await _fixture.ExecAsync(lost[1], "sudo mysqlha backup key check backup.key");
         Assert.Contains("opens the backups", kept, StringComparison.Ordinal);
         await Task.WhenAll(lost.Select(machine => machine.DeleteAsync()));
 
         var (machines, cluster) = await BeginAsync(package, key, 21, 22, 23);
-        var told = await _room.ExecAsync(machines[0], $"sudo AWS_EC2_METADATA_DISABLED=true {Restore()} 2>&1");
+        var told = await _fixture.ExecAsync(machines[0], $"sudo AWS_EC2_METADATA_DISABLED=true {Restore()} 2>&1");
         Assert.Contains("Restored to '/var/lib/mysqlha/mysql'", told, StringComparison.Ordinal);
         await cluster.StartAsync(machine => machine == machines[0] ? $"{Backup}\nadopt: true" : Backup);
 
@@ -95,14 +95,14 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
     /// <summary>Machines with the package, the backup key, and the bucket's credentials.</summary>
     private async Task<(Machine[] Machines, PackagedMachines Cluster)> BeginAsync(string package, string key, params byte[] hosts)
     {
-        var machines = await Task.WhenAll(hosts.Select(host => _room.BootAsync($"db{host}", host)));
-        var cluster = new PackagedMachines(_room, machines);
+        var machines = await Task.WhenAll(hosts.Select(host => _fixture.BootAsync($"db{host}", host)));
+        var cluster = new PackagedMachines(_fixture, machines);
         await cluster.InstallAsync(package);
         foreach (var machine in machines)
         {
-            await _room.CopyAsync(machine, key, "backup.key");
-            _ = await _room.ExecAsync(machine, "sudo install -m 0600 -o mysqlha -g mysqlha backup.key /etc/mysqlha/backup.key");
-            _ = await _room.ExecAsync(machine, BucketAccess.Command, BucketAccess.Credentials);
+            await _fixture.CopyAsync(machine, key, "backup.key");
+            _ = await _fixture.ExecAsync(machine, "sudo install -m 0600 -o mysqlha -g mysqlha backup.key /etc/mysqlha/backup.key");
+            _ = await _fixture.ExecAsync(machine, BucketAccess.Command, BucketAccess.Credentials);
         }
 
         return (machines, cluster);
@@ -112,5 +112,5 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
         MysqlDriver.Remote((await cluster.LeaderAsync()).Record.Address, 3306, "app", await cluster.PasswordAsync()), within: 10);
 
     private Task ListedAsync(Machine machine, Func<ListedBackups, bool> condition) =>
-        ListedBackups.ExpectAsync(command => _room.ExecAsync(machine, command), condition);
+        ListedBackups.ExpectAsync(command => _fixture.ExecAsync(machine, command), condition);
 }

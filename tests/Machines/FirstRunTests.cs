@@ -30,12 +30,13 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
     public async Task All_rows_survive_the_leader_and_are_restored_and_nothing_is_left()
     {
         Assert.SkipUnless(Has.PulumiCli, "needs tools/fetch-conda pulumi");
-        var (room, root, state) = (stack.Room, new MachineRoot(Repository.Root), _state);
+        var (fixture, root, state) = (stack.Fixture, new MachineRoot(Repository.Root), _state);
         await root.InstallToolsAsync();
         await stack.OpenAsync();
         await using var aws = await StartAwsAsync();
         var log = new EngineLog(TextWriter.Null);
-        var providers = Providers.All(room.Place, root, $"{room.Network}", new Dictionary<string, MachineFault>(), log).ToDictionary();
+        var providers =
+            Providers.All(fixture.Place, root, $"{fixture.Network}", new Dictionary<string, MachineFault>(), log).ToDictionary();
         (providers[Alarm], providers["command:remote:Command"]) =
             (new RecordedProvider("aws:ec2/vpc:Vpc"), new Admitting(aws.Urls.Single(), log));
         await using var pulumi = await PulumiCli.StartAsync(
@@ -50,7 +51,7 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
         var isX64 = System.Runtime.InteropServices.RuntimeInformation.OSArchitecture == System.Runtime.InteropServices.Architecture.X64;
         string[] arguments =
         [
-            "eu-central-1", "--yes", $"network={room.Network}", "dataGb=10", "timing=wan", $"backup={stack.Backup["backup"]}",
+            "eu-central-1", "--yes", $"network={fixture.Network}", "dataGb=10", "timing=wan", $"backup={stack.Backup["backup"]}",
             $"architecture={(isX64 ? "x64" : "arm64")}", $"instanceType={(isX64 ? "t3" : "t4g")}.small", "instanceProfile=own",
             "dataGbMax=15", "alarmsTo=arn:aws:sns:eu-central-1:123456789012:own",
         ];
@@ -63,7 +64,7 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
         Assert.Equal(11, printed.Split('\n').Count(line => line.StartsWith("ok ", StringComparison.Ordinal)));
         Assert.Matches("730th of this:.*USD", errors);
         Assert.DoesNotContain("PRIVATE KEY", printed + errors, StringComparison.Ordinal);
-        Assert.Empty(room.Machines);
+        Assert.Empty(fixture.Machines);
         Assert.True(_grown.StartsWith("15 GiB", StringComparison.Ordinal), _grown);
         Assert.Contains("1 1 0 0", _reports); // a leader, a possible failover, no defect, sound backups
     }
@@ -72,14 +73,14 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         _ = builder.WebHost.UseKestrelCore().ConfigureKestrel(
-            k => k.Listen(IPAddress.Parse(MachineNetwork.Gateway(stack.Room.Network)), 0));
+            k => k.Listen(IPAddress.Parse(MachineNetwork.Gateway(stack.Fixture.Network)), 0));
         var app = builder.Build();
         app.Run(async context =>
         {
             if (context.Request.Path == "/stop")
             {
                 _grown = await FillAsync();
-                await stack.Room.At($"{context.Request.Query["address"]}").PowerOffAsync();
+                await stack.Fixture.At($"{context.Request.Query["address"]}").PowerOffAsync();
             }
             else if (context.Request.HasFormContentType && await context.Request.ReadFormAsync() is var form)
             {
@@ -90,7 +91,7 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
                 foreach (var volume in _state.Resources.Where(r => r.Id == form["VolumeId"]))
                 {
                     var size = JsonNode.Parse($$"""{"size": {{form["Size"]}}}""")!.AsObject();
-                    _ = await new VolumeProvider(stack.Room.Place).UpdateAsync(volume, size, default);
+                    _ = await new VolumeProvider(stack.Fixture.Place).UpdateAsync(volume, size, default);
                 }
             }
         });

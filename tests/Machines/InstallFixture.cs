@@ -13,13 +13,13 @@ public sealed class InstallFixture : IAsyncLifetime, IDisposable
 
     private readonly string _program = SshMachine.Program;
     private readonly Dictionary<string, Machine> _machines = [];
-    private MachineFixture? _room;
+    private MachineFixture? _hosts;
     private FileServer? _server;
 
-    internal MachineFixture Room => _room!;
+    internal MachineFixture Hosts => _hosts!;
 
     /// <summary>An ssh wrapper that knows the machines by name, like a workstation's ssh configuration.</summary>
-    internal string Ssh => Path.Combine(Room.Folder, "ssh");
+    internal string Ssh => Path.Combine(Hosts.Folder, "ssh");
 
     internal IReadOnlyList<Machine> Machines => [.. _machines.Values];
 
@@ -32,9 +32,9 @@ public sealed class InstallFixture : IAsyncLifetime, IDisposable
     public async ValueTask DisposeAsync()
     {
         SshMachine.Program = _program;
-        if (_room is not null)
+        if (_hosts is not null)
         {
-            await _room.DisposeAsync();
+            await _hosts.DisposeAsync();
         }
     }
 
@@ -42,23 +42,23 @@ public sealed class InstallFixture : IAsyncLifetime, IDisposable
 
     internal async Task OpenAsync()
     {
-        _room = await MachineFixture.OpenAsync();
+        _hosts = await MachineFixture.OpenAsync();
         Architecture = (await Shell.MustAsync("dpkg", "--print-architecture")).Trim();
-        var served = Path.Combine(Room.Folder, "served");
+        var served = Path.Combine(Hosts.Folder, "served");
         _ = Directory.CreateDirectory(served);
-        _server = new FileServer(MachineNetwork.Gateway(Room.Network), served);
+        _server = new FileServer(MachineNetwork.Gateway(Hosts.Network), served);
         await File.WriteAllTextAsync(
-            Path.Combine(Room.Folder, "ssh.config"),
+            Path.Combine(Hosts.Folder, "ssh.config"),
             $"""
             Host *
               User ubuntu
-              IdentityFile {Path.Combine(Room.Folder, "key")}
+              IdentityFile {Path.Combine(Hosts.Folder, "key")}
               StrictHostKeyChecking no
               UserKnownHostsFile /dev/null
               LogLevel ERROR
 
             """);
-        await File.WriteAllTextAsync(Ssh, $"#!/bin/sh\nexec /usr/bin/ssh -F {Path.Combine(Room.Folder, "ssh.config")} \"$@\"\n");
+        await File.WriteAllTextAsync(Ssh, $"#!/bin/sh\nexec /usr/bin/ssh -F {Path.Combine(Hosts.Folder, "ssh.config")} \"$@\"\n");
         SshMachine.Program = Ssh;
         File.SetUnixFileMode(Ssh, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
@@ -72,18 +72,18 @@ public sealed class InstallFixture : IAsyncLifetime, IDisposable
         _ = await Shell.MustAsync(
             Path.Combine(Repository.Root, "tests", "Machines", "mysql-archive"),
             root,
-            Path.Combine(Room.Folder, "served"),
+            Path.Combine(Hosts.Folder, "served"),
             suite.Split('=')[1]);
     }
 
     internal async Task BootAsync(params string[] names)
     {
-        var machines = await Task.WhenAll(names.Select(name => Room.BootAsync(name, (byte)(10 + (name[^1] - '0')))));
+        var machines = await Task.WhenAll(names.Select(name => Hosts.BootAsync(name, (byte)(10 + (name[^1] - '0')))));
         foreach (var machine in machines)
         {
             _machines[machine.Record.Name] = machine;
             await File.AppendAllTextAsync(
-                Path.Combine(Room.Folder, "ssh.config"), $"Host {machine.Record.Name}\n  HostName {machine.Record.Address}\n");
+                Path.Combine(Hosts.Folder, "ssh.config"), $"Host {machine.Record.Name}\n  HostName {machine.Record.Address}\n");
         }
 
         await Task.WhenAll(machines.Select(machine => machine.WaitForSshAsync(TimeSpan.FromSeconds(90))));
@@ -92,7 +92,7 @@ public sealed class InstallFixture : IAsyncLifetime, IDisposable
     internal Machine Named(string name) => _machines[name];
 
     /// <summary>Runs a line as root, answers yes to prompts, and returns all output.</summary>
-    internal Task<string> TypeAsync(Machine machine, string line) => Room.ExecAsync(
+    internal Task<string> TypeAsync(Machine machine, string line) => Hosts.ExecAsync(
         machine,
         "sudo bash -s 2>&1",
         $"export DEBIAN_FRONTEND=noninteractive PATH={PathOfRoot}\n{{ {Here(line)}\n}} < <(yes)\n");
@@ -100,7 +100,7 @@ public sealed class InstallFixture : IAsyncLifetime, IDisposable
     /// <summary>Runs a line on this host, where ssh knows the machines.</summary>
     internal async Task<string> TypeHereAsync(string line, string folder)
     {
-        var path = $"{Room.Folder}:{Environment.GetEnvironmentVariable("PATH")}";
+        var path = $"{Hosts.Folder}:{Environment.GetEnvironmentVariable("PATH")}";
         var result = await Shell.RunAsync("bash", ["-c", Here(line)], folder: folder, environment: [new("PATH", path)]);
         Assert.True(result.Good, $"{line}: {result.Out}{result.Error}");
         return result.Out + result.Error;
@@ -109,7 +109,7 @@ public sealed class InstallFixture : IAsyncLifetime, IDisposable
     /// <summary>Substitutes this test's addresses into text from the page.</summary>
     internal string Here(string text) => text
         .Replace("https://repo.mysql.com", _server!.Link, StringComparison.Ordinal)
-        .Replace("10.0.0.", Room.At(0)[..^1], StringComparison.Ordinal)
+        .Replace("10.0.0.", Hosts.At(0)[..^1], StringComparison.Ordinal)
         .Replace("amd64", Architecture, StringComparison.Ordinal)
         .Replace("linux-x64", Architecture == "amd64" ? "linux-x64" : $"linux-{Architecture}", StringComparison.Ordinal);
 }

@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Machines;
 /// <summary>A network whose machines are reachable only through a jump host.</summary>
 [Collection("machines")]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class JumpHostTests(StackFixture room) : IClassFixture<StackFixture>, IDisposable
+public sealed class JumpHostTests(StackFixture fixture) : IClassFixture<StackFixture>, IDisposable
 {
     private const string Direct = "mysqlha-direct";
 
@@ -33,18 +33,18 @@ public sealed class JumpHostTests(StackFixture room) : IClassFixture<StackFixtur
             ["jumpHostKey"] = hostKey,
             ["jumpHostPrivateKey"] = key,
         };
-        var (good, told) = await room.UpAsync(settings);
+        var (good, told) = await fixture.UpAsync(settings);
         Assert.True(good, told);
 
         // Connect as the outputs describe, with the password file on the leader.
-        var leader = room.At(room.Output("leaderIp"));
-        Assert.Equal(leader.Record.Address, room.Output("leaderPrivateIp"));
+        var leader = fixture.At(fixture.Output("leaderIp"));
+        Assert.Equal(leader.Record.Address, fixture.Output("leaderPrivateIp"));
         const string Write = "sudo mysql --defaults-extra-file=/var/lib/mysqlha/client.cnf "
             + "-N -e 'CREATE DATABASE shop; CREATE TABLE shop.t (n INT PRIMARY KEY); INSERT INTO shop.t VALUES (7); SELECT n FROM shop.t'";
-        Assert.Equal("7", await room.ExecAsync(leader, $"{Write} --host={leader.Record.Address}"));
-        Assert.DoesNotContain(room.State.Resources, resource => resource.Type is "aws:ec2/eip:Eip" or "aws:ec2/vpc:Vpc");
+        Assert.Equal("7", await fixture.ExecAsync(leader, $"{Write} --host={leader.Record.Address}"));
+        Assert.DoesNotContain(fixture.State.Resources, resource => resource.Type is "aws:ec2/eip:Eip" or "aws:ec2/vpc:Vpc");
 
-        (good, told) = await room.UpAsync(settings);
+        (good, told) = await fixture.UpAsync(settings);
         Assert.True(good, told);
         Assert.Matches(@"Resources: \d+ unchanged \(", told);
     }
@@ -54,11 +54,11 @@ public sealed class JumpHostTests(StackFixture room) : IClassFixture<StackFixtur
         var path = Path.Combine(_home.FullName, "key");
         _ = await Shell.MustAsync("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", path);
         var (key, publicKey) = (await File.ReadAllTextAsync(path), (await File.ReadAllTextAsync(path + ".pub")).Trim());
-        await new MachineNetwork(room.Place).UpAsync(room.Network);
-        var address = room.Network.BaseAddress.ToString()[..^3] + "255.250"; // no node is in the last subnet
+        await new MachineNetwork(fixture.Place).UpAsync(fixture.Network);
+        var address = fixture.Network.BaseAddress.ToString()[..^3] + "255.250"; // no node is in the last subnet
         var record = new MachineRecord(
-            RecordedProvider.NewId("i-"), "jump", address, room.Network.ToString(), [publicKey], "", 8, MachineFault.None);
-        var machine = await Machine.CreateAsync(room.Place, record);
+            RecordedProvider.NewId("i-"), "jump", address, fixture.Network.ToString(), [publicKey], "", 8, MachineFault.None);
+        var machine = await Machine.CreateAsync(fixture.Place, record);
         await machine.BootAsync((await Shell.MustAsync(Path.Combine(Repository.Root, "tools", "machine-root"), "--where")).Trim());
         var connection = new JsonObject { ["host"] = address, ["user"] = "ubuntu", ["privateKey"] = key, ["dialErrorLimit"] = 60d };
         using var ssh = await SshConnection.DialAsync(connection, default);
@@ -76,7 +76,7 @@ public sealed class JumpHostTests(StackFixture room) : IClassFixture<StackFixtur
             table ip {{Direct}} {
               chain output {
                 type filter hook output priority filter;
-                ip daddr {{room.Network}} ip daddr != {{jump}} tcp dport { 22, 3306, 6446, 6447, 6450, 9631, 9638 } reject with tcp reset
+                ip daddr {{fixture.Network}} ip daddr != {{jump}} tcp dport { 22, 3306, 6446, 6447, 6450, 9631, 9638 } reject with tcp reset
               }
             }
 

@@ -31,13 +31,13 @@ internal sealed class MachineFixture : IAsyncDisposable
 
     public static async Task<MachineFixture> OpenAsync()
     {
-        var room = new MachineFixture((await Shell.MustAsync(Path.Combine(Repository.Root, "tools", "machine-root"), "--where")).Trim());
-        var path = Path.Combine(room.Folder, "key");
+        var fixture = new MachineFixture((await Shell.MustAsync(Path.Combine(Repository.Root, "tools", "machine-root"), "--where")).Trim());
+        var path = Path.Combine(fixture.Folder, "key");
         _ = await Shell.MustAsync("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", path);
-        room._key = await File.ReadAllTextAsync(path);
-        room.PublicKey = (await File.ReadAllTextAsync(path + ".pub")).Trim();
-        await new MachineNetwork(room.Place).UpAsync(room.Network = await MachineNetwork.FreeAsync());
-        return room;
+        fixture._key = await File.ReadAllTextAsync(path);
+        fixture.PublicKey = (await File.ReadAllTextAsync(path + ".pub")).Trim();
+        await new MachineNetwork(fixture.Place).UpAsync(fixture.Network = await MachineNetwork.FreeAsync());
+        return fixture;
     }
 
     public async ValueTask DisposeAsync()

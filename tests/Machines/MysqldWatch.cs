@@ -6,14 +6,14 @@ namespace MySqlHa.Tests.Machines;
 /// <summary>Polls which machines run mysqld, to check that a majority always does.</summary>
 internal sealed class MysqldWatch : IAsyncDisposable
 {
-    private readonly StackFixture _room;
+    private readonly StackFixture _fixture;
     private readonly CancellationTokenSource _stop = new();
     private readonly List<string> _minorities = [];
     private readonly Task _polling;
 
-    public MysqldWatch(StackFixture room)
+    public MysqldWatch(StackFixture fixture)
     {
-        _room = room;
+        _fixture = fixture;
         _polling = Task.Run(PollAsync);
     }
 
@@ -36,7 +36,7 @@ internal sealed class MysqldWatch : IAsyncDisposable
         const int Voters = 3;
         while (!_stop.IsCancellationRequested)
         {
-            var running = _room.Machines.Where(machine => machine.Runs("mysqld")).Select(machine => machine.Record.Name).ToList();
+            var running = _fixture.Machines.Where(machine => machine.Runs("mysqld")).Select(machine => machine.Record.Name).ToList();
             if (running.Count <= Voters / 2)
             {
                 var who = running.Count == 0 ? "none" : $"only {string.Join(", ", running)}";

@@ -10,11 +10,11 @@ namespace MySqlHa.Tests.Machines;
 [Collection("machines")]
 [TestMethodOrderer(typeof(StoryOrder))]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class OldVersionsOnMachinesTests(StackFixture room) : IClassFixture<StackFixture>, IAsyncDisposable
+public sealed class OldVersionsOnMachinesTests(StackFixture fixture) : IClassFixture<StackFixture>, IAsyncDisposable
 {
     public static bool CanRun => Has.Machines && Has.Releases;
 
-    public ValueTask DisposeAsync() => room.ExplainFailureAsync();
+    public ValueTask DisposeAsync() => fixture.ExplainFailureAsync();
 
     [Fact(Skip = "needs machines and git's whole history", SkipUnless = nameof(CanRun))]
     [Step(1)]
@@ -25,7 +25,7 @@ public sealed class OldVersionsOnMachinesTests(StackFixture room) : IClassFixtur
         var packages = Path.Combine(Programs.Tool("machine-root --where")!, "var/cache/apt/archives");
         var offered = Path.GetFileName(Directory.GetFiles(packages, "mysql-server-core_*")[0]).Split('_')[1];
         var dropped = $"{string.Join('.', offered.Split('.')[..2])}.0-0";
-        var (good, told) = await room.UpAsync(new Dictionary<string, string>
+        var (good, told) = await fixture.UpAsync(new Dictionary<string, string>
         {
             ["nodes"] = "1",
             ["agentArchive"] = await PackageAsync(release[0], release[1], folder.Path),
@@ -33,12 +33,12 @@ public sealed class OldVersionsOnMachinesTests(StackFixture room) : IClassFixtur
         });
         Assert.True(good, told);
 
-        await using var connection = await room.ConnectToLeaderAsync();
+        await using var connection = await fixture.ConnectToLeaderAsync();
         var real = connection.ServerVersion;
         Assert.Contains($"node1: running MySQL {real}", told, StringComparison.Ordinal);
-        Assert.StartsWith($"mysqlVersion is {dropped}, but the nodes run {real}", room.Output("mysqlUpdate"), StringComparison.Ordinal);
-        Assert.Contains(release[0], await room.ExecAsync(room.Leader(), "mysqlha version"), StringComparison.Ordinal);
-        var tool = await room.ExecAsync(room.Leader(), "/opt/mysqlha/tool/mysqlha version");
+        Assert.StartsWith($"mysqlVersion is {dropped}, but the nodes run {real}", fixture.Output("mysqlUpdate"), StringComparison.Ordinal);
+        Assert.Contains(release[0], await fixture.ExecAsync(fixture.Leader(), "mysqlha version"), StringComparison.Ordinal);
+        var tool = await fixture.ExecAsync(fixture.Leader(), "/opt/mysqlha/tool/mysqlha version");
         Assert.Contains(Repository.Version, tool, StringComparison.Ordinal);
         _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE kept", within: 10);
     }
@@ -49,16 +49,16 @@ public sealed class OldVersionsOnMachinesTests(StackFixture room) : IClassFixtur
     {
         const string Files = "/etc/mysqlha/ring.key /etc/mysqlha/agent.yaml /opt/mysqlha/fence /etc/systemd/system/mysqlha*.service";
         using var folder = new TemporaryDirectory();
-        var machine = room.Leader();
-        var before = await room.ExecAsync(machine, $"sudo sha256sum {Files}");
-        _ = await room.ExecAsync(machine, $"sudo truncate -s 0 {Files}");
+        var machine = fixture.Leader();
+        var before = await fixture.ExecAsync(machine, $"sudo sha256sum {Files}");
+        _ = await fixture.ExecAsync(machine, $"sudo truncate -s 0 {Files}");
         await machine.PowerOffAsync();
 
         var package = await AgentPackage.OfStackAsync(folder.Path);
-        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["agentArchive"] = package });
+        var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["agentArchive"] = package });
         Assert.True(good, told);
-        Assert.Equal(before, await room.ExecAsync(machine, $"sudo sha256sum {Files}"));
-        await using var connection = await room.ConnectToLeaderAsync();
+        Assert.Equal(before, await fixture.ExecAsync(machine, $"sudo sha256sum {Files}"));
+        await using var connection = await fixture.ConnectToLeaderAsync();
         _ = await SandboxCluster.DoAsync(connection, "CREATE TABLE kept.t (id INT PRIMARY KEY)", within: 10);
     }
 

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Machines;
 [Collection("machines")]
 [TestMethodOrderer(typeof(StoryOrder))]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class OneMachineTests(StackFixture room) : IClassFixture<StackFixture>
+public sealed class OneMachineTests(StackFixture fixture) : IClassFixture<StackFixture>
 {
     private const string Mysqld =
         "for p in /proc/[0-9]*; do [ \"$(cat $p/comm)\" != mysqld ] || cut -d ' ' -f 1,22 $p/stat; done 2>/dev/null";
@@ -24,12 +24,12 @@ public sealed class OneMachineTests(StackFixture room) : IClassFixture<StackFixt
             await FormatXfsAsync();
         }
 
-        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["nodes"] = "1" });
+        var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["nodes"] = "1" });
         Assert.True(good, told);
-        var machine = Assert.Single(room.Machines);
-        Assert.Equal(machine.Record.Id, room.Leader().Record.Id);
-        Assert.Contains("alone", await room.ExecAsync(machine, "mysqlha explain"), StringComparison.Ordinal);
-        (good, told) = await room.UpAsync();
+        var machine = Assert.Single(fixture.Machines);
+        Assert.Equal(machine.Record.Id, fixture.Leader().Record.Id);
+        Assert.Contains("alone", await fixture.ExecAsync(machine, "mysqlha explain"), StringComparison.Ordinal);
+        (good, told) = await fixture.UpAsync();
         Assert.True(good, told);
         Assert.Matches(@"Resources: \d+ unchanged \(", told);
     }
@@ -38,58 +38,59 @@ public sealed class OneMachineTests(StackFixture room) : IClassFixture<StackFixt
     [Step(2)]
     public async Task The_volume_grows_under_writes_and_shrinking_is_refused_in_a_preview()
     {
-        var machine = room.Machines.Single();
-        var mysqld = await room.ExecAsync(machine, Mysqld);
+        var machine = fixture.Machines.Single();
+        var mysqld = await fixture.ExecAsync(machine, Mysqld);
         var before = await SizeAsync();
-        await using (var writer = await RowWriter.StartAsync(room))
+        await using (var writer = await RowWriter.StartAsync(fixture))
         {
-            var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["dataGb"] = "13" });
+            var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["dataGb"] = "13" });
             Assert.True(good, told);
             Assert.Contains($"grew the {Kind} file system to 13 GiB on data volume vol-", told, StringComparison.Ordinal);
             Assert.InRange(await SizeAsync() - before, 2.7 * (1 << 30), 3.3 * (1 << 30));
 
-            var prepare = room.State.Resources.Single(r => r.Name == "node1-prepare");
-            var again = await room.SshAsync(machine, (string)prepare.Inputs["create"]!, (string)prepare.Inputs["stdin"]!);
+            var prepare = fixture.State.Resources.Single(r => r.Name == "node1-prepare");
+            var again = await fixture.SshAsync(machine, (string)prepare.Inputs["create"]!, (string)prepare.Inputs["stdin"]!);
             Assert.True(again.Good, again.Error);
             Assert.DoesNotContain("grew the", again.Out, StringComparison.Ordinal);
             await writer.NothingIsLostAsync(atLeast: 10);
         }
 
-        Assert.Equal(mysqld, await room.ExecAsync(machine, Mysqld));
+        Assert.Equal(mysqld, await fixture.ExecAsync(machine, Mysqld));
         foreach (var preview in new[] { true, false })
         {
-            var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["dataGb"] = "12" }, preview: preview);
+            var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["dataGb"] = "12" }, preview: preview);
             Assert.False(good, told);
             Assert.Matches(@"(?m)^  dataGb '12': mysql\.production-node1-data \(vol-\w+\) has 13 GiB, and an EBS volume can", told);
         }
 
         async Task<long> SizeAsync() =>
-            long.Parse(await room.ExecAsync(machine, "df --output=size -B 1 /var/lib/mysqlha | tail -n 1"), CultureInfo.InvariantCulture);
+            long.Parse(
+                await fixture.ExecAsync(machine, "df --output=size -B 1 /var/lib/mysqlha | tail -n 1"), CultureInfo.InvariantCulture);
     }
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
     [Step(3)]
     public async Task One_node_grows_to_three_online_but_three_cannot_shrink_to_one()
     {
-        var mysqld = await room.ExecAsync(room.Machines.Single(), Mysqld);
-        await using var writer = await RowWriter.StartAsync(room);
-        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["nodes"] = "3", ["dataGb"] = "13" });
+        var mysqld = await fixture.ExecAsync(fixture.Machines.Single(), Mysqld);
+        await using var writer = await RowWriter.StartAsync(fixture);
+        var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["nodes"] = "3", ["dataGb"] = "13" });
         Assert.True(good, told);
-        Assert.Equal(3, room.Machines.Count);
-        await room.VoteAsync(3, within: 60);
-        Assert.Equal("node1", room.Leader().Record.Name);
-        Assert.Equal(mysqld, await room.ExecAsync(room.Named("node1"), Mysqld));
+        Assert.Equal(3, fixture.Machines.Count);
+        await fixture.VoteAsync(3, within: 60);
+        Assert.Equal("node1", fixture.Leader().Record.Name);
+        Assert.Equal(mysqld, await fixture.ExecAsync(fixture.Named("node1"), Mysqld));
         foreach (var name in new[] { "node2", "node3" })
         {
-            await StackFixture.FollowsAsync(room.Named(name), within: 60);
+            await StackFixture.FollowsAsync(fixture.Named(name), within: 60);
         }
 
         await writer.NothingIsLostAsync(atLeast: 100);
 
-        (good, told) = await room.UpAsync(new Dictionary<string, string> { ["nodes"] = "1" }, preview: true);
+        (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["nodes"] = "1" }, preview: true);
         Assert.False(good, told);
         Assert.Contains("and a cluster does not shrink to one node", told, StringComparison.Ordinal);
-        (good, told) = await room.UpAsync();
+        (good, told) = await fixture.UpAsync();
         Assert.True(good, told);
         Assert.Matches(@"Resources: \d+ unchanged \(", told);
     }
@@ -108,11 +109,11 @@ public sealed class OneMachineTests(StackFixture room) : IClassFixture<StackFixt
     private async Task FormatXfsAsync()
     {
         var faults = new Dictionary<string, MachineFault> { ["node1"] = MachineFault.NoNetwork };
-        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["nodes"] = "1" }, faults);
+        var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["nodes"] = "1" }, faults);
         Assert.False(good, told);
-        Assert.Equal(0, (await room.DeskAsync(desk => desk.HealAsync("node1", default))).Exit);
-        var machine = room.Machines.Single();
-        var made = await room.SshAsync(
+        Assert.Equal(0, (await fixture.ActAsync(actions => actions.HealAsync("node1", default))).Exit);
+        var machine = fixture.Machines.Single();
+        var made = await fixture.SshAsync(
             machine,
             "sudo apt-get -q update && sudo apt-get -q install -y --no-install-recommends xfsprogs && sudo umount /var/lib/mysqlha"
             + " && sudo sed -i '/mysqlha/d' /etc/fstab && sudo mkfs.xfs -q -f /dev/nvme1n1");

@@ -6,12 +6,12 @@ using Xunit;
 namespace MySqlHa.Tests.Machines;
 
 /// <summary>Machines that get agent and MySQL from packages, and become a cluster.</summary>
-internal sealed partial class PackagedMachines(MachineFixture room, IReadOnlyList<Machine> machines)
+internal sealed partial class PackagedMachines(MachineFixture fixture, IReadOnlyList<Machine> machines)
 {
     public Task InstallAsync(string package) => Task.WhenAll(machines.Select(async machine =>
     {
-        await room.CopyAsync(machine, package, "/tmp/mysqlha.deb");
-        _ = await room.ExecAsync(
+        await fixture.CopyAsync(machine, package, "/tmp/mysqlha.deb");
+        _ = await fixture.ExecAsync(
             machine, "sudo DEBIAN_FRONTEND=noninteractive apt-get -q -y install /tmp/mysqlha.deb mysql-server-core mysql-client-core");
     }));
 
@@ -19,7 +19,7 @@ internal sealed partial class PackagedMachines(MachineFixture room, IReadOnlyLis
     /// <param name="more">Additional configuration lines for a machine.</param>
     public async Task StartAsync(Func<Machine, string>? more = null)
     {
-        var key = await room.ExecAsync(machines[0], "mysqlha ring new");
+        var key = await fixture.ExecAsync(machines[0], "mysqlha ring new");
         await Task.WhenAll(machines.Select(async machine =>
         {
             var configuration =
@@ -31,10 +31,10 @@ internal sealed partial class PackagedMachines(MachineFixture room, IReadOnlyLis
                 guard: service
                 {more?.Invoke(machine)}
                 """;
-            _ = await room.ExecAsync(
+            _ = await fixture.ExecAsync(
                 machine, "sudo install -m 0600 -o mysqlha -g mysqlha /dev/stdin /etc/mysqlha/ring.key", key + "\n");
-            _ = await room.ExecAsync(machine, "sudo tee /etc/mysqlha/agent.yaml", configuration);
-            _ = await room.ExecAsync(machine, "sudo systemctl start mysqlha && mysqlha wait --timeout 120s");
+            _ = await fixture.ExecAsync(machine, "sudo tee /etc/mysqlha/agent.yaml", configuration);
+            _ = await fixture.ExecAsync(machine, "sudo systemctl start mysqlha && mysqlha wait --timeout 120s");
         }));
     }
 
@@ -55,7 +55,7 @@ internal sealed partial class PackagedMachines(MachineFixture room, IReadOnlyLis
 
     /// <summary>The password of the applications' account.</summary>
     public async Task<string> PasswordAsync() =>
-        Password().Match(await room.ExecAsync(await LeaderAsync(), "sudo cat /var/lib/mysqlha/client.cnf")).Groups[1].Value;
+        Password().Match(await fixture.ExecAsync(await LeaderAsync(), "sudo cat /var/lib/mysqlha/client.cnf")).Groups[1].Value;
 
     [GeneratedRegex("(?m)^password *= *\"?([^\"\n]+)")]
     private static partial Regex Password();

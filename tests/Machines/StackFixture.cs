@@ -67,15 +67,15 @@ public sealed class StackFixture : IAsyncLifetime
             _ = given.TryAdd("agentArchive", _package ??= await AgentPackage.OfStackAsync(_home));
         }
 
-        var (exit, told) = await DeskAsync(desk => desk.UpAsync(
+        var (exit, told) = await ActAsync(actions => actions.UpAsync(
             new UpRequest(given, faults ?? new Dictionary<string, MachineFault>()), preview, default));
         return (exit == 0, told);
     }
 
-    internal async Task<(int Exit, string Told)> DeskAsync(Func<MachinesDesk, Task<int>> work)
+    internal async Task<(int Exit, string Told)> ActAsync(Func<MachineActions, Task<int>> work)
     {
         var told = new StringWriter();
-        var exit = await work(new MachinesDesk(Place, told));
+        var exit = await work(new MachineActions(Place, told));
         return (exit, told.ToString());
     }
 

@@ -46,15 +46,15 @@ public sealed partial class StackOnMachinesTests
     [Trait(Tier.Name, Tier.Full)]
     public async Task A_setting_reaches_all_servers_by_one_command()
     {
-        _ = await room.ExecAsync(room.Machines[1], $"{Admin} config set long_query_time=3.5");
-        foreach (var machine in room.Machines)
+        _ = await fixture.ExecAsync(fixture.Machines[1], $"{Admin} config set long_query_time=3.5");
+        foreach (var machine in fixture.Machines)
         {
             Assert.True(
                 await Shell.UntilAsync(async () => await ReadAsync(machine, "@@GLOBAL.long_query_time") == "3.5", TimeSpan.FromSeconds(20)),
                 $"{machine.Record.Name} has {await ReadAsync(machine, "@@GLOBAL.long_query_time")}");
         }
 
-        var refused = await room.SshAsync(room.Machines[1], $"{Admin} config set max_connections=many");
+        var refused = await fixture.SshAsync(fixture.Machines[1], $"{Admin} config set max_connections=many");
         Assert.False(refused.Good);
         Assert.Contains("max_connections", refused.Error, StringComparison.Ordinal);
     }
@@ -64,15 +64,15 @@ public sealed partial class StackOnMachinesTests
     [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_rolling_restart_and_a_reinit_lose_no_write()
     {
-        await using var writer = await RowWriter.StartAsync(room);
-        var before = await Task.WhenAll(room.Machines.Select(StartedAsync));
-        _ = await room.ExecAsync(room.Machines[0], $"{Admin} restart --rolling --all");
-        var after = await Task.WhenAll(room.Machines.Select(StartedAsync));
+        await using var writer = await RowWriter.StartAsync(fixture);
+        var before = await Task.WhenAll(fixture.Machines.Select(StartedAsync));
+        _ = await fixture.ExecAsync(fixture.Machines[0], $"{Admin} restart --rolling --all");
+        var after = await Task.WhenAll(fixture.Machines.Select(StartedAsync));
         Assert.All(before.Zip(after), pair => Assert.NotEqual(pair.First, pair.Second));
 
         var follower = await FollowerAsync();
         var server = await ReadAsync(follower, "@@server_uuid");
-        _ = await room.ExecAsync(follower, $"{Admin} reinit {follower.Record.Name}");
+        _ = await fixture.ExecAsync(follower, $"{Admin} reinit {follower.Record.Name}");
         async Task<bool> IsAnewAsync() => await TryReadAsync(follower, "@@server_uuid") is { } now && now != server;
         Assert.True(await Shell.UntilAsync(IsAnewAsync, TimeSpan.FromSeconds(90)), $"{follower.Record.Name} was not made anew");
         await StackFixture.FollowsAsync(follower, within: 60);
@@ -86,42 +86,43 @@ public sealed partial class StackOnMachinesTests
     {
         const string Planned = "sudo unattended-upgrade --dry-run --verbose 2>&1";
         var old = "";
-        foreach (var machine in room.Machines)
+        foreach (var machine in fixture.Machines)
         {
-            var offered = await room.SshAsync(machine, "sudo bash -s", OfferNewer);
+            var offered = await fixture.SshAsync(machine, "sudo bash -s", OfferNewer);
             Assert.True(offered.Good, offered.Error);
             old = offered.Out.Trim();
         }
 
         var series = string.Join('.', old.Split('.')[..2]);
         var newer = $"{series}.99";
-        Assert.DoesNotContain("mysql-server-core.deb", await room.ExecAsync(room.Machines[0], Planned), StringComparison.Ordinal);
-        _ = await room.ExecAsync(room.Machines[0], "sudo apt-mark unhold mysql-server-core");
-        Assert.Contains("mysql-server-core.deb", await room.ExecAsync(room.Machines[0], Planned), StringComparison.Ordinal);
-        _ = await room.ExecAsync(room.Machines[0], "sudo apt-mark hold mysql-server-core");
+        Assert.DoesNotContain("mysql-server-core.deb", await fixture.ExecAsync(fixture.Machines[0], Planned), StringComparison.Ordinal);
+        _ = await fixture.ExecAsync(fixture.Machines[0], "sudo apt-mark unhold mysql-server-core");
+        Assert.Contains("mysql-server-core.deb", await fixture.ExecAsync(fixture.Machines[0], Planned), StringComparison.Ordinal);
+        _ = await fixture.ExecAsync(fixture.Machines[0], "sudo apt-mark hold mysql-server-core");
 
-        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = "9.99.1" });
+        var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = "9.99.1" });
         Assert.False(good, told);
         Assert.Contains($"mysqlVersion '9.99.1': {old}", told, StringComparison.Ordinal);
 
-        Assert.DoesNotContain(old, await room.ExecAsync(room.Machines[0], "apt-cache madison mysql-server-core"), StringComparison.Ordinal);
-        (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = $"{series}.0-0" });
+        Assert.DoesNotContain(
+            old, await fixture.ExecAsync(fixture.Machines[0], "apt-cache madison mysql-server-core"), StringComparison.Ordinal);
+        (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = $"{series}.0-0" });
         Assert.True(!good && told.Contains($"this machine has no copy of {series}.0-0", StringComparison.Ordinal), told);
 
         var leader = await LeaderAsync();
-        await using var writer = await RowWriter.StartAsync(room);
+        await using var writer = await RowWriter.StartAsync(fixture);
         foreach (var version in new[] { newer, old })
         {
-            (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = version });
+            (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = version });
             Assert.True(good, told);
             Assert.Single(Changes().Matches(told));
             Assert.NotEqual(leader.Record.Name, (await LeaderAsync()).Record.Name);
-            Assert.Contains($"node3: running MySQL {await ReadAsync(room.Named("node3"), "@@version")}", told, StringComparison.Ordinal);
+            Assert.Contains($"node3: running MySQL {await ReadAsync(fixture.Named("node3"), "@@version")}", told, StringComparison.Ordinal);
             await AllRunAsync(version, newer, old);
             leader = await LeaderAsync();
         }
 
-        Assert.StartsWith($"MySQL {newer} is available", room.Output("mysqlUpdate"), StringComparison.Ordinal);
+        Assert.StartsWith($"MySQL {newer} is available", fixture.Output("mysqlUpdate"), StringComparison.Ordinal);
         await AnUnfinishedUpgradeIsUndoneAsync(leader, newer, old);
         await writer.NothingIsLostAsync(atLeast: 100);
     }
@@ -129,31 +130,31 @@ public sealed partial class StackOnMachinesTests
     /// <summary>Breaks the leader's new program after the check, so the upgrade stops when the other nodes have changed.</summary>
     private async Task AnUnfinishedUpgradeIsUndoneAsync(Machine leader, string version, string former)
     {
-        var breaking = room.ExecAsync(
+        var breaking = fixture.ExecAsync(
             leader,
             $"until {Admin} upgrade --json | grep -q '\"phase\":\"rolling\"'; do sleep 0.5; done;"
             + $" sudo install /usr/bin/false /opt/mysqlha/mysql/{version}/usr/sbin/mysqld");
-        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = version });
+        var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = version });
         Assert.True(!good && told.Contains($"the mysqld of {leader.Record.Name} does not start", StringComparison.Ordinal), told);
         _ = await breaking;
         Assert.Contains($"/{version}/", await ReadAsync(await LeaderAsync(), "@@plugin_dir"), StringComparison.Ordinal);
 
-        (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = former });
+        (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = former });
         Assert.True(good && told.Contains("undoing an unfinished upgrade", StringComparison.Ordinal), told);
         await AllRunAsync(former, version, former);
     }
 
     private async Task AllRunAsync(string version, string newer, string old)
     {
-        foreach (var machine in room.Machines)
+        foreach (var machine in fixture.Machines)
         {
             Assert.Equal($"/opt/mysqlha/mysql/{version}/usr/lib/mysql/plugin/", await ReadAsync(machine, "@@plugin_dir"));
-            var end = await room.ExecAsync(machine, "sudo tail -c 5 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/exe");
+            var end = await fixture.ExecAsync(machine, "sudo tail -c 5 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/exe");
             Assert.Equal(version == newer, end == "newer");
-            Assert.Equal($"{old}\n{newer}", await room.ExecAsync(machine, "ls /opt/mysqlha/mysql | sort -V"));
+            Assert.Equal($"{old}\n{newer}", await fixture.ExecAsync(machine, "ls /opt/mysqlha/mysql | sort -V"));
             Assert.StartsWith(
-                newer, await room.ExecAsync(machine, "dpkg-query -W -f '${Version}' mysql-server-core"), StringComparison.Ordinal);
-            Assert.Contains("mysql-server-core", await room.ExecAsync(machine, "apt-mark showhold"), StringComparison.Ordinal);
+                newer, await fixture.ExecAsync(machine, "dpkg-query -W -f '${Version}' mysql-server-core"), StringComparison.Ordinal);
+            Assert.Contains("mysql-server-core", await fixture.ExecAsync(machine, "apt-mark showhold"), StringComparison.Ordinal);
         }
     }
 
@@ -162,7 +163,7 @@ public sealed partial class StackOnMachinesTests
 
     private async Task<Machine> LeaderAsync()
     {
-        foreach (var machine in room.Machines)
+        foreach (var machine in fixture.Machines)
         {
             if (await NodeRole.AskAsync(machine.Record.Address, default) == NodeRole.Leader)
             {
@@ -176,16 +177,16 @@ public sealed partial class StackOnMachinesTests
     private async Task<Machine> FollowerAsync()
     {
         var leader = await LeaderAsync();
-        return room.Machines.First(m => m.Record.Id != leader.Record.Id);
+        return fixture.Machines.First(m => m.Record.Id != leader.Record.Id);
     }
 
     /// <summary>The start time of the machine's mysqld, in kernel ticks.</summary>
     private Task<string> StartedAsync(Machine machine) =>
-        room.ExecAsync(machine, "cut -d ' ' -f 22 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/stat");
+        fixture.ExecAsync(machine, "cut -d ' ' -f 22 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/stat");
 
     private async Task<string> ReadAsync(Machine machine, string expression)
     {
-        await using var connection = await room.ConnectAsync(machine.Record.Address);
+        await using var connection = await fixture.ConnectAsync(machine.Record.Address);
         await using var command = connection.CreateCommand();
 #pragma warning disable CA2100 // the test's own statements
         command.CommandText = $"SELECT {expression}";

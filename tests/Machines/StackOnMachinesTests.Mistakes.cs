@@ -14,18 +14,18 @@ public sealed partial class StackOnMachinesTests
     [Trait(Tier.Name, Tier.Nightly)]
     public async Task Reordering_zones_keeps_the_data_of_every_node()
     {
-        var (volumes, processes) = (VolumesByNode(), await room.ProcessesAsync());
-        await using var writer = await RowWriter.StartAsync(room);
-        await using var watch = new MysqldWatch(room);
+        var (volumes, processes) = (VolumesByNode(), await fixture.ProcessesAsync());
+        await using var writer = await RowWriter.StartAsync(fixture);
+        await using var watch = new MysqldWatch(fixture);
         foreach (var letters in new[] { "bca", "abc" })
         {
             var zones = JsonSerializer.Serialize(letters.Select(letter => $"eu-central-1{letter}"));
-            var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["zones"] = zones });
+            var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["zones"] = zones });
             Assert.True(good, told);
             Assert.Equal(volumes, VolumesByNode());
         }
 
-        Assert.Equal(processes, await room.ProcessesAsync());
+        Assert.Equal(processes, await fixture.ProcessesAsync());
         await watch.AssertMajorityRanAsync();
         await writer.NothingIsLostAsync(atLeast: 10);
     }
@@ -36,17 +36,17 @@ public sealed partial class StackOnMachinesTests
     public async Task An_unknown_setting_stops_the_rollout_at_the_first_node_and_can_be_reverted()
     {
         const string Release = "cat /etc/mysqlha/release";
-        var before = await Task.WhenAll(room.Machines.Select(machine => room.ExecAsync(machine, Release)));
-        await using var writer = await RowWriter.StartAsync(room);
-        await using var watch = new MysqldWatch(room);
-        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = """{"max_conections": 500}""" });
+        var before = await Task.WhenAll(fixture.Machines.Select(machine => fixture.ExecAsync(machine, Release)));
+        await using var writer = await RowWriter.StartAsync(fixture);
+        await using var watch = new MysqldWatch(fixture);
+        var (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = """{"max_conections": 500}""" });
         Assert.False(good, told);
         Assert.Contains("so the rollout stopped", told, StringComparison.Ordinal);
 
-        (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = "{}" });
+        (good, told) = await fixture.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = "{}" });
         Assert.True(good, told);
-        Assert.Equal(before, await Task.WhenAll(room.Machines.Select(machine => room.ExecAsync(machine, Release))));
-        foreach (var machine in room.Machines.Where(machine => machine.Record.Id != room.Leader().Record.Id))
+        Assert.Equal(before, await Task.WhenAll(fixture.Machines.Select(machine => fixture.ExecAsync(machine, Release))));
+        foreach (var machine in fixture.Machines.Where(machine => machine.Record.Id != fixture.Leader().Record.Id))
         {
             await StackFixture.FollowsAsync(machine, within: 60);
         }
@@ -61,15 +61,15 @@ public sealed partial class StackOnMachinesTests
     public async Task A_lost_data_volume_is_recreated_and_its_node_cloned()
     {
         var lost = await FollowerAsync();
-        await using var writer = await RowWriter.StartAsync(room);
-        await using var watch = new MysqldWatch(room);
-        var volumes = new Volumes(room.Place);
+        await using var writer = await RowWriter.StartAsync(fixture);
+        await using var watch = new MysqldWatch(fixture);
+        var volumes = new Volumes(fixture.Place);
         var old = volumes.All.Single(volume => volume.Machine == lost.Record.Id).Id;
         await lost.ShutDownAsync();
         await volumes.DetachAsync(old);
         await volumes.DeleteAsync(old);
 
-        var (good, told) = await room.UpAsync();
+        var (good, told) = await fixture.UpAsync();
         Assert.True(good, told);
         Assert.NotEqual(old, volumes.All.Single(volume => volume.Machine == lost.Record.Id).Id);
         await StackFixture.FollowsAsync(lost, within: 90);
@@ -78,5 +78,5 @@ public sealed partial class StackOnMachinesTests
     }
 
     private string VolumesByNode() => string.Join(
-        ' ', room.Machines.Select(machine => new Volumes(room.Place).All.Single(v => v.Machine == machine.Record.Id).Id));
+        ' ', fixture.Machines.Select(machine => new Volumes(fixture.Place).All.Single(v => v.Machine == machine.Record.Id).Id));
 }

@@ -12,24 +12,24 @@ public sealed partial class StackOnMachinesTests
     [Trait(Tier.Name, Tier.Full)]
     public async Task A_leader_that_needs_a_reboot_is_named_and_rebooted_without_losing_writes()
     {
-        var leader = room.Leader();
-        var other = room.Machines.First(machine => machine.Record.Id != leader.Record.Id);
-        _ = await room.ExecAsync(leader, "sudo touch /run/reboot-required");
+        var leader = fixture.Leader();
+        var other = fixture.Machines.First(machine => machine.Record.Id != leader.Record.Id);
+        _ = await fixture.ExecAsync(leader, "sudo touch /run/reboot-required");
         await Eventually.HoldsAsync("status names the node", IsNamedAsync, every: TimeSpan.FromSeconds(2));
 
         var root = Programs.Tool("machine-root --where")!;
-        await using var firmware = new Firmware(room.Machines, machine => machine.BootAsync(root));
-        await using var writer = await RowWriter.StartAsync(room);
-        var said = await room.ExecAsync(other, "sudo mysqlha reboot --rolling");
+        await using var firmware = new Firmware(fixture.Machines, machine => machine.BootAsync(root));
+        await using var writer = await RowWriter.StartAsync(fixture);
+        var said = await fixture.ExecAsync(other, "sudo mysqlha reboot --rolling");
         Assert.EndsWith("1 rebooted; no machine needs a reboot", said, StringComparison.Ordinal);
         Assert.Equal([leader.Record.Name], firmware.Booted);
         await writer.NothingIsLostAsync(atLeast: 100);
 
-        var (good, told) = await room.UpAsync();
+        var (good, told) = await fixture.UpAsync();
         Assert.True(good, told);
-        Assert.NotEqual(leader.Record.Id, room.Leader().Record.Id);
+        Assert.NotEqual(leader.Record.Id, fixture.Leader().Record.Id);
 
         async Task<bool> IsNamedAsync() =>
-            (await room.ExecAsync(other, "sudo mysqlha status")).Contains($"reboot: {leader.Record.Name} ", StringComparison.Ordinal);
+            (await fixture.ExecAsync(other, "sudo mysqlha status")).Contains($"reboot: {leader.Record.Name} ", StringComparison.Ordinal);
     }
 }

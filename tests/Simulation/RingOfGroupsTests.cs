@@ -73,7 +73,7 @@ public sealed class RingOfGroupsTests(ITestOutputHelper output)
             Assert.Equal(3, view.Members.Length);
             var other = Assert.Single(view.Groups, g => g.Group.Group == "staging");
             Assert.Equal((null, ElectionStatus.NoQuorum), ((object?)other.Leader, other.Election));
-            Assert.All(other.Members, m => Assert.Equal(MemberLiveness.Confirmed, m.Liveness));
+            Assert.All(other.Members, m => Assert.Equal(MemberLiveness.Dead, m.Liveness));
             Assert.DoesNotContain(view.Reasons, r => r.Code is "waiting-for-quorum" or "other-cluster");
         }
     }

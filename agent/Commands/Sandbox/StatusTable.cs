@@ -71,7 +71,7 @@ internal static class StatusTable
         [
             node.Name,
             node.Ip,
-            member is null ? "unknown" : member.Liveness == MemberLiveness.Confirmed ? "dead" : Word(member.Liveness),
+            member is null ? "unknown" : Word(member.Liveness),
             member is null ? "none" : Word(member.Role),
             member is null ? "unknown" : Word(member.Health),
             member is { Epoch: > 0 } ? member.Epoch.ToString(CultureInfo.InvariantCulture) : "-",

@@ -56,7 +56,7 @@ internal sealed class StandbySteps : IAsyncDisposable
         StandbyStep.Watch =>
             new StandbyResult { Progress = _notes.Watch(record), HasOldKey = turn.Key != _backups.VaultOf(record.Root).Key },
         StandbyStep.Close => await CloseAsync(record),
-        StandbyStep.Count => await CountAsync(turn.Promotion!),
+        StandbyStep.FindLostWrites => await CountAsync(turn.Promotion!),
         StandbyStep.Copy => await CopyAsync(record),
         StandbyStep.Follow => await FollowAsync(record),
         StandbyStep.CatchUp => await ApplyAllAsync(record, stops: false, CatchUpTimeout),
@@ -124,7 +124,7 @@ internal sealed class StandbySteps : IAsyncDisposable
 
     private async Task<StandbyResult> CountAsync(Promotion promotion)
     {
-        await using var session = _session.Twin();
+        await using var session = _session.OtherSession();
         await Writers.CloseClusterAsync(session);
         var own = await OwnPositionAsync();
         var theirs = promotion.Start.Transactions.Union(promotion.Applied?.Transactions ?? GtidSet.Empty);

@@ -51,7 +51,7 @@ public sealed class LocalServer : IAsyncDisposable
 
     public AccountGate AccountGate { get; }
 
-    public Loads Loads { get; } = new();
+    public ServerActivity Activity { get; } = new();
 
     /// <summary>MySQL waits for each client's thread in turn, which takes long on a busy machine.</summary>
     public bool IsDisconnectingClients => _effects.LastSql == "SET GLOBAL offline_mode";
@@ -291,7 +291,8 @@ public sealed class LocalServer : IAsyncDisposable
     /// <summary>Carries out an operator's request on this server.</summary>
     public Task<Outcome<OperatorAnswer>> HandleAsync(ServerRequest request, AccountOrder order, CancellationToken cancellation) =>
         Outcomes.OfAsync(() => request is UserRequest users
-            ? _accounts.HandleUserAsync(users, order, cancellation) : Loads.HandleAsync(_access, request, cancellation), () => "a request");
+            ? _accounts.HandleUserAsync(users, order, cancellation)
+            : Activity.HandleAsync(_access, request, cancellation), () => "a request");
 
     /// <summary>
     /// Replaces this server's data by a clone of the donor's. mysqld ends afterwards and does not start again: the caller waits for its

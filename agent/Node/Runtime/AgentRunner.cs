@@ -349,7 +349,7 @@ public static class AgentRunner
         ReaderPatience = options.ReaderPatience,
         Tags = options.Tags,
         RelayLogSurvivesPowerLoss = options.Durability == Durability.Power,
-        OwnSettings = [.. options.Settings.Keys.Select(Configuration.MysqldSettings.Bare)],
+        OwnSettings = [.. options.Settings.Keys.Select(ClusterWideSettings.Bare)],
         AgainstSetting = SettingRules.Refusal,
         SettingHolds = (name, value) => SettingNames.Holds(name, value, options.Settings.GetValueOrDefault(name)),
         BackupsConfigured = options.Backup is not null,

@@ -64,7 +64,7 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public ImmutableSortedDictionary<string, string> SettingsInFile { get; } = SettingValues.Empty.SetItems(
         from setting in options.Settings
-        let name = Configuration.MysqldSettings.Bare(setting.Key)
+        let name = ClusterWideSettings.Bare(setting.Key)
         where SettingRules.IsForAll(name)
         select KeyValuePair.Create(name, setting.Value));
 

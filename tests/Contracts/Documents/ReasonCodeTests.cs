@@ -20,9 +20,9 @@ public sealed partial class ReasonCodeTests
         "agent/Decisions/Failover/",
         "agent/Mysql/Administration/Accounts/ApplicationPassword",
         "agent/Mysql/Administration/Accounts/ToolAccounts",
-        "agent/Mysql/Administration/Activity/Loads",
+        "agent/Mysql/Administration/Activity/ServerActivity",
         "agent/Node/Runtime/",
-        "agent/Shared/Model/DataDefect",
+        "agent/Shared/Model/Servers/DataDefect",
         "agent/Shared/Transport/RingProbe",
     ];
 

@@ -83,7 +83,7 @@ public sealed class PromotionRiskTests
         closed = closed with { Record = closed.Record with { Phase = StandbyPhase.Closing, Position = null } };
         var counted = new StandbyResult { Own = End, Lost = new LostWrites(GtidSet.Empty) };
 
-        var standby = StandbyPolicy.After(closed, StandbyStep.Count, counted).Record!;
+        var standby = StandbyPolicy.After(closed, StandbyStep.FindLostWrites, counted).Record!;
 
         Assert.Equal((StandbyPhase.Following, Numbered, common), (standby.Phase, standby.Position!.Numbered, standby.Inherited));
     }

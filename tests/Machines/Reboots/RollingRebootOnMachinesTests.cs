@@ -19,14 +19,14 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
     private const string UpdateZones =
         "cd /usr/share/zoneinfo && sudo cp Asia/Tokyo Europe/Berlin && sudo sed -i '1s/.*/# version 2099a/' tzdata.zi";
 
-    private MachineFixture _room = null!;
+    private MachineFixture _fixture = null!;
     private PackagedMachines _cluster = null!;
     private Machine[] _machines = [];
     private string _password = "";
 
-    public async ValueTask InitializeAsync() => _room = await MachineFixture.OpenAsync();
+    public async ValueTask InitializeAsync() => _fixture = await MachineFixture.OpenAsync();
 
-    public async ValueTask DisposeAsync() => await _room.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _fixture.DisposeAsync();
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
     public async Task Machines_reboot_in_turn_under_writes_and_one_that_does_not_return_stops_that()
@@ -45,17 +45,17 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
 
     private async Task<ApplicationHost> StartAsync()
     {
-        var package = await AgentPackage.OfStackAsync(_room.Folder);
-        _machines = await Task.WhenAll(_room.BootAsync("db1", 11), _room.BootAsync("db2", 12), _room.BootAsync("db3", 13));
-        _cluster = new PackagedMachines(_room, _machines);
+        var package = await AgentPackage.OfStackAsync(_fixture.Folder);
+        _machines = await Task.WhenAll(_fixture.BootAsync("db1", 11), _fixture.BootAsync("db2", 12), _fixture.BootAsync("db3", 13));
+        _cluster = new PackagedMachines(_fixture, _machines);
         await _cluster.InstallAsync(package);
-        var token = await _room.ExecAsync(_machines[0], "mysqlha token new --name shop --role proxy 2>/tmp/line");
-        var line = await _room.ExecAsync(_machines[0], "tail -n 1 /tmp/line");
-        _ = await Task.WhenAll(_machines.Select(machine => _room.ExecAsync(machine, "sudo tee /etc/mysqlha/tokens", line)));
+        var token = await _fixture.ExecAsync(_machines[0], "mysqlha token new --name shop --role proxy 2>/tmp/line");
+        var line = await _fixture.ExecAsync(_machines[0], "tail -n 1 /tmp/line");
+        _ = await Task.WhenAll(_machines.Select(machine => _fixture.ExecAsync(machine, "sudo tee /etc/mysqlha/tokens", line)));
         await _cluster.StartAsync(_ => "timing: wan\napi: { tokens: /etc/mysqlha/tokens }\n");
         _password = await _cluster.PasswordAsync();
-        var host = new ApplicationHost(_room.Folder, [.. _machines.Select(m => m.Record.Address)]);
-        await host.StartSidecarAsync(token, await _room.ExecAsync(_machines[0], "sudo mysqlha ring ca"));
+        var host = new ApplicationHost(_fixture.Folder, [.. _machines.Select(m => m.Record.Address)]);
+        await host.StartSidecarAsync(token, await _fixture.ExecAsync(_machines[0], "sudo mysqlha ring ca"));
         await host.StartBalancerAsync();
         return host;
     }
@@ -64,27 +64,27 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
     {
         var order = await OrderAsync();
         Assert.StartsWith("no machine needs a reboot", await RebootAsync(order[0]), StringComparison.Ordinal);
-        _ = await Task.WhenAll(order.Select(machine => _room.ExecAsync(machine, machine == order[0] ? UpdateOpenSsl : UpdateKernel)));
+        _ = await Task.WhenAll(order.Select(machine => _fixture.ExecAsync(machine, machine == order[0] ? UpdateOpenSsl : UpdateKernel)));
         const string Replaced = "replaced libraries in mysqld and the agent and the session proxy: libssl.so.3";
         string[] causes = [Replaced, "updates of linux-image-aws", "updates of linux-image-aws"];
         await UntilAsync(order[0], view => order.Select(machine => Member(view, machine).NeedsReboot?.Why).SequenceEqual(causes));
         await AssertBerlinIsAheadAsync(hours: 1);
-        _ = await Task.WhenAll(order.Select(machine => _room.ExecAsync(machine, UpdateZones)));
+        _ = await Task.WhenAll(order.Select(machine => _fixture.ExecAsync(machine, UpdateZones)));
         await UntilAsync(order[0], view => view.Members.All(m => m.NeedsReboot!.Why.Contains("time zones", StringComparison.Ordinal)));
 
         await using var pool = new Shop("pool", Login(ApplicationHost.Balancer, 6450, pooling: true));
         await using var held = new Shop("held", Login(ApplicationHost.Balancer, 6450));
         await using var bytes = new Shop("pool6446", Login(ApplicationHost.Balancer, 6446, pooling: true));
         await Task.WhenAll(pool.StartAsync(), held.StartAsync(), bytes.StartAsync());
-        await using var firmware = new Firmware(_machines, _room.BootAsync);
+        await using var firmware = new Firmware(_machines, _fixture.BootAsync);
         var clock = Stopwatch.StartNew();
-        _ = await _room.ExecAsync(order[0], "sudo systemd-run mysqlha reboot --rolling");
+        _ = await _fixture.ExecAsync(order[0], "sudo systemd-run mysqlha reboot --rolling");
         Assert.True(await Shell.UntilAsync(() => Task.FromResult(firmware.Booted.Count > 0), TimeSpan.FromMinutes(3)), "nothing rebooted");
         await UntilAsync(order[0], view => view.Rolling?.End?.Reason.Text == "3 rebooted; no machine needs a reboot");
         output.WriteLine($"three reboots: {clock.Elapsed.TotalSeconds:0} s");
 
         Assert.Equal(order.Select(m => m.Record.Name), firmware.Booted);
-        Assert.Equal("mysqlha", await _room.ExecAsync(order[0], "ps -o user= -p $(systemctl show -P MainPID mysqlha)"));
+        Assert.Equal("mysqlha", await _fixture.ExecAsync(order[0], "ps -o user= -p $(systemctl show -P MainPID mysqlha)"));
         await AssertRowsAsync(pool, held, bytes);
         Assert.Empty(pool.Failures);
         Assert.NotEmpty(held.Failures);
@@ -119,11 +119,11 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
     private async Task WindowRebootsAsync()
     {
         var order = await OrderAsync();
-        _ = await _room.ExecAsync(order[1], UpdateKernel);
+        _ = await _fixture.ExecAsync(order[1], UpdateKernel);
         var opens = DateTime.UtcNow.AddSeconds(65);
         var window = FormattableString.Invariant($"maintenance-window: {opens:ddd:HH:mm}-{opens.AddHours(1):ddd:HH:mm}");
-        await using var firmware = new Firmware(_machines, _room.BootAsync);
-        _ = await _room.ExecAsync(order[1], "sudo tee -a /etc/mysqlha/agent.yaml && sudo systemctl restart mysqlha", window);
+        await using var firmware = new Firmware(_machines, _fixture.BootAsync);
+        _ = await _fixture.ExecAsync(order[1], "sudo tee -a /etc/mysqlha/agent.yaml && sudo systemctl restart mysqlha", window);
         await UntilAsync(order[2], view => view.Rolling is { By: "maintenance-window", End.Outcome: OperatorOutcome.Done });
         Assert.Equal([order[1].Record.Name], firmware.Booted);
     }
@@ -137,7 +137,7 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
         Assert.EndsWith("exit code 5", said, StringComparison.Ordinal);
         Assert.Equal([false, true, true], order.Select(machine => machine.IsRunning));
         await UntilAsync(order[2], IsAlarmed);
-        await _room.BootAsync(order[0]);
+        await _fixture.BootAsync(order[0]);
         await UntilAsync(order[2], view => !IsAlarmed(view));
 
         static bool IsAlarmed(ClusterView view) => view.Verdict.Has(Alarm.RebootStopped);
@@ -162,14 +162,14 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
     }
 
     private Task<string> RebootAsync(Machine on, string options = "") =>
-        _room.ExecAsync(on, $"sudo mysqlha reboot --rolling {options} 2>&1; echo exit code $?");
+        _fixture.ExecAsync(on, $"sudo mysqlha reboot --rolling {options} 2>&1; echo exit code $?");
 
     private async Task UntilAsync(Machine on, Func<ClusterView, bool> condition)
     {
         var clock = Stopwatch.StartNew();
         while (true)
         {
-            var json = await _room.ExecAsync(on, "sudo mysqlha status --json || true");
+            var json = await _fixture.ExecAsync(on, "sudo mysqlha status --json || true");
             if (json.StartsWith('{') && condition(ViewReader.View(Encoding.UTF8.GetBytes(json))))
             {
                 return;

@@ -39,7 +39,7 @@ internal sealed class SimStandbySteps(SimRegion region, SimNode node, Turn turn)
         {
             StandbyStep.Watch or StandbyStep.Finish => [],
             StandbyStep.Close => Close(),
-            StandbyStep.Count => Count(step.Turn.Promotion!),
+            StandbyStep.FindLostWrites => Count(step.Turn.Promotion!),
             StandbyStep.Copy => Copy(step.Record),
             StandbyStep.Follow => Follow(step.Record),
             StandbyStep.CatchUp => Follow(step.Record).Concat(ApplyAll(stops: false, seconds: 2)),

@@ -63,7 +63,7 @@ public static class MachinesCommand
         var options = new UpOptions();
         return WithAction(
             options.AddTo(new Command("up", "Creates or updates the machines and the cluster, then prints the outputs")),
-            (desk, parsed, cancellation) => desk.UpAsync(options.Read(parsed), preview: false, cancellation));
+            (actions, parsed, cancellation) => actions.UpAsync(options.Read(parsed), preview: false, cancellation));
     }
 
     private static Command Preview()
@@ -71,7 +71,7 @@ public static class MachinesCommand
         var options = new UpOptions();
         return WithAction(
             options.AddTo(new Command("preview", "Shows what up would do")),
-            (desk, parsed, cancellation) => desk.UpAsync(options.Read(parsed), preview: true, cancellation));
+            (actions, parsed, cancellation) => actions.UpAsync(options.Read(parsed), preview: true, cancellation));
     }
 
     private static Command Status()
@@ -79,7 +79,7 @@ public static class MachinesCommand
         var json = new Option<bool>("--json") { Description = "For scripts" };
         return WithAction(
             new Command("status", "Lists the machines and their roles") { json },
-            (desk, parsed, cancellation) => desk.StatusAsync(parsed.GetValue(json), cancellation));
+            (actions, parsed, cancellation) => actions.StatusAsync(parsed.GetValue(json), cancellation));
     }
 
     private static Command Outputs()
@@ -88,7 +88,7 @@ public static class MachinesCommand
         var json = new Option<bool>("--json") { Description = "For scripts" };
         return WithAction(
             new Command("outputs", "Prints the stack's outputs of the last up") { secrets, json },
-            (desk, parsed, _) => Task.FromResult(desk.Outputs(parsed.GetValue(secrets), parsed.GetValue(json))));
+            (actions, parsed, _) => Task.FromResult(actions.Outputs(parsed.GetValue(secrets), parsed.GetValue(json))));
     }
 
     private static Command Ssh()
@@ -100,44 +100,44 @@ public static class MachinesCommand
         };
         return WithAction(
             new Command("ssh", "Opens a session on a machine, as its user with sudo") { Node, words },
-            (desk, parsed, cancellation) => desk.SshAsync(parsed.GetRequiredValue(Node), parsed.GetValue(words) ?? [], cancellation));
+            (actions, parsed, cancellation) => actions.SshAsync(parsed.GetRequiredValue(Node), parsed.GetValue(words) ?? [], cancellation));
     }
 
     private static Command Kill() => WithAction(
         new Command("kill", "Cuts a machine's power") { Node },
-        (desk, parsed, cancellation) => desk.KillAsync(parsed.GetRequiredValue(Node), cancellation));
+        (actions, parsed, cancellation) => actions.KillAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command Start() => WithAction(
         new Command("start", "Boots a machine that is off") { Node },
-        (desk, parsed, cancellation) => desk.StartAsync(parsed.GetRequiredValue(Node), cancellation));
+        (actions, parsed, cancellation) => actions.StartAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command Remove() => WithAction(
         new Command("delete", "Deletes a machine with its disk, without updating the stack; its data volume stays") { Node },
-        (desk, parsed, cancellation) => desk.DeleteAsync(parsed.GetRequiredValue(Node), cancellation));
+        (actions, parsed, cancellation) => actions.DeleteAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command Heal() => WithAction(
         new Command("heal", "Removes a machine's injected fault") { Node },
-        (desk, parsed, cancellation) => desk.HealAsync(parsed.GetRequiredValue(Node), cancellation));
+        (actions, parsed, cancellation) => actions.HealAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command ConsoleText() => WithAction(
         new Command("console", "Prints a machine's console output") { Node },
-        (desk, parsed, cancellation) => desk.ConsoleAsync(parsed.GetRequiredValue(Node), cancellation));
+        (actions, parsed, cancellation) => actions.ConsoleAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command Down()
     {
         var force = new Option<bool>("--force") { Description = "Ignores the stack's state, even if protected or damaged" };
         return WithAction(
             new Command("down", "Destroys the stack; leaves no machine, volume, interface, mount or process of it") { force },
-            (desk, parsed, cancellation) => desk.DownAsync(parsed.GetValue(force), cancellation));
+            (actions, parsed, cancellation) => actions.DownAsync(parsed.GetValue(force), cancellation));
     }
 
-    private static Command WithAction(Command command, Func<MachinesDesk, ParseResult, CancellationToken, Task<int>> work)
+    private static Command WithAction(Command command, Func<MachineActions, ParseResult, CancellationToken, Task<int>> work)
     {
         command.SetAction(async (parsed, cancellation) =>
         {
             try
             {
-                return await work(new MachinesDesk(new MachinePlace(parsed.GetRequiredValue(Home)), Console.Out), parsed, cancellation);
+                return await work(new MachineActions(new MachinePlace(parsed.GetRequiredValue(Home)), Console.Out), parsed, cancellation);
             }
             catch (MachinesException e)
             {

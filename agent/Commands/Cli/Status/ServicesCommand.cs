@@ -58,7 +58,7 @@ internal static class ServicesCommand
                 Number(group.Members.Length),
                 Count(MemberLiveness.Alive),
                 Count(MemberLiveness.Suspect),
-                Count(MemberLiveness.Confirmed));
+                Count(MemberLiveness.Dead));
         }
 
         table.WriteTo(output);
@@ -109,7 +109,7 @@ internal static class ServicesCommand
                 m.Name,
                 m.Address.Host,
                 ViewText.Word(m.Liveness),
-                m.Leads == 0 || m.Liveness is MemberLiveness.Confirmed or MemberLiveness.Departed ? "-" : $"epoch {Number(m.Leads)}",
+                m.Leads == 0 || m.Liveness is MemberLiveness.Dead or MemberLiveness.Departed ? "-" : $"epoch {Number(m.Leads)}",
                 Number(m.Address.HttpPort),
                 Number(m.Address.MysqlPort),
                 m.AgentVersion);

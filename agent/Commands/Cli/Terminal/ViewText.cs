@@ -44,8 +44,6 @@ internal static class ViewText
             ? view.Member(id)
             : null;
 
-    public static string Word(MemberLiveness liveness) => liveness == MemberLiveness.Confirmed ? "dead" : Word<MemberLiveness>(liveness);
-
     public static string Word<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
 

@@ -43,7 +43,7 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
     {
         var listed = await ListAsync(both.Source);
         var affectsCode = changes.HasNewCode
-            || changes.Redefined.Any(name => SourceLog.Meanings(name, _namesInCode).Any());
+            || changes.Redefined.Any(name => SourceLog.TablesMatching(name, _namesInCode).Any());
         if (affectsCode)
         {
             await RefreshCodeAsync(listed);
@@ -51,7 +51,7 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
 
         // The definition of a child names the table and columns of its parent.
         var names = listed.Select(what => what.AsTable()).OfType<TableName>().ToList();
-        var redefined = changes.Redefined.SelectMany(name => SourceLog.Meanings(name, names))
+        var redefined = changes.Redefined.SelectMany(name => SourceLog.TablesMatching(name, names))
             .ToHashSet();
         var keys = await both.Source.UseAsync(Catalog.ForeignKeysAsync);
         var children = keys.Where(key => redefined.Contains(key.Parent)).Select(key => key.Child);

@@ -23,7 +23,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
 
     /// <summary>A pass is about this many times as fast as the copy.</summary>
     private const int PassSpeed = 4;
-    private readonly LinkSessions _both = new(node, link.Source, node.OnSource, cancellation);
+    private readonly LinkSessions _sessions = new(node, link.Source, node.OnSource, cancellation);
 
     /// <summary>The tables that were equal in the last snapshot.</summary>
     private readonly HashSet<TableName> _done = [];
@@ -58,10 +58,10 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     {
         await using var self = this;
         _ = await Task.WhenAll(
-            _both.Source.RunAsync(Snapshot.Stay), _both.Cluster.RunAsync($"{Snapshot.Stay}; {Session}"));
-        var objects = new CopiedObjects(_both, ReportTables);
-        var changes = new SourceChanges(_both.Source, await SourceLog.EndAsync(_both.Source));
-        await ReadOnlySchemas.ReleaseAsync(_both.Cluster);
+            _sessions.Source.RunAsync(Snapshot.KeepOpenSql), _sessions.Cluster.RunAsync($"{Snapshot.KeepOpenSql}; {Session}"));
+        var objects = new CopiedObjects(_sessions, ReportTables);
+        var changes = new SourceChanges(_sessions.Source, await SourceLog.EndAsync(_sessions.Source));
+        await ReadOnlySchemas.ReleaseAsync(_sessions.Cluster);
         await objects.BeginAsync();
         for (var spoiledPasses = 0; spoiledPasses < Attempts;)
         {
@@ -79,7 +79,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
             $"definitions of the source changed during each of {Attempts} passes; suspend such changes");
     }
 
-    public ValueTask DisposeAsync() => _both.DisposeAsync();
+    public ValueTask DisposeAsync() => _sessions.DisposeAsync();
 
     private void ReportTables(string work, int remaining) =>
         Remaining = remaining > 0 ? $"{Incomplete} (tables to {work}: {remaining})" : Incomplete;
@@ -90,7 +90,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
         while (_lockedTable is { } table)
         {
             var read = $"SELECT 1 FROM {Sql.Name(table)} LIMIT 0";
-            var isLocked = await TimesOutAsync(_both.Source, read) || await TimesOutAsync(_both.Cluster, $"{read} FOR UPDATE");
+            var isLocked = await TimesOutAsync(_sessions.Source, read) || await TimesOutAsync(_sessions.Cluster, $"{read} FOR UPDATE");
             _lockedTable = isLocked ? table : null;
             await changes.AdvanceAsync(); // before the source purges its log
         }
@@ -145,19 +145,19 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
         _done.ExceptWith(fresh);
         if (isFirst)
         {
-            var rows = await RowCount.EstimateAsync(_both.Source);
-            var copied = await RowCount.EstimateAsync(_both.Cluster);
+            var rows = await RowCount.EstimateAsync(_sessions.Source);
+            var copied = await RowCount.EstimateAsync(_sessions.Cluster);
             Rows = new RowCount(rows + (rows / PassSpeed), copied);
         }
 
-        await new BulkCopy(_both, changes, Rows).RunAsync(fresh);
+        await new BulkCopy(_sessions, changes, Rows).RunAsync(fresh);
     }
 
     /// <summary>Returns the place at which all tables are equal; null: another pass is needed.</summary>
     private async Task<LinkPosition?> PassAsync(CopiedObjects objects, SourceChanges changes)
     {
-        var sizes = await _both.Source.UseAsync(Catalog.SizesAsync);
-        var foreignKeys = await _both.Cluster.UseAsync(Catalog.ForeignKeysAsync);
+        var sizes = await _sessions.Source.UseAsync(Catalog.SizesAsync);
+        var foreignKeys = await _sessions.Cluster.UseAsync(Catalog.ForeignKeysAsync);
         var children = foreignKeys.Select(key => key.Child).ToList();
         await changes.AdvanceAsync();
         if (changes.HasNewDefinitions)
@@ -166,7 +166,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
         }
 
         var access = LinkSessions.AccessTo(link.Source, node.OnSource);
-        await using var snapshot = new Snapshot(_both.Source, access, [.. objects.Tables.Keys], foreignKeys, cancellation);
+        await using var snapshot = new Snapshot(_sessions.Source, access, [.. objects.Tables.Keys], foreignKeys, cancellation);
         var position = await BeginSnapshotAsync(snapshot, changes);
         await changes.AdvanceAsync(position);
         if (changes.HasNewDefinitions)
@@ -182,7 +182,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
             .OrderBy(name => (!_volatile.Contains(name), sizes.GetValueOrDefault(name)))
             .ThenBy(name => name.Schema, StringComparer.Ordinal)
             .ToList();
-        await foreach (var (name, table) in _both.Cluster.ShapesAsync(left))
+        await foreach (var (name, table) in _sessions.Cluster.ShapesAsync(left))
         {
             await EqualiseAsync(name, table, objects.Tables[name], snapshot);
 
@@ -201,12 +201,12 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
             : position;
 
         IEnumerable<TableName> Altered() =>
-            changes.Altered.SelectMany(name => SourceLog.Meanings(name, objects.Tables.Keys));
+            changes.Altered.SelectMany(name => SourceLog.TablesMatching(name, objects.Tables.Keys));
     }
 
     private async Task EqualiseAsync(TableName name, TableShape table, Definition definition, Snapshot snapshot)
     {
-        var copier = new TableCopier(snapshot.ReaderOf(name), _both.Cluster, table) { Report = rows => Rows.Add(rows / PassSpeed) };
+        var copier = new TableCopier(snapshot.ReaderOf(name), _sessions.Cluster, table) { Report = rows => Rows.Add(rows / PassSpeed) };
         try
         {
             await copier.EqualiseAsync(definition);
@@ -222,7 +222,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     /// <summary>The rows of a prepared XA transaction would be neither in the snapshot nor in the log after it.</summary>
     private async Task<LinkPosition> BeginSnapshotAsync(Snapshot snapshot, SourceChanges changes)
     {
-        var seesXa = (await ServerProfile.ReadAsync(_both.Source)).May("XA_RECOVER_ADMIN");
+        var seesXa = (await ServerProfile.ReadAsync(_sessions.Source)).May("XA_RECOVER_ADMIN");
         while (true)
         {
             var mustWait = await HasPreparedAsync();
@@ -242,32 +242,32 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
         }
 
         async Task<bool> HasPreparedAsync() =>
-            seesXa && await _both.Source.RunAsync("XA RECOVER") is [_, ..];
+            seesXa && await _sessions.Source.RunAsync("XA RECOVER") is [_, ..];
     }
 
     /// <summary>Accounts are copied twice: a view needs its definer, and a grant needs its view.</summary>
     private async Task<LinkRecord> FinishAsync(List<Definition> code)
     {
-        var source = await ServerProfile.ReadAsync(_both.Source);
-        var cluster = await ServerProfile.ReadAsync(_both.Cluster);
+        var source = await ServerProfile.ReadAsync(_sessions.Source);
+        var cluster = await ServerProfile.ReadAsync(_sessions.Cluster);
         var zone = source.Zone == cluster.Zone ? SystemZone.Keyword : source.Zone.Name();
         var accounts = await CopyAccountsAsync(source, link.Accounts);
         var inZone = code.Select(
             one => one.TimeZone == SystemZone.Keyword ? one with { TimeZone = zone } : one);
-        await _both.Cluster.CreateAllAsync(inZone);
-        await RunningEvents.ClearAsync(_both.Cluster);
-        await ScheduledEvents.ObserveAsync(_both, source);
-        _ = await ScheduledEvents.HoldBackAsync(_both.Cluster);
-        await ReadOnlySchemas.CopyAsync(_both, source);
-        await WayBack.CreateAccountAsync(_both);
+        await _sessions.Cluster.CreateAllAsync(inZone);
+        await RunningEvents.ClearAsync(_sessions.Cluster);
+        await ScheduledEvents.ObserveAsync(_sessions, source);
+        _ = await ScheduledEvents.HoldBackAsync(_sessions.Cluster);
+        await ReadOnlySchemas.CopyAsync(_sessions, source);
+        await WayBack.CreateAccountAsync(_sessions);
         return link with { Accounts = await CopyAccountsAsync(source, accounts) };
     }
 
     private async Task<ImmutableSortedDictionary<string, string>> CopyAccountsAsync(
         ServerProfile source, ImmutableSortedDictionary<string, string> before)
     {
-        var accounts = await SourceAccount.ReadAllAsync(_both.Source);
+        var accounts = await SourceAccount.ReadAllAsync(_sessions.Source);
         var allOutdated = before.ToImmutableSortedDictionary(account => account.Key, _ => "");
-        return await AccountCopy.RunAsync(_both, source, accounts, allOutdated);
+        return await AccountCopy.RunAsync(_sessions, source, accounts, allOutdated);
     }
 }

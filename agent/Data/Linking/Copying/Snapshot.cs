@@ -17,13 +17,13 @@ internal sealed class Snapshot(
     : IAsyncDisposable
 {
     /// <summary>For sessions that have to last as long as the copy.</summary>
-    public const string Stay = "SET SESSION wait_timeout = 31536000, net_write_timeout = 86400";
+    public const string KeepOpenSql = "SET SESSION wait_timeout = 31536000, net_write_timeout = 86400";
 
     private const string OwnCommit = "ALTER USER CURRENT_USER() ACCOUNT UNLOCK;";
     private const int AttemptsWithLock = 10;
 
-    private readonly TableReader _earlier = aside.Twin();
-    private readonly TableReader _later = aside.Twin();
+    private readonly TableReader _earlier = aside.OtherSession();
+    private readonly TableReader _later = aside.OtherSession();
     private readonly RelatedTables _related = new(keys);
 
     /// <summary>The tables that have spoiled an attempt.</summary>
@@ -41,7 +41,7 @@ internal sealed class Snapshot(
     /// <summary>Null: the source is too busy now. Later calls take no lock any more.</summary>
     public async Task<LinkPosition?> TryBeginAsync()
     {
-        _ = await Task.WhenAll(_earlier.RunAsync(Stay), _later.RunAsync(Stay));
+        _ = await Task.WhenAll(_earlier.RunAsync(KeepOpenSql), _later.RunAsync(KeepOpenSql));
         var settings = await aside.RowAsync("SELECT @@global.binlog_order_commits AS ordered");
         var isOrdered = settings.Flag("ordered");
         for (var attempt = 0; isOrdered && attempt < AttemptsWithoutLock; attempt++)

@@ -94,7 +94,7 @@ internal static partial class SourceLog
     }
 
     /// <summary>The tables that a name may mean. The list of events does not tell its character set.</summary>
-    public static IEnumerable<TableName> Meanings(TableName written, IEnumerable<TableName> known)
+    public static IEnumerable<TableName> TablesMatching(TableName written, IEnumerable<TableName> known)
     {
         var text = written.ToString();
         var equal = known

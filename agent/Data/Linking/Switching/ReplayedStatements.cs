@@ -101,7 +101,7 @@ internal sealed class ReplayedStatements(LinkPosition start)
         public IEnumerable<SchemaObject> Among(ImmutableArray<SchemaObject> objects)
         {
             var known = objects.Select(what => what.FullName());
-            var named = Names.SelectMany(name => SourceLog.Meanings(name, known)).ToHashSet();
+            var named = Names.SelectMany(name => SourceLog.TablesMatching(name, known)).ToHashSet();
             return objects.Where(
                 what => All || named.Contains(what.FullName()) || (Code && what.Kind != "table"));
         }

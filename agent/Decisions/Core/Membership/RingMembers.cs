@@ -26,7 +26,7 @@ internal sealed class RingMembers(NodeContext node)
             MemberStatus.Alive => MemberLiveness.Alive,
             MemberStatus.Suspect => MemberLiveness.Suspect,
             MemberStatus.Departed => MemberLiveness.Departed,
-            _ => MemberLiveness.Confirmed,
+            _ => MemberLiveness.Dead,
         };
 
     public bool IsOfThisGroup(MemberRecord member) => member.Facts.Group == node.Options.Group.Group;

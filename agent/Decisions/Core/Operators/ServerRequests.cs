@@ -16,9 +16,9 @@ internal sealed class ServerRequests(NodeContext node)
     {
         var (destination, needed) = request switch
         {
-            QueriesRequest queries => (queries.Node, MemberReport.Loads),
+            QueriesRequest queries => (queries.Node, MemberReport.ServerActivity),
             SlowLogRequest slow => (slow.Node, MemberReport.Rotations),
-            KillRequest kill => (kill.Node, MemberReport.Loads),
+            KillRequest kill => (kill.Node, MemberReport.ServerActivity),
             BackupRequest backup => (backup.Node, MemberReport.Backups),
             ListBackupsRequest list => (list.Node, MemberReport.Backups),
             KeepKeyRequest keep => (keep.Node, MemberReport.Backups),

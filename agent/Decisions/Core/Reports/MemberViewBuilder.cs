@@ -155,7 +155,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
 
     private MemberHealth HealthOf(MemberView member) => member switch
     {
-        { Liveness: MemberLiveness.Confirmed or MemberLiveness.Departed } => MemberHealth.Critical,
+        { Liveness: MemberLiveness.Dead or MemberLiveness.Departed } => MemberHealth.Critical,
         { Mysqld: MysqldState.Unknown } => MemberHealth.Unknown,
         { Defect: not null, Role: not MemberRole.Leader } => MemberHealth.Critical,
         { Mysqld: MysqldState.Running } when member.Problems.Any(p => p.Code is "configuration-refused" or "damaged" or "slow-disk") =>

@@ -42,7 +42,7 @@ internal static class PrimaryPolicy
         var turn = input.Newest;
         if (StandbyPolicy.Supersedes(turn, record))
         {
-            return Run(StandbyStep.Count);
+            return Run(StandbyStep.FindLostWrites);
         }
 
         var reopened = record with { Phase = StandbyPhase.Primary, Turn = turn };

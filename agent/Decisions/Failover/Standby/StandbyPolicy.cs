@@ -17,7 +17,7 @@ public static class StandbyPolicy
         {
             StandbyPhase.Primary => PrimaryPolicy.Serve(input),
             StandbyPhase.Closing => PrimaryPolicy.Close(input),
-            StandbyPhase.Fenced => input.Record.Lost is null ? Run(StandbyStep.Count) : None,
+            StandbyPhase.Fenced => input.Record.Lost is null ? Run(StandbyStep.FindLostWrites) : None,
             StandbyPhase.Copying => FollowingPolicy.Copy(input),
             StandbyPhase.Replacing => FollowingPolicy.Replace(input),
             StandbyPhase.Following => FollowingPolicy.Follow(input),
@@ -31,7 +31,7 @@ public static class StandbyPolicy
         StandbyStep.Append => result.Problem is { } why ? NotAppended(input, why) : None,
         StandbyStep.Watch => result.HasOldKey ? Append(input.Seen.Successor()) : None,
         StandbyStep.Close => PrimaryPolicy.Closed(input, result),
-        StandbyStep.Count => PrimaryPolicy.Counted(input, result),
+        StandbyStep.FindLostWrites => PrimaryPolicy.Counted(input, result),
         StandbyStep.Copy => FollowingPolicy.Copied(input, result),
         StandbyStep.Follow => FollowingPolicy.Followed(input, result),
         StandbyStep.CatchUp => PromotionPolicy.CaughtUp(input, result),

@@ -177,7 +177,7 @@ public sealed record MemberReport
     public const int Users = 7;
 
     /// <summary>Reports what the statements of its server cost, and can end sessions.</summary>
-    public const int Loads = 8;
+    public const int ServerActivity = 8;
 
     /// <summary>Can back the cluster up.</summary>
     public const int Backups = 9;

@@ -45,7 +45,7 @@ public static class LeaderLock
         async Task<T> WhileLeadingAsync(TableReader holder)
         {
             var result = await work(holder);
-            _ = await holder.WrittenAsync();
+            await holder.RequireWritableAsync();
             return result;
         }
     }

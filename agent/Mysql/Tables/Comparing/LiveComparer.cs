@@ -132,8 +132,8 @@ public sealed class LiveComparer(
     private async Task RenewSessionsAsync()
     {
         await DisposeAsync();
-        _leader = _leader.Twin();
-        _follower = _follower.Twin();
+        _leader = _leader.OtherSession();
+        _follower = _follower.OtherSession();
     }
 
     /// <summary>An object that a session may not see would count as missing.</summary>
@@ -303,8 +303,8 @@ public sealed class LiveComparer(
     /// <summary>Without a key, the table is locked while both servers begin a snapshot.</summary>
     private async Task<(RowsSum Theirs, RowsSum Ours)> SumsInSnapshotsAsync(TableShape table)
     {
-        await using var source = _leader.Twin();
-        await using var copy = _follower.Twin();
+        await using var source = _leader.OtherSession();
+        await using var copy = _follower.OtherSession();
 
         // Both log in before clients have to wait.
         _ = await Task.WhenAll(source.RunAsync("DO 0"), copy.RunAsync("DO 0"));

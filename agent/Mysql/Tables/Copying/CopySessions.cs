@@ -32,7 +32,7 @@ public static class CopySessions
         async Task RunAsync(T item)
         {
             var isOpen = idle.TryPop(out var pair);
-            pair = isOpen ? pair : (source.Twin(), target.Twin());
+            pair = isOpen ? pair : (source.OtherSession(), target.OtherSession());
             try
             {
                 if (!isOpen)

@@ -170,7 +170,7 @@ public static class DefinitionReader
     private static async Task<List<string>> LabelsAsync(
         TableReader server, SchemaObject table, string column, IEnumerable<ulong> numbers)
     {
-        await using var aside = server.Twin();
+        await using var aside = server.OtherSession();
         var probe = $"{Sql.Name(table.Schema)}.mysqlha_labels";
         try
         {

@@ -146,7 +146,7 @@ public sealed class TableReader : IAsyncDisposable
     }
 
     /// <summary>Another session on this server.</summary>
-    public TableReader Twin() => new(_access, _cancellation) { LimitsScans = LimitsScans, Yields = Yields };
+    public TableReader OtherSession() => new(_access, _cancellation) { LimitsScans = LimitsScans, Yields = Yields };
 
     public async Task<RowsSum> SumAsync(TableShape table, KeyRange range)
     {
@@ -222,6 +222,9 @@ public sealed class TableReader : IAsyncDisposable
         }
         while (after is not null);
     }
+
+    /// <summary>Throws <see cref="RefusedException"/> if the server has become read-only, as in a change of leader.</summary>
+    public Task RequireWritableAsync() => WrittenAsync();
 
     /// <summary>
     /// On a leader: all transactions whose rows can be read. A commit shows its rows a moment before it is in gtid_executed, so commits

@@ -72,7 +72,7 @@ internal static class Metrics
     {
         MemberLiveness.Alive => 0,
         MemberLiveness.Suspect => 1,
-        MemberLiveness.Confirmed => 2,
+        MemberLiveness.Dead => 2,
         MemberLiveness.Departed => 3,
         _ => -1,
     };

@@ -39,7 +39,7 @@ internal static class Census
             Sys = new CensusSystem(m.Address.Host, m.Name, m.Address.Host, m.Address.RingPort, m.Address.Host, m.Address.HttpPort),
             Alive = m.Liveness == MemberLiveness.Alive,
             Suspect = m.Liveness == MemberLiveness.Suspect,
-            Confirmed = m.Liveness == MemberLiveness.Confirmed,
+            Confirmed = m.Liveness == MemberLiveness.Dead,
             Departed = m.Liveness == MemberLiveness.Departed,
             Cfg = new CensusExports(m.Address.MysqlPort, m.ServerUuid),
             Number = m.Number,

@@ -1,3 +1,4 @@
+using MySqlHa.Configuration;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
@@ -7,7 +8,7 @@ namespace MySqlHa.Runtime;
 internal static class SettingRules
 {
     /// <summary>An older or newer agent may have another list.</summary>
-    public static bool IsForAll(string name) => Configuration.MysqldSettings.IsForAll(name) && MysqldSettings.MayBeSet(name);
+    public static bool IsForAll(string name) => ClusterWideSettings.IsForAll(name) && MysqldSettings.MayBeSet(name);
 
     /// <summary>Why the setting is refused; null: it is not.</summary>
     public static Reason? Refusal(string name, string value) => IsForAll(name) ? CheckLimits(name, value) : NotTaken(
@@ -22,7 +23,7 @@ internal static class SettingRules
     /// Refuses values that a server would accept, but that would lock the agents out or overload the machine; null: allowed.
     /// </summary>
     public static Reason? CheckLimits(string name, string value) =>
-        Configuration.MysqldSettings.ValueProblem(name, value, MachineMemory.Read() is > 0 and var has ? has : long.MaxValue) is { } why
+        ClusterWideSettings.ValueProblem(name, value, MachineMemory.Read() is > 0 and var has ? has : long.MaxValue) is { } why
             ? NotTaken(name, why)
             : null;
 

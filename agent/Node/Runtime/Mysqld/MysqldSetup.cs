@@ -53,14 +53,14 @@ internal sealed class MysqldSetup(
 
     /// <summary>The commit delay that this node's own configuration sets; null: none.</summary>
     public int? OwnCommitDelay =>
-        options.Settings.FirstOrDefault(s => Configuration.MysqldSettings.Bare(s.Key) == CommitDelay).Value is { } text
+        options.Settings.FirstOrDefault(s => ClusterWideSettings.Bare(s.Key) == CommitDelay).Value is { } text
         && int.TryParse(text, out var set) ? set : null;
 
     /// <summary>The accounts that a leader's server has to have.</summary>
     public AccountOrder WantedAccounts(DeferredLoop loop) => new(
         Accounts.All(self),
         OwnsRoot: !loop.BeganWithData(),
-        TrustsCreators: WithCluster().Settings.Keys.All(k => Configuration.MysqldSettings.Bare(k) != TrustsCreators),
+        TrustsCreators: WithCluster().Settings.Keys.All(k => ClusterWideSettings.Bare(k) != TrustsCreators),
         () => Passwords.Derive(RandomNumberGenerator.GetBytes(32), "account"),
         Accounts.SaltedPassword)
     {

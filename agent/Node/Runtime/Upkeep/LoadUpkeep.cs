@@ -22,8 +22,8 @@ internal sealed class LoadUpkeep
 
         var outcome = await server.InspectAsync(async connection =>
         {
-            await Loads.RotateSlowLogAsync(connection, LongestSlowLog);
-            await server.Loads.KeepRecentAsync(connection, turns);
+            await ServerActivity.RotateSlowLogAsync(connection, LongestSlowLog);
+            await server.Activity.KeepRecentAsync(connection, turns);
             return default(Nothing);
         }, life);
         return outcome is Outcome<Nothing>.Failed ? ServerCalls.Sentence(outcome) : "";

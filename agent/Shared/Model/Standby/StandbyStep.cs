@@ -15,7 +15,7 @@ public enum StandbyStep
     Close,
 
     /// <summary>Make the cluster read-only for clients, and find its <see cref="LostWrites"/>.</summary>
-    Count,
+    FindLostWrites,
 
     /// <summary>Begin or watch a copy of the primary's backups.</summary>
     Copy,

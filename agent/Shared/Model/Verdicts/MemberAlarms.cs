@@ -38,7 +38,7 @@ public static class MemberAlarms
 
     /// <summary>The state of its mysqld is unknown exactly if no recent report has arrived.</summary>
     public static bool IsGone(MemberView member) =>
-        member.Liveness is MemberLiveness.Confirmed or MemberLiveness.Departed || member.Mysqld == MysqldState.Unknown;
+        member.Liveness is MemberLiveness.Dead or MemberLiveness.Departed || member.Mysqld == MysqldState.Unknown;
 
     private static bool FailsToFollow(ClusterView view, MemberView member)
     {

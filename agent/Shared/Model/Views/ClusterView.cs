@@ -47,7 +47,10 @@ public enum MemberLiveness
 {
     Alive,
     Suspect,
-    Confirmed,
+
+    /// <summary>It did not refute the suspicion in time. Programs know this state by its name in SWIM.</summary>
+    [JsonStringEnumMemberName("confirmed")]
+    Dead,
     Departed,
 }
 

@@ -48,7 +48,7 @@ public sealed class TopFrameTests
     [Theory]
     [InlineData(true, true, MemberLiveness.Alive, "yes")]
     [InlineData(true, true, MemberLiveness.Suspect, "yes")]
-    [InlineData(true, true, MemberLiveness.Confirmed, "no")]
+    [InlineData(true, true, MemberLiveness.Dead, "no")]
     [InlineData(true, true, MemberLiveness.Departed, "no")]
     [InlineData(true, false, MemberLiveness.Alive, "no")]
     [InlineData(false, true, MemberLiveness.Alive, "-")]

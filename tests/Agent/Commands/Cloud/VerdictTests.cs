@@ -141,7 +141,7 @@ public sealed class VerdictTests
 
     private static ClusterView Using(NodeUsage usage) => Well.With(Id3, m => m with { Usage = usage });
 
-    private static MemberView Lose(MemberView m) => Stop(m) with { Liveness = MemberLiveness.Confirmed, Mysqld = MysqldState.Unknown };
+    private static MemberView Lose(MemberView m) => Stop(m) with { Liveness = MemberLiveness.Dead, Mysqld = MysqldState.Unknown };
 
     private static MemberView Refill(MemberView m) => Stop(m) with { Mysqld = MysqldState.Cloning };
 

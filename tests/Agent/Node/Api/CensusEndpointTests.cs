@@ -136,7 +136,7 @@ public sealed class CensusEndpointTests
     [Theory]
     [InlineData(MemberLiveness.Alive, "alive")]
     [InlineData(MemberLiveness.Suspect, "suspect")]
-    [InlineData(MemberLiveness.Confirmed, "confirmed")]
+    [InlineData(MemberLiveness.Dead, "confirmed")]
     [InlineData(MemberLiveness.Departed, "departed")]
     public async Task Exactly_one_of_Habitats_four_liveness_flags_is_true(MemberLiveness liveness, string name)
     {

@@ -112,7 +112,7 @@ public sealed class TokenRightsTests : IDisposable
     [InlineData("general_log_file")]
     [InlineData("slow-query-log-file")]
     public void The_api_refuses_settings_that_load_code_or_redirect_logs(string name) =>
-        Assert.False(MysqldSettings.IsForAll(name));
+        Assert.False(ClusterWideSettings.IsForAll(name));
 
     [Fact]
     public void A_refused_caller_is_logged_once_in_ten_minutes()

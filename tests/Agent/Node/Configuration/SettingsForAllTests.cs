@@ -1,4 +1,5 @@
 using MySqlHa.Configuration;
+using MySqlHa.Supervision;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Configuration;
@@ -15,8 +16,8 @@ public sealed class SettingsForAllTests
     [InlineData("long_query_time")]
     public void Tuning_settings_can_be_set_cluster_wide(string name)
     {
-        Assert.True(MysqldSettings.IsForAll(name));
-        Assert.True(MySqlHa.Supervision.MysqldSettings.MayBeSet(name));
+        Assert.True(ClusterWideSettings.IsForAll(name));
+        Assert.True(MysqldSettings.MayBeSet(name));
     }
 
     [Theory]
@@ -43,7 +44,8 @@ public sealed class SettingsForAllTests
     [InlineData("performance_schema")]
     [InlineData("a b")]
     [InlineData("")]
-    public void Agent_critical_and_per_machine_settings_cannot_be_cluster_wide(string name) => Assert.False(MysqldSettings.IsForAll(name));
+    public void Agent_critical_and_per_machine_settings_cannot_be_cluster_wide(string name) =>
+        Assert.False(ClusterWideSettings.IsForAll(name));
 
     /// <summary>Names are matched as mysqld matches them: with option prefixes, hyphens and abbreviations.</summary>
     [Theory]
@@ -65,7 +67,7 @@ public sealed class SettingsForAllTests
 
     [Fact]
     public void Settings_that_supervision_sets_are_refused_in_the_configuration() =>
-        Assert.DoesNotContain(MySqlHa.Supervision.MysqldSettings.Kept, name => !SettingNames.IsOwned(name));
+        Assert.DoesNotContain(MysqldSettings.Kept, name => !SettingNames.IsOwned(name));
 
     [Theory]
     [InlineData("max_connections", "31", "allowed: 32 or more")]
@@ -82,7 +84,7 @@ public sealed class SettingsForAllTests
     [InlineData("innodb_buffer_pool_size", "", null)]
     public void Values_that_would_break_the_agents_or_the_machine_are_refused(string name, string value, string? why)
     {
-        var error = MysqldSettings.ValueProblem(name, value, memory: 8L << 30);
+        var error = ClusterWideSettings.ValueProblem(name, value, memory: 8L << 30);
         Assert.Equal(why is null, error is null);
         Assert.Contains(why ?? "", error ?? "", StringComparison.Ordinal);
     }

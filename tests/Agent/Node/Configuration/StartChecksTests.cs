@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
 using MySqlHa.Configuration;
-using MySqlHa.Supervision;
+using MySqlHa.Linux;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Configuration;

@@ -55,11 +55,11 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
 
         await agent.ExecuteAsync("SET GLOBAL super_read_only = ON");
         var executed = await ServerFacts.ExecutedAsync(agent);
-        await node.Server.Loads.KeepRecentAsync(agent, turns: true);
+        await node.Server.Activity.KeepRecentAsync(agent, turns: true);
         Assert.Equal(executed, await ServerFacts.ExecutedAsync(agent));
         await using var client = await node.ClientAsync();
         await client.ExecuteAsync("USE shop; DO SLEEP(1)");
-        await node.Server.Loads.KeepRecentAsync(agent, turns: true);
+        await node.Server.Activity.KeepRecentAsync(agent, turns: true);
         await using (var prepared = client.CreateCommand())
         {
             prepared.CommandText = "DO SLEEP(1)";
@@ -71,8 +71,8 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
         // MySQL does not itemise the prepared one, but it counts in the whole.
         var sleeps = (await QueriesAsync()).Load!.Statements.Single(s => s.Text.Contains("SLEEP"));
         Assert.True(sleeps.TotalMilliseconds >= 1000 && sleeps.TotalMilliseconds / sleeps.Share >= 2000, sleeps.ToString());
-        await node.Server.Loads.KeepRecentAsync(agent, turns: true);
-        await node.Server.Loads.KeepRecentAsync(agent, turns: true);
+        await node.Server.Activity.KeepRecentAsync(agent, turns: true);
+        await node.Server.Activity.KeepRecentAsync(agent, turns: true);
         Assert.Empty((await QueriesAsync()).Load!.Statements);
 
         var sleeping = client.ExecuteAsync("SELECT SLEEP(600)");
@@ -94,7 +94,7 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
         var executed = await ServerFacts.ExecutedAsync(agent);
         foreach (var text in (string[])["SELECT 1", "SELECT 'two\nlines'", "SELECT 3"])
         {
-            await Loads.RotateSlowLogAsync(agent, longest: 1);
+            await ServerActivity.RotateSlowLogAsync(agent, longest: 1);
             await client.ExecuteAsync(text);
             await Eventually.HoldsAsync("it is logged", async () =>
                 (await AskAsync(node, new SlowLogRequest(0, default, 1))).SlowLog!.Entries.Any(e => e.Text == $"{text};"));
@@ -122,7 +122,7 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
         Repository.None(from row in await client.QueryAsync("SHOW GLOBAL VARIABLES")
                         let name = row.Text("Variable_name")
                         where SettingNames.FixedValue(name) is not null
-                        where !SettingNames.Holds(name, row.Text("Value")) || MysqldSettings.IsForAll(name)
+                        where !SettingNames.Holds(name, row.Text("Value")) || ClusterWideSettings.IsForAll(name)
                         select $"{name} is {row.Text("Value")}");
 
         await using var plain = new MySqlConnector.MySqlConnection(new MySqlConnector.MySqlConnectionStringBuilder

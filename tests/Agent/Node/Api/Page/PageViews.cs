@@ -85,7 +85,7 @@ internal static class PageViews
     public static ClusterView Degraded(this ClusterView view) => view
         .With(Id(view.Members.Length), m => m with
         {
-            Liveness = MemberLiveness.Confirmed,
+            Liveness = MemberLiveness.Dead,
             Role = MemberRole.None,
             Health = MemberHealth.Critical,
             Mysqld = MysqldState.Unknown,

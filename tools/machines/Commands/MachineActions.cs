@@ -10,7 +10,7 @@ using MySqlHa.Machines.Hosts;
 namespace MySqlHa.Machines.Commands;
 
 /// <summary>Implements the commands. Each method returns the exit code.</summary>
-public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
+public sealed class MachineActions(MachinePlace place, TextWriter writer)
 {
     private const string DefaultNetwork = "10.20.0.0/16";
 

@@ -9,7 +9,7 @@ namespace MySqlHa.Administration;
 /// <summary>
 /// Shows what a server is busy with: running, expensive and slow statements, and sessions that wait for others. Also ends sessions.
 /// </summary>
-public sealed class Loads
+public sealed class ServerActivity
 {
     private const int MaxSessions = 50;
 

@@ -5,7 +5,7 @@ using static MySqlHa.Configuration.SettingNames;
 namespace MySqlHa.Configuration;
 
 /// <summary>Which settings of mysqld the cluster's configuration may have for all nodes.</summary>
-public static class MysqldSettings
+public static class ClusterWideSettings
 {
     // Settings that are allowed in the configuration of one node, but not for the whole cluster: they describe a machine or a data
     // directory, or could lock out the agents' own accounts or sessions.
