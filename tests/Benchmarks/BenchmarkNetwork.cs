@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Benchmarks;
@@ -157,14 +158,11 @@ internal class BenchmarkNetwork : IAsyncDisposable
     private static void Enter(SafeFileHandle network)
     {
         const int Network = 0x40000000; // CLONE_NEWNET
-        if (SetNamespace(network, Network) != 0)
+        if (TestLibc.setns(network, Network) != 0)
         {
             throw new IOException($"a thread cannot enter a host's network: error {Marshal.GetLastPInvokeError()}");
         }
     }
-
-    [DllImport("libc", EntryPoint = "setns", SetLastError = true)]
-    private static extern int SetNamespace(SafeFileHandle space, int kind);
 
     private static string Digits(int node) => node.ToString(CultureInfo.InvariantCulture);
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Forwarding;
 
@@ -26,10 +27,8 @@ internal enum Readiness : uint
 }
 
 /// <summary>Waits for many sockets in one thread (Linux' epoll, level-triggered). Other threads may call only <see cref="Wake"/>.</summary>
-internal sealed unsafe partial class Poller : IDisposable
+internal sealed unsafe class Poller : IDisposable
 {
-    private const int CloseOnExec = 0x80000;
-    private const int NonBlocking = 0x800;
     private const int AddOne = 1;
     private const int RemoveOne = 2;
     private const int ChangeOne = 3;
@@ -44,8 +43,8 @@ internal sealed unsafe partial class Poller : IDisposable
 
     public Poller()
     {
-        _epoll = epoll_create1(CloseOnExec);
-        _wake = eventfd(0, CloseOnExec | NonBlocking);
+        _epoll = Libc.epoll_create1(Libc.CloseOnExec);
+        _wake = Libc.eventfd(0, Libc.CloseOnExec | Libc.NonBlocking);
         if (_epoll < 0 || _wake < 0)
         {
             throw new Win32Exception();
@@ -60,13 +59,13 @@ internal sealed unsafe partial class Poller : IDisposable
 
     public void Change(int socket, Readiness wanted, ulong token) => Control(ChangeOne, socket, wanted, token);
 
-    public void Remove(int socket) => _ = epoll_ctl(_epoll, RemoveOne, socket, null);
+    public void Remove(int socket) => _ = Libc.epoll_ctl(_epoll, RemoveOne, socket, null);
 
     /// <summary>Ends the <see cref="Wait"/> that is under way, or the next.</summary>
     public void Wake()
     {
         var one = 1UL;
-        _ = write(_wake, &one, sizeof(ulong));
+        _ = Libc.write(_wake, &one, sizeof(ulong));
     }
 
     /// <summary>Returns the number of events for <see cref="Event"/>; zero after the timeout or after <see cref="Wake"/>.</summary>
@@ -75,7 +74,7 @@ internal sealed unsafe partial class Poller : IDisposable
     {
         fixed (byte* events = _events)
         {
-            var count = epoll_wait(_epoll, events, Most, milliseconds);
+            var count = Libc.epoll_wait(_epoll, events, Most, milliseconds);
             return Math.Max(count, 0);
         }
     }
@@ -100,24 +99,9 @@ internal sealed unsafe partial class Poller : IDisposable
         var bytes = stackalloc byte[16];
         BinaryPrimitives.WriteUInt32LittleEndian(new Span<byte>(bytes, 4), (uint)wanted);
         BinaryPrimitives.WriteUInt64LittleEndian(new Span<byte>(bytes + Offset, 8), token);
-        if (epoll_ctl(_epoll, operation, socket, bytes) < 0)
+        if (Libc.epoll_ctl(_epoll, operation, socket, bytes) < 0)
         {
             throw new Win32Exception();
         }
     }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int epoll_create1(int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int eventfd(uint initial, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int epoll_ctl(int epoll, int operation, int descriptor, byte* request);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int epoll_wait(int epoll, byte* events, int most, int milliseconds);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint write(int descriptor, void* buffer, nuint length);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Forwarding;
 
@@ -7,7 +8,7 @@ namespace MySqlHa.Forwarding;
 /// Non-blocking sockets by file descriptor. .NET's sockets hand each completion to another thread, which costs more than the two system
 /// calls that a message needs.
 /// </summary>
-internal static unsafe partial class SocketCalls
+internal static unsafe class SocketCalls
 {
     public const int WouldBlock = 11;
     public const int InProgress = 115;
@@ -15,13 +16,8 @@ internal static unsafe partial class SocketCalls
     public const int TooManyFiles = 23;
     public const int NoMemory = 12;
     public const int NoBuffers = 105;
-    private const int Interrupted = 4;
-    private const int CloseOnExec = 0x80000;
-    private const int NonBlocking = 0x800;
     private const int Stream = 1;
     private const int Tcp = 6;
-    private const int SocketLevel = 1;
-    private const int NoSignal = 0x4000;
     private const int Write = 1;
 
     /// <summary>Accepts the next client; -1: an error.</summary>
@@ -30,9 +26,9 @@ internal static unsafe partial class SocketCalls
         int client;
         do
         {
-            client = accept4(listener, null, null, NonBlocking | CloseOnExec);
+            client = Libc.accept4(listener, null, null, Libc.NonBlocking | Libc.CloseOnExec);
         }
-        while (client < 0 && Marshal.GetLastPInvokeError() == Interrupted);
+        while (client < 0 && Marshal.GetLastPInvokeError() == Libc.Interrupted);
         if (client >= 0)
         {
             Prepare(client);
@@ -47,7 +43,7 @@ internal static unsafe partial class SocketCalls
     public static int Connect(IPEndPoint server)
     {
         var address = server.Serialize();
-        var socket = SocketCalls.socket((int)address.Buffer.Span[0], Stream | NonBlocking | CloseOnExec, Tcp);
+        var socket = Libc.socket((int)address.Buffer.Span[0], Stream | Libc.NonBlocking | Libc.CloseOnExec, Tcp);
         if (socket < 0)
         {
             return -1;
@@ -56,7 +52,8 @@ internal static unsafe partial class SocketCalls
         Prepare(socket);
         fixed (byte* bytes = address.Buffer.Span)
         {
-            if (connect(socket, bytes, (uint)address.Size) < 0 && Marshal.GetLastPInvokeError() is not (InProgress or Interrupted))
+            var hasFailed = Libc.connect(socket, bytes, (uint)address.Size) < 0;
+            if (hasFailed && Marshal.GetLastPInvokeError() is not (InProgress or Libc.Interrupted))
             {
                 Close(socket);
                 return -1;
@@ -71,7 +68,7 @@ internal static unsafe partial class SocketCalls
     {
         var address = stackalloc byte[128];
         var length = 128U;
-        return getpeername(socket, address, &length) == 0;
+        return Libc.getpeername(socket, address, &length) == 0;
     }
 
     /// <summary>The error of a connection; 0: none so far.</summary>
@@ -80,7 +77,7 @@ internal static unsafe partial class SocketCalls
         const int Error = 4;
         int error = 0;
         var length = (uint)sizeof(int);
-        return getsockopt(socket, SocketLevel, Error, &error, &length) < 0 ? Marshal.GetLastPInvokeError() : error;
+        return Libc.getsockopt(socket, Libc.SocketLevel, Error, &error, &length) < 0 ? Marshal.GetLastPInvokeError() : error;
     }
 
     /// <summary>The number of bytes received; 0: the peer has finished sending; negative: an error.</summary>
@@ -91,9 +88,9 @@ internal static unsafe partial class SocketCalls
             nint count;
             do
             {
-                count = recv(socket, bytes, (nuint)buffer.Length, 0);
+                count = Libc.recv(socket, bytes, (nuint)buffer.Length, 0);
             }
-            while (count < 0 && Marshal.GetLastPInvokeError() == Interrupted);
+            while (count < 0 && Marshal.GetLastPInvokeError() == Libc.Interrupted);
             return count < 0 ? -Marshal.GetLastPInvokeError() : (int)count;
         }
     }
@@ -106,9 +103,9 @@ internal static unsafe partial class SocketCalls
             nint count;
             do
             {
-                count = send(socket, bytes, (nuint)data.Length, NoSignal);
+                count = Libc.send(socket, bytes, (nuint)data.Length, Libc.NoSignal);
             }
-            while (count < 0 && Marshal.GetLastPInvokeError() == Interrupted);
+            while (count < 0 && Marshal.GetLastPInvokeError() == Libc.Interrupted);
             return count < 0 ? -Marshal.GetLastPInvokeError() : (int)count;
         }
     }
@@ -119,14 +116,14 @@ internal static unsafe partial class SocketCalls
         const int Information = 11, Unacknowledged = 6, SinceAcknowledged = 14, Fields = 26; // TCP_INFO; positions in struct tcp_info
         var fields = stackalloc uint[Fields];
         uint length = Fields * sizeof(uint);
-        return getsockopt(socket, Tcp, Information, fields, &length) == 0
+        return Libc.getsockopt(socket, Tcp, Information, fields, &length) == 0
             && fields[Unacknowledged] > 0 && fields[SinceAcknowledged] > 60_000;
     }
 
     /// <summary>Tells the peer that nothing more will be sent.</summary>
-    public static void EndSending(int socket) => _ = shutdown(socket, Write);
+    public static void EndSending(int socket) => _ = Libc.shutdown(socket, Write);
 
-    public static void Close(int socket) => _ = close(socket);
+    public static void Close(int socket) => _ = Libc.close(socket);
 
     /// <summary>
     /// Small messages are sent at once. If a peer disappears silently, keepalive probes detect that on an idle connection within about a
@@ -137,41 +134,12 @@ internal static unsafe partial class SocketCalls
     {
         const int KeepAlive = 9, NoDelay = 1, IdleSeconds = 4, IntervalSeconds = 5, ProbeCount = 6;
         Set(socket, Tcp, NoDelay, 1);
-        Set(socket, SocketLevel, KeepAlive, 1);
+        Set(socket, Libc.SocketLevel, KeepAlive, 1);
         Set(socket, Tcp, IdleSeconds, 30);
         Set(socket, Tcp, IntervalSeconds, 10);
         Set(socket, Tcp, ProbeCount, 3);
     }
 
-    private static void Set(int socket, int level, int option, int value) => _ = setsockopt(socket, level, option, &value, sizeof(int));
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int accept4(int listener, void* address, uint* length, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int socket(int family, int type, int protocol);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int connect(int socket, byte* address, uint length);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int getpeername(int socket, byte* address, uint* length);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int getsockopt(int socket, int level, int option, void* value, uint* length);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int setsockopt(int socket, int level, int option, void* value, uint length);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint recv(int socket, byte* buffer, nuint length, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint send(int socket, byte* buffer, nuint length, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int shutdown(int socket, int how);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int close(int descriptor);
+    private static void Set(int socket, int level, int option, int value) =>
+        _ = Libc.setsockopt(socket, level, option, &value, sizeof(int));
 }

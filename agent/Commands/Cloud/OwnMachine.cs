@@ -1,7 +1,7 @@
 using System.Net;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Cloud;
 

@@ -65,7 +65,7 @@ internal static class AgentStart
         start.ArgumentList.Add($"log=$1; shift; exec setsid /bin/sh -c '{RaisePriority}' sh \"$@\" </dev/null >>\"$log\" 2>&1");
         start.ArgumentList.Add("sh");
         start.ArgumentList.Add(node.LogFile);
-        foreach (var word in LinuxProcess.OwnProgram().Concat(["agent", "--config", node.ConfigFile]))
+        foreach (var word in ChildProcess.OwnProgram().Concat(["agent", "--config", node.ConfigFile]))
         {
             start.ArgumentList.Add(word);
         }

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Sandbox;
 
@@ -8,7 +8,7 @@ namespace MySqlHa.Sandbox;
 /// those of established connections, and neither side gets an error. Each sandbox has its own nftables table. Removing the table ends the
 /// partition.
 /// </summary>
-internal sealed partial class NetworkPartition(SandboxPlace place)
+internal sealed class NetworkPartition(SandboxPlace place)
 {
     private static readonly string[] Places = ["/usr/sbin/nft", "/sbin/nft", "/usr/bin/nft", "/usr/local/sbin/nft"];
 
@@ -70,7 +70,7 @@ internal sealed partial class NetworkPartition(SandboxPlace place)
     }
 
     private static string? Refusal() =>
-        EffectiveUser() != 0
+        Libc.geteuid() != 0
             ? "a partition needs root (it is a rule of the kernel's packet filter): run this command with sudo"
             : Nft() is null
                 ? "a partition needs the program nft, which this machine lacks: install nftables"
@@ -93,7 +93,4 @@ internal sealed partial class NetworkPartition(SandboxPlace place)
             throw new SandboxException(SandboxExit.Refused, $"nft refuses: {errors.Split('\n')[0]}");
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "geteuid")]
-    private static partial uint EffectiveUser();
 }

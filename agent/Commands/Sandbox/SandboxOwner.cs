@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using MySqlHa.Linux;
 
 namespace MySqlHa.Sandbox;
@@ -6,12 +5,12 @@ namespace MySqlHa.Sandbox;
 /// <summary>
 /// Ensures that only a sandbox's owner uses it. The owner could not use processes and files that root created in it, and vice versa.
 /// </summary>
-internal static partial class SandboxOwner
+internal static class SandboxOwner
 {
     /// <summary>Throws if a sandbox belongs to another user.</summary>
     public static void RequireOwn(string directory)
     {
-        if (FileOwner.Of(directory) is { } owner && owner.User != geteuid())
+        if (FileOwner.Of(directory) is { } owner && owner.User != Libc.geteuid())
         {
             var name = NameOf(owner.User);
             throw new SandboxException(
@@ -23,7 +22,4 @@ internal static partial class SandboxOwner
     private static string NameOf(uint user) =>
         File.ReadLines("/etc/passwd").Select(line => line.Split(':')).FirstOrDefault(f => f.Length > 2 && f[2] == $"{user}")?[0]
         ?? $"user {user}";
-
-    [LibraryImport("libc")]
-    private static partial uint geteuid();
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MySqlHa.Backups;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Verification;
 

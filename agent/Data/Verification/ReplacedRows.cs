@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using System.Text;
 using MySqlHa.Linux;
-using MySqlHa.Supervision;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;

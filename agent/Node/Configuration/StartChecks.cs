@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using MySqlHa.Linux;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Configuration;

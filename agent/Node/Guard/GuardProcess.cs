@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Guard;
 

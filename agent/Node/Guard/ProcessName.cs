@@ -1,4 +1,4 @@
-using MySqlHa.Supervision;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Guard;
 

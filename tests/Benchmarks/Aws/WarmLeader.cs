@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using MySqlHa.Connections;
+using MySqlHa.Tests.Support;
 using static System.FormattableString;
 
 namespace MySqlHa.Tests.Benchmarks;
@@ -71,14 +71,12 @@ internal sealed class WarmLeader(AgentCluster cluster)
         const int Policy = Fifo | ResetOnFork;
         var thread = server.QueryAll("SELECT THREAD_OS_ID AS id FROM performance_schema.threads WHERE PROCESSLIST_ID = CONNECTION_ID()");
         if (BenchmarkPlan.Machines.Count == 0
-            && (SetScheduler(0, Policy, [1]) | SetScheduler((int)thread[0][0].Number("id"), Policy, [1])) != 0)
+            && (TestLibc.sched_setscheduler(0, Policy, [1])
+                | TestLibc.sched_setscheduler((int)thread[0][0].Number("id"), Policy, [1])) != 0)
         {
             throw new NotSupportedException("threads cannot get a real-time priority; run the benchmark outside of a container");
         }
     }
-
-    [DllImport("libc", EntryPoint = "sched_setscheduler")]
-    private static extern int SetScheduler(int thread, int policy, int[] priority);
 
     /// <summary>Four writers insert at once, so each node allocates its pages in another order.</summary>
     private async Task FillAsync(int leader)

@@ -59,6 +59,11 @@ public sealed partial class TidyTests
             select $"{same.Key} is used in {string.Join(" and ", same)}");
 
     [Fact]
+    public void The_c_library_is_declared_once_for_the_agent_and_once_for_the_tests() => Assert.Equal(
+        ["agent/Shared/Linux/Libc.cs", "tests/Support/TestLibc.cs"],
+        Repository.Sources.Where(file => Repository.Lines(file).Any(NativeImport().IsMatch)));
+
+    [Fact]
     public void Own_namespaces_are_never_used_globally() =>
         Repository.None(
             from file in Repository.Tracked.Where(f => f.EndsWith(".cs", StringComparison.Ordinal) || Project().IsMatch(f))
@@ -86,6 +91,9 @@ public sealed partial class TidyTests
 
     [GeneratedRegex(@"\[LoggerMessage\(([0-9]+),")]
     private static partial Regex LogLine();
+
+    [GeneratedRegex(@"^\s*\[(Library|Dll)Import")]
+    private static partial Regex NativeImport();
 
     // A path that follows a placeholder or another folder is not machine-specific.
     [GeneratedRegex(@"(^|[^A-Za-z0-9_.}>-])/(work|farm|root|home/[a-z]+)(/|\b)")]

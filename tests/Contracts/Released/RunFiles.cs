@@ -1,8 +1,8 @@
 using System.Text;
 using MySqlHa.Guard;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Runtime;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Tests.Contracts.Released;
 

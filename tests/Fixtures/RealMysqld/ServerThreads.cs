@@ -1,5 +1,5 @@
 using System.Globalization;
-using MySqlHa.Supervision;
+using MySqlHa.Linux;
 using Xunit;
 
 namespace MySqlHa.Tests.Fixtures.RealMysqld;

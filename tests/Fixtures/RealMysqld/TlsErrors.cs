@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Data.Common;
-using MySqlHa.Supervision;
 using MySqlHa.Transport;
 using Xunit;
 

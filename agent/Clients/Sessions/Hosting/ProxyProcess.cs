@@ -1,11 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Sessions;
 
 /// <summary>The life of <c>mysqlha proxy</c>: takes or opens its sockets, serves, and ends when its clients have left.</summary>
-public static partial class ProxyProcess
+public static class ProxyProcess
 {
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FirstContact = TimeSpan.FromSeconds(5);
@@ -17,7 +18,7 @@ public static partial class ProxyProcess
     {
         const int SetDumpable = 4;
         // The process holds passwords. This keeps them out of core dumps, and from other processes of the same user.
-        _ = prctl(SetDumpable, 0, 0, 0, 0);
+        _ = Libc.prctl(SetDumpable, 0, 0, 0, 0);
         // Handing each message to another thread would cost more than passing it on.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
     }
@@ -216,7 +217,4 @@ public static partial class ProxyProcess
             return e is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
         }
     }
-
-    [LibraryImport("libc")]
-    private static partial int prctl(int option, nuint second, nuint third, nuint fourth, nuint fifth);
 }

@@ -1,27 +1,29 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Sessions;
 
 /// <summary>Passes sockets to another process over a Unix socket (SCM_RIGHTS), on 64-bit Linux.</summary>
-internal static unsafe partial class SocketPassing
+internal static unsafe class SocketPassing
 {
-    private const int SocketLevel = 1, Rights = 1, PeerCredentials = 17;
-    private const int NoSignal = 0x4000, CloseOnExec = 0x40000000;
+    private const int Rights = 1;
+    private const int PeerCredentials = 17;
+    private const int ReceivedCloseOnExec = 0x40000000; // MSG_CMSG_CLOEXEC
     private const int ControlHeader = 16;
     private const int Most = 4;
 
     public static bool IsOfThisUser(Socket peer)
     {
         Span<byte> credentials = stackalloc byte[12]; // process, user, group
-        _ = peer.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
-        return BitConverter.ToUInt32(credentials[4..]) == geteuid();
+        _ = peer.GetRawSocketOption(Libc.SocketLevel, PeerCredentials, credentials);
+        return BitConverter.ToUInt32(credentials[4..]) == Libc.geteuid();
     }
 
     public static void Send(Socket peer, IReadOnlyList<Socket> sockets)
     {
         var length = (nuint)(ControlHeader + (sockets.Count * sizeof(int)));
-        var control = new Control { Length = length, Level = SocketLevel, Type = Rights };
+        var control = new Control { Length = length, Level = Libc.SocketLevel, Type = Rights };
         for (var i = 0; i < sockets.Count; i++)
         {
             control.Descriptors[i] = (int)sockets[i].SafeHandle.DangerousGetHandle();
@@ -30,7 +32,7 @@ internal static unsafe partial class SocketPassing
         byte one = 0;
         var data = stackalloc nint[] { (nint)(&one), 1 };
         var message = new Message { Data = data, DataCount = 1, Control = &control, ControlLength = control.Length };
-        var sent = sendmsg(peer.SafeHandle, &message, NoSignal);
+        var sent = Libc.sendmsg(peer.SafeHandle, &message, Libc.NoSignal);
         if (sent < 0)
         {
             throw new IOException($"sockets cannot be passed on: {Marshal.GetLastPInvokeErrorMessage()}");
@@ -50,7 +52,7 @@ internal static unsafe partial class SocketPassing
             return sockets;
         }
 
-        var received = recvmsg(peer.SafeHandle, &message, CloseOnExec);
+        var received = Libc.recvmsg(peer.SafeHandle, &message, ReceivedCloseOnExec);
         if (received > 0 && control.Type == Rights)
         {
             var count = ((int)control.Length - ControlHeader) / sizeof(int);
@@ -63,15 +65,6 @@ internal static unsafe partial class SocketPassing
 
         return sockets;
     }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint sendmsg(SafeSocketHandle socket, Message* message, int flags);
-
-    [LibraryImport("libc")]
-    private static partial nint recvmsg(SafeSocketHandle socket, Message* message, int flags);
-
-    [LibraryImport("libc")]
-    private static partial uint geteuid();
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Message

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MySqlHa.Linux;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Win32.SafeHandles;
 using MySqlHa.Linux;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

@@ -1,5 +1,5 @@
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

@@ -1,8 +1,8 @@
 using System.IO.Hashing;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

@@ -1,7 +1,7 @@
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

@@ -1,3 +1,4 @@
+using MySqlHa.Linux;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;

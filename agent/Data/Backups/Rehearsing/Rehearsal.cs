@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 

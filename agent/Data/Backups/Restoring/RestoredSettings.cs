@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using MySqlHa.Administration;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

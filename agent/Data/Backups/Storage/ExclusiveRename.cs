@@ -1,21 +1,20 @@
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Backups;
 
 /// <summary>
 /// Renames a file, and never replaces another one. .NET checks first and then renames, so that two writers may both succeed.
 /// </summary>
-internal static partial class ExclusiveRename
+internal static class ExclusiveRename
 {
-    private const int NotPermitted = 1;
-    private const int NoEntry = 2;
     private const int Exists = 17;
     private const int NotSupported = 95;
 
     /// <summary>Returns false if another file has the name. The file may keep its old name too.</summary>
     public static bool TryRename(string path, string name)
     {
-        if (Link(path, name) == 0)
+        if (Libc.link(path, name) == 0)
         {
             return true;
         }
@@ -24,9 +23,9 @@ internal static partial class ExclusiveRename
         {
             case Exists:
                 return false;
-            case NoEntry:
+            case Libc.NoEntry:
                 throw new DirectoryNotFoundException();
-            case NotPermitted or NotSupported:
+            case Libc.NotPermitted or NotSupported:
                 // Some file systems, mostly those of Windows, have no hard links. For these .NET's method has to be sufficient.
                 return Rename(path, name);
             case var error:
@@ -46,7 +45,4 @@ internal static partial class ExclusiveRename
             return false;
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "link", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Link(string path, string name);
 }

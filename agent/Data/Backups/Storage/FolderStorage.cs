@@ -1,7 +1,6 @@
 using System.IO.Enumeration;
 using System.Runtime.CompilerServices;
 using MySqlHa.Linux;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

@@ -3,10 +3,10 @@ using System.Text;
 using MySqlHa.Administration;
 using MySqlHa.Binlogs;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.SqlText;
-using MySqlHa.Supervision;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;

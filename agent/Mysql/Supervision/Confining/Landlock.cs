@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 
@@ -6,14 +7,12 @@ namespace MySqlHa.Supervision;
 /// Linux' Landlock, with which a process without privileges gives up access to files, for itself and its children. A rule belongs to a
 /// file, not to its path: a file that is replaced keeps only the rights of its folders.
 /// </summary>
-public static partial class Landlock
+public static class Landlock
 {
     // The same numbers on x86-64 and arm64.
     private const int CreateRuleset = 444;
     private const int AddRule = 445;
     private const int RestrictSelf = 446;
-    private const int HandleOnly = 0x200000;
-    private const int CloseOnExec = 0x80000;
     private const int AskVersion = 1;
     private const int PathBeneath = 1;
     private const int NoNewPrivileges = 38;
@@ -24,7 +23,7 @@ public static partial class Landlock
     private const ulong Truncate = 1 << 14;
     private const ulong ScopeSignals = 1 << 1;
 
-    private static readonly long Version = syscall(CreateRuleset, 0, 0, AskVersion, 0);
+    private static readonly long Version = Libc.syscall(CreateRuleset, 0, 0, AskVersion, 0);
 
     /// <summary>Since Linux 5.19. The first version forbids moving a file to another folder, which RENAME TABLE does.</summary>
     public static bool IsAvailable => Version >= 2;
@@ -36,7 +35,7 @@ public static partial class Landlock
     public static unsafe int Run(IEnumerable<PathGrant> grants, Func<int> spawn)
     {
         var handled = stackalloc ulong[] { AllRights, 0, Version >= 6 ? ScopeSignals : 0 };
-        var ruleset = Checked(syscall(CreateRuleset, (long)handled, 3 * sizeof(ulong), 0, 0));
+        var ruleset = Checked(Libc.syscall(CreateRuleset, (long)handled, 3 * sizeof(ulong), 0, 0));
         try
         {
             foreach (var grant in grants)
@@ -57,12 +56,12 @@ public static partial class Landlock
     }
 
     private static bool TryRestrictThread(int ruleset) =>
-        prctl(NoNewPrivileges, 1, 0, 0, 0) == 0 && syscall(RestrictSelf, ruleset, 0, 0, 0) == 0;
+        Libc.prctl(NoNewPrivileges, 1, 0, 0, 0) == 0 && Libc.syscall(RestrictSelf, ruleset, 0, 0, 0) == 0;
 
     /// <summary>A path that is missing, closed to this user, or on a file system without rules gets no rights.</summary>
     private static unsafe void Add(int ruleset, PathGrant grant)
     {
-        var handle = open(grant.Path, HandleOnly | CloseOnExec);
+        var handle = Libc.open(grant.Path, Libc.HandleOnly | Libc.CloseOnExec);
         if (handle < 0)
         {
             return;
@@ -70,7 +69,7 @@ public static partial class Landlock
 
         var writing = Directory.Exists(grant.Path) ? AllRights : AllRights & ~ChangeFolder;
         var rule = new Rule(grant.Writable ? writing : ReadFile, handle);
-        _ = syscall(AddRule, ruleset, PathBeneath, (long)&rule, 0);
+        _ = Libc.syscall(AddRule, ruleset, PathBeneath, (long)&rule, 0);
         LinuxProcess.Close(handle);
     }
 
@@ -82,13 +81,4 @@ public static partial class Landlock
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
     private readonly record struct Rule(ulong Rights, int Handle);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial long syscall(long number, long first, long second, long third, long fourth);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int prctl(int option, long first, long second, long third, long fourth);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int open(string path, int flags);
 }

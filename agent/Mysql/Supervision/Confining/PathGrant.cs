@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 
 /// <summary>The right to read, and perhaps to write, a file or everything below a folder.</summary>
 /// <param name="Path">Without symbolic links.</param>
-public sealed partial record PathGrant(string Path, bool Writable)
+public sealed record PathGrant(string Path, bool Writable)
 {
     private const int LongestPath = 4096;
-    private const int NoEntry = 2;
 
     public static PathGrant Read(string path) => new(Resolve(path), Writable: false);
 
@@ -19,13 +19,13 @@ public sealed partial record PathGrant(string Path, bool Writable)
     public static unsafe string Resolve(string path)
     {
         var buffer = stackalloc byte[LongestPath];
-        if (Marshal.PtrToStringUTF8(realpath(path, buffer)) is { } existing)
+        if (Marshal.PtrToStringUTF8(Libc.realpath(path, buffer)) is { } existing)
         {
             return existing;
         }
 
         // Links that form a loop give another error.
-        var isMissing = Marshal.GetLastPInvokeError() == NoEntry;
+        var isMissing = Marshal.GetLastPInvokeError() == Libc.NoEntry;
         var folder = Resolve(FolderOf(path));
         var own = System.IO.Path.Combine(folder, System.IO.Path.GetFileName(path));
         return isMissing && Directory.Exists(FolderOf(path)) && new FileInfo(own).LinkTarget is { } target
@@ -53,7 +53,4 @@ public sealed partial record PathGrant(string Path, bool Writable)
     }
 
     private static bool IsWithin(string path, string folder) => $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static unsafe partial nint realpath(string path, byte* resolved);
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 
@@ -11,7 +12,7 @@ namespace MySqlHa.Supervision;
 public sealed record SuspectPage(long Number, string Problem, long? UsedSince, int Content);
 
 /// <summary>Reads the pages of a tablespace from the disk, and not from the page cache.</summary>
-public sealed partial class PageFile : IDisposable
+public sealed class PageFile : IDisposable
 {
     private const int NumberOffset = 4, LsnOffset = 16, SizeOffset = 46;
     private const int ExtentsOffset = 150, StateOffset = 20, BitmapOffset = 24;
@@ -102,10 +103,10 @@ public sealed partial class PageFile : IDisposable
     {
         try
         {
-            _ = posix_fadvise(_file, 0, 0, advice: 1); // no reading ahead, which would stay in the cache
-            _ = posix_fadvise(_file, page * _size, buffer.Length, DontNeed);
+            _ = Libc.posix_fadvise(_file, 0, 0, advice: 1); // no reading ahead, which would stay in the cache
+            _ = Libc.posix_fadvise(_file, page * _size, buffer.Length, DontNeed);
             buffer[RandomAccess.Read(_file, buffer, page * _size)..].Clear();
-            _ = posix_fadvise(_file, page * _size, buffer.Length, DontNeed);
+            _ = Libc.posix_fadvise(_file, page * _size, buffer.Length, DontNeed);
             return true;
         }
         catch (IOException e) when (e.HResult == InputOutputError)
@@ -113,7 +114,4 @@ public sealed partial class PageFile : IDisposable
             return false;
         }
     }
-
-    [LibraryImport("libc")]
-    private static partial int posix_fadvise(SafeFileHandle file, long offset, long length, int advice);
 }

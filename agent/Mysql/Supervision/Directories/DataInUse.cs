@@ -1,3 +1,5 @@
+using MySqlHa.Linux;
+
 namespace MySqlHa.Supervision;
 
 /// <summary>Whether any server is using a data directory now, however it was started.</summary>

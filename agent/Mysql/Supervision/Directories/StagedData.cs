@@ -8,10 +8,9 @@ namespace MySqlHa.Supervision;
 /// R26: a second data directory beside the node's own, which takes its place in one step. A file in it names the copy, so that the
 /// exchange can be repeated after a crash.
 /// </summary>
-public sealed partial class StagedData(string dataDirectory)
+public sealed class StagedData(string dataDirectory)
 {
     private const string NameFile = "mysqlha-copy.txt";
-    private const int CurrentDirectory = -100;
     private const uint Exchange = 2;
     private readonly Lock _gate = new();
 
@@ -41,7 +40,7 @@ public sealed partial class StagedData(string dataDirectory)
     {
         lock (_gate)
         {
-            if (Has(mark) && Rename(CurrentDirectory, Folder, CurrentDirectory, dataDirectory, Exchange) != 0)
+            if (Has(mark) && Libc.renameat2(Libc.CurrentFolder, Folder, Libc.CurrentFolder, dataDirectory, Exchange) != 0)
             {
                 throw new IOException(
                     $"'{Folder}' cannot take the place of '{dataDirectory}' ({Marshal.GetLastPInvokeErrorMessage()});"
@@ -75,7 +74,4 @@ public sealed partial class StagedData(string dataDirectory)
         var file = Path.Combine(directory, NameFile);
         return File.Exists(file) && File.ReadAllText(file) == mark.ToString();
     }
-
-    [LibraryImport("libc", EntryPoint = "renameat2", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Rename(int fromDirectory, string from, int toDirectory, string to, uint flags);
 }

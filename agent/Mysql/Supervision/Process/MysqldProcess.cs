@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
@@ -90,7 +91,7 @@ public static class MysqldProcess
         options = options.Validated();
         var log = new MysqldErrorLog(options.ErrorLog, 0);
         if (ReadRecord(options) is { } record
-            && record.BootId == LinuxProcess.BootId()
+            && record.BootId == BootClock.BootId
             && LinuxProcess.StartTime(record.Pid) == record.StartTime
             && IsOurs(options, record.Pid)
             && RunningMysqld.Open(record.Pid, child: false, log) is { } known
@@ -120,7 +121,7 @@ public static class MysqldProcess
         MysqldOptions options, IReadOnlyList<string> arguments, MysqldErrorLog log, bool isPrivate = true, bool endsWithUs = false)
     {
         var grants = options.Confinement?.GrantsFor(options, isPrivate);
-        var pid = LinuxProcess.Spawn(options.Command, arguments, options.ErrorLog, grants: grants, variables: options.Variables);
+        var pid = ChildProcess.Spawn(options.Command, arguments, options.ErrorLog, grants: grants, variables: options.Variables);
         var lifeline = endsWithUs ? Lifeline.To(pid) : null;
         OomScore.Unprotect(pid);
         var mysqld = RunningMysqld.Open(pid, child: true, log)
@@ -214,7 +215,7 @@ public static class MysqldProcess
 
     private static void WriteRecord(MysqldOptions options, RunningMysqld mysqld)
     {
-        var record = new ProcessRecord(mysqld.Pid, mysqld.StartTime, LinuxProcess.BootId());
+        var record = new ProcessRecord(mysqld.Pid, mysqld.StartTime, BootClock.BootId);
         SecretFile.Replace(options.RecordFile, JsonSerializer.Serialize(record, SupervisionJson.Default.ProcessRecord));
     }
 

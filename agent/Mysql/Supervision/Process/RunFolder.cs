@@ -1,3 +1,5 @@
+using MySqlHa.Linux;
+
 namespace MySqlHa.Supervision;
 
 /// <summary>

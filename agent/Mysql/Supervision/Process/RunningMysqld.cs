@@ -1,3 +1,4 @@
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;

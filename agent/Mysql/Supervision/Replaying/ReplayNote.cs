@@ -8,7 +8,7 @@ namespace MySqlHa.Supervision;
 /// R24: the file in a data directory that says that InnoDB's synced data may lack commits of the binary log. The data is blocked before
 /// the note is written, and until after it is removed. Not thread-safe.
 /// </summary>
-public sealed partial class ReplayNote(string directory) : IDisposable
+public sealed class ReplayNote(string directory) : IDisposable
 {
     public const string Name = "mysqlha.replay";
 
@@ -51,7 +51,7 @@ public sealed partial class ReplayNote(string directory) : IDisposable
         // The kernel reports a failed write only once, so there is no second attempt.
         using var held = _held;
         _held = null;
-        if (held is null || syncfs(held) != 0)
+        if (held is null || Libc.syncfs(held) != 0)
         {
             return false;
         }
@@ -60,7 +60,7 @@ public sealed partial class ReplayNote(string directory) : IDisposable
         {
             var token = Guid.NewGuid().ToByteArray();
             RandomAccess.Write(held, token, 0);
-            return fsync(held) == 0 && File.ReadAllBytes(_path).AsSpan().SequenceEqual(token);
+            return Libc.fsync(held) == 0 && File.ReadAllBytes(_path).AsSpan().SequenceEqual(token);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -72,7 +72,7 @@ public sealed partial class ReplayNote(string directory) : IDisposable
     public void SyncFiles()
     {
         using var file = File.OpenHandle(UuidFile.PathIn(directory), share: FileShare.ReadWrite);
-        if (syncfs(file) != 0)
+        if (Libc.syncfs(file) != 0)
         {
             throw new IOException($"'{directory}' cannot be synced: {Marshal.GetLastPInvokeErrorMessage()}. Check its disk");
         }
@@ -83,10 +83,4 @@ public sealed partial class ReplayNote(string directory) : IDisposable
         _held?.Dispose();
         _held = null;
     }
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int syncfs(SafeFileHandle file);
-
-    [LibraryImport("libc")]
-    private static partial int fsync(SafeFileHandle file);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 

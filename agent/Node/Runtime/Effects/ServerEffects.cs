@@ -5,6 +5,7 @@ using MySqlHa.Configuration;
 using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Standby;

@@ -1,4 +1,5 @@
 using MySqlHa.Configuration;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 

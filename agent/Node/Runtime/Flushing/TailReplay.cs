@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using MySqlHa.Model;
 using MySqlHa.Core;
+using MySqlHa.Linux;
+using MySqlHa.Model;
 using MySqlHa.Transport;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 

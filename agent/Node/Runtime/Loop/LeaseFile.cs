@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 

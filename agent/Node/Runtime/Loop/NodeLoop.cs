@@ -10,7 +10,6 @@ using MySqlHa.Gossip;
 using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Notifications;
-using MySqlHa.Supervision;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;

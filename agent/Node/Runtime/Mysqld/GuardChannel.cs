@@ -1,5 +1,5 @@
 using MySqlHa.Guard;
-using MySqlHa.Supervision;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Runtime;
 

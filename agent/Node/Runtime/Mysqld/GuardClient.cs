@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Guard;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
@@ -126,8 +127,8 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
     {
         try
         {
-            string[] words = [.. LinuxProcess.OwnProgram(), "guard", "--data", Path.GetDirectoryName(runDirectory)!, "--until-idle"];
-            _child = LinuxProcess.Spawn(words[0], words[1..], log, ours: true);
+            string[] words = [.. ChildProcess.OwnProgram(), "guard", "--data", Path.GetDirectoryName(runDirectory)!, "--until-idle"];
+            _child = ChildProcess.Spawn(words[0], words[1..], log, ours: true);
             GuardLog.Started(logger, _child);
         }
         catch (SupervisionException e)

@@ -4,6 +4,7 @@ using MySqlHa.Administration;
 using MySqlHa.Configuration;
 using MySqlHa.Connections;
 using MySqlHa.Core;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -1,6 +1,6 @@
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 

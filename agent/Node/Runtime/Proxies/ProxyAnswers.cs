@@ -2,6 +2,7 @@ using MySqlHa.Configuration;
 using MySqlHa.Connections;
 using MySqlHa.Failover;
 using MySqlHa.Linking;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 

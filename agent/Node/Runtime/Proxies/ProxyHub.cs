@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using System.Net.WebSockets;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
-using MySqlHa.Supervision;
 using Peer = MySqlHa.Sessions.MessageSocket<MySqlHa.Model.ProxyMessage, MySqlHa.Model.AgentMessage>;
 
 namespace MySqlHa.Runtime;

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Guard;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
 using MySqlHa.Supervision;
@@ -23,7 +24,7 @@ internal sealed class ProxyKeeper(
     private readonly string _log = Path.Combine(options.Data, "proxy.log");
 
     // A build from changed sources may have the same version.
-    private readonly string _build = $"{AgentRunner.Version} {File.GetLastWriteTimeUtc(LinuxProcess.OwnProgram()[^1]).Ticks}";
+    private readonly string _build = $"{AgentRunner.Version} {File.GetLastWriteTimeUtc(ChildProcess.OwnProgram()[^1]).Ticks}";
     private readonly List<ProcessName> _closing = [];
     private (NodeProxyFile? Content, DateTime At) _written;
     private int _closings;
@@ -128,8 +129,8 @@ internal sealed class ProxyKeeper(
         }
         else if (_child.IsNone && BootClock.Now >= _nextStart)
         {
-            string[] words = [.. LinuxProcess.OwnProgram(), "proxy", "--data", options.Data];
-            var pid = LinuxProcess.Spawn(words[0], words[1..], _log, ours: true);
+            string[] words = [.. ChildProcess.OwnProgram(), "proxy", "--data", options.Data];
+            var pid = ChildProcess.Spawn(words[0], words[1..], _log, ours: true);
             OomScore.Unprotect(pid);
             _child = ProcessName.Of(pid) with { Pid = pid };
         }

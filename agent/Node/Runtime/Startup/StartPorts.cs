@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using MySqlHa.Configuration;
+using MySqlHa.Linux;
 using MySqlHa.Transport;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 

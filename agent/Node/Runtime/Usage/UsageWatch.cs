@@ -4,8 +4,8 @@ using MySqlHa.Administration;
 using MySqlHa.Configuration;
 using MySqlHa.Connections;
 using MySqlHa.Core;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 

@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 

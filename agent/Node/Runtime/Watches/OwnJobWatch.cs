@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 

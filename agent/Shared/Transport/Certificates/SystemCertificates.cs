@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography.X509Certificates;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Transport;
 
@@ -7,7 +7,7 @@ namespace MySqlHa.Transport;
 /// The system's certificate authorities. .NET loads all of them in the first TLS handshake and again after five minutes, whichever CA that
 /// handshake trusts. This takes 0.1 s, and nodes never use them to verify each other.
 /// </summary>
-public static partial class SystemCertificates
+public static class SystemCertificates
 {
     private static readonly string[] Variables = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
 
@@ -27,7 +27,7 @@ public static partial class SystemCertificates
 
         MayBeIgnored = false;
         var before = Array.ConvertAll(Variables, name => (Name: name, Value: Environment.GetEnvironmentVariable(name)));
-        Array.ForEach(Variables, name => _ = setenv(name, "/dev/null", overwrite: 1));
+        Array.ForEach(Variables, name => _ = Libc.setenv(name, "/dev/null", overwrite: 1));
         try
         {
             Refresh();
@@ -36,7 +36,7 @@ public static partial class SystemCertificates
         {
             foreach (var (name, value) in before)
             {
-                _ = value is null ? unsetenv(name) : setenv(name, value, overwrite: 1);
+                _ = value is null ? Libc.unsetenv(name) : Libc.setenv(name, value, overwrite: 1);
             }
         }
     }
@@ -51,10 +51,4 @@ public static partial class SystemCertificates
             certificate.Dispose();
         }
     }
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int setenv(string name, string value, int overwrite);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int unsetenv(string name);
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
 using MySqlHa.Linux;
@@ -7,17 +6,13 @@ using MySqlHa.Model;
 namespace MySqlHa.Transport;
 
 /// <summary>Reads and replaces the file with a node's ring keys. A file that other users can access is refused.</summary>
-public static partial class RingKeyFile
+public static class RingKeyFile
 {
     internal const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>In bytes. Three keys need less than a tenth of this.</summary>
     private const int Longest = 64 * 1024;
 
-    private const int AtWorkingDirectory = -100;
-    private const uint UserAndGroup = 0x8 | 0x10;
-    private const int UserAt = 20;
-    private const int GroupAt = 24;
 
     /// <summary>
     /// Returns the file's text. Throws a <see cref="RingKeyException"/> that names the path if the file is missing, accessible to other
@@ -104,27 +99,12 @@ public static partial class RingKeyFile
             return;
         }
 
-        var result = ChangeOwner(to, owner.User, owner.Group);
-        if (result != 0)
+        if (Libc.lchown(to, owner.User, owner.Group) != 0)
         {
             throw new IOException($"it cannot be given to its owner, user {owner.User}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
     }
 
-    private static (uint User, uint Group) OwnerOf(string path)
-    {
-        var status = new byte[256];
-        return Status(AtWorkingDirectory, path, 0, UserAndGroup, status) == 0
-            ? (Number(UserAt), Number(GroupAt))
-            : throw new IOException($"its owner cannot be determined: {Marshal.GetLastPInvokeErrorMessage()}");
-
-        uint Number(int at) => BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(at));
-    }
-
-    // The structure of statx is the same on every machine, unlike that of stat.
-    [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Status(int directory, string path, int flags, uint mask, [Out] byte[] status);
-
-    [LibraryImport("libc", EntryPoint = "chown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int ChangeOwner(string path, uint user, uint group);
+    private static FileOwner OwnerOf(string path) =>
+        FileOwner.Of(path) ?? throw new IOException($"its owner cannot be determined: {Marshal.GetLastPInvokeErrorMessage()}");
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MySqlHa.Linux;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;

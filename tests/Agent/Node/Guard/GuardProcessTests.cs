@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Guard;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Guard;

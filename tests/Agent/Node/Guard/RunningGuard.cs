@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using MySqlHa.Guard;
+using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 

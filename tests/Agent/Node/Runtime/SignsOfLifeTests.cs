@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Numerics;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Runtime;
-using MySqlHa.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using MySqlHa.Supervision;
+using MySqlHa.Linux;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Linux;

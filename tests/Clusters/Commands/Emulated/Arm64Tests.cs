@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Guard;
+using MySqlHa.Linux;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using MySqlHa.Linux;
 using MySqlHa.Sandbox;
-using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;

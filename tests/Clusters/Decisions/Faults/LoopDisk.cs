@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using MySqlHa.Tests.Support;
 
@@ -102,7 +101,7 @@ internal sealed partial class LoopDisk : IDisposable
         const nuint Shutdown = 0x8004587D; // EXT4_IOC_SHUTDOWN
         var noLogFlush = 2u;
         using var file = File.OpenHandle(Path.Combine(_directory, "mysqld.log"), share: FileShare.ReadWrite);
-        Broken = ioctl(file, Shutdown, ref noLogFlush) == 0 ? true : throw new Win32Exception();
+        Broken = TestLibc.ioctl(file, Shutdown, ref noLogFlush) == 0 ? true : throw new Win32Exception();
     }
 
     /// <summary>Every write waits, until <see cref="ClearFaults"/>.</summary>
@@ -255,7 +254,4 @@ internal sealed partial class LoopDisk : IDisposable
 
     [GeneratedRegex(@"\\[0-7]{3}")]
     private static partial Regex Octal();
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int ioctl(SafeHandle file, nuint request, ref uint flags);
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;

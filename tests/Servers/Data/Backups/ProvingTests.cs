@@ -1,5 +1,6 @@
 using MySqlHa.Backups;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;

@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
@@ -27,9 +27,9 @@ public sealed class DeathTests(MysqldTemplate template) : IClassFixture<MysqldTe
         var traced = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(() =>
         {
-            traced.SetResult(Trace(Seize, held, 0, 0));
+            traced.SetResult(TestLibc.ptrace(Seize, held, 0, 0));
             collect.Wait();
-            _ = WaitFor(held, out _, AllChildren);
+            _ = TestLibc.waitpid(held, out _, AllChildren);
         })
         { IsBackground = true }.Start();
         try
@@ -64,12 +64,4 @@ public sealed class DeathTests(MysqldTemplate template) : IClassFixture<MysqldTe
         node.Mysqld.ShutDown();
         Assert.Equal(0, (await node.Mysqld.Died.WaitAsync(TestNode.Within(60))).ExitCode);
     }
-
-    [DllImport("libc", EntryPoint = "ptrace")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern long Trace(long request, int thread, nint address, nint data);
-
-    [DllImport("libc", EntryPoint = "waitpid")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int WaitFor(int thread, out int status, int options);
 }

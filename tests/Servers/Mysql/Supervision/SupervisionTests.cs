@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Supervision;

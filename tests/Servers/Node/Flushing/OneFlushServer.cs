@@ -1,6 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Runtime;
 using MySqlHa.Sandbox;

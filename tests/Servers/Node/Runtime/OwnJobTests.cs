@@ -1,4 +1,5 @@
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Servers.Harness;

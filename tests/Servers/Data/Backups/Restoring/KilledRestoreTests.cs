@@ -1,3 +1,4 @@
+using MySqlHa.Linux;
 using MySqlHa.Sandbox;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.Acceptance;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using MySqlHa.Backups;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Sandbox;
-using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;

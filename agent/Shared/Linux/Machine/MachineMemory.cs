@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>How much memory this machine has, or the container or service that the agent runs in, if that has less.</summary>
 public static class MachineMemory

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>Distinguishes a process that waits for a processor from one that is stopped, blocked or in an endless loop.</summary>
 public static class LinuxScheduler
@@ -28,7 +28,7 @@ public static class LinuxScheduler
     }
 
     /// <summary>Whether a thread of the process is runnable or waits for a disk now.</summary>
-    internal static bool IsBusy(int pid)
+    public static bool IsBusy(int pid)
     {
         try
         {

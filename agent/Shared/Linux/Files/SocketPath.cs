@@ -1,19 +1,16 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>
 /// Paths to a Unix socket in a folder of any length. The kernel limits the path to about a hundred bytes. If it is longer, this process
 /// uses a handle on the folder, and the server a path relative to its data directory.
 /// </summary>
-public static partial class SocketPath
+public static class SocketPath
 {
     private const int Longest = 106;
-    private const int HandleOnly = 0x200000; // O_PATH, the same on x86-64 and arm64
-    private const int CloseOnExec = 0x80000;
     private static readonly ConcurrentDictionary<string, int> Handles = new();
 
     /// <summary>The path by which this process reaches the socket.</summary>
@@ -30,7 +27,7 @@ public static partial class SocketPath
     }
 
     /// <summary>The path for a server whose working directory is <paramref name="data"/>; null: none is short enough.</summary>
-    internal static string? ForServer(string folder, string name, string data)
+    public static string? ForServer(string folder, string name, string data)
     {
         var path = Path.Combine(folder, name);
         if (Fits(path))
@@ -46,7 +43,7 @@ public static partial class SocketPath
 
     private static bool Fits(string path) => Encoding.UTF8.GetByteCount(path) <= Longest;
 
-    private static int Open(string folder) => open(folder, HandleOnly | CloseOnExec);
+    private static int Open(string folder) => Libc.open(folder, Libc.HandleOnly | Libc.CloseOnExec);
 
     private static string OfHandle(int handle) => string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{handle}");
 
@@ -62,7 +59,4 @@ public static partial class SocketPath
 
         return gone;
     }
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int open(string path, int flags);
 }

@@ -1,7 +1,7 @@
 using MySqlHa.Supervision;
 using Xunit;
 
-namespace MySqlHa.Tests.Agent.Linux;
+namespace MySqlHa.Tests.Agent.Supervision;
 
 public sealed class OpenFilesTests
 {

@@ -1,7 +1,6 @@
 using System.Text;
-using MySqlHa.Linux;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>A file that only its owner may read, from its first byte on, and that is on disk when the call returns.</summary>
 public static class SecretFile

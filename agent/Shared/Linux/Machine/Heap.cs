@@ -1,4 +1,4 @@
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 public static class Heap
 {

@@ -1,4 +1,4 @@
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>A child inherits the agent's protection from the OOM killer, which would then end ssh or the DHCP client first.</summary>
 public static class OomScore

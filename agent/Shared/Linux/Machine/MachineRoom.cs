@@ -1,6 +1,6 @@
 using MySqlHa.Model;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>What this machine has left of its memory and of its root disk.</summary>
 public static class MachineRoom

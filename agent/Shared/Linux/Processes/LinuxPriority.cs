@@ -1,10 +1,9 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>Lowers the priority of processes and threads.</summary>
-internal static partial class LinuxPriority
+public static class LinuxPriority
 {
     private const int ProcessGroup = 1;
 
@@ -20,7 +19,7 @@ internal static partial class LinuxPriority
     /// </summary>
     public static void SetLow(int pid)
     {
-        _ = setpriority(ProcessGroup, pid, Low); // the group covers all threads; the process id would cover only one
+        _ = Libc.setpriority(ProcessGroup, pid, Low); // the group covers all threads; the process id would cover only one
         Write("oom_score_adj", 1000);
         Write("autogroup", Low); // if the CPU is shared by session, this counts instead of the priority above
 
@@ -42,12 +41,6 @@ internal static partial class LinuxPriority
     public static void Schedule(int thread, bool batch)
     {
         var priority = 0;
-        _ = sched_setscheduler(thread, batch ? Batch : Normal, ref priority);
+        _ = Libc.sched_setscheduler(thread, batch ? Batch : Normal, ref priority);
     }
-
-    [LibraryImport("libc")]
-    private static partial int sched_setscheduler(int thread, int policy, ref int priority);
-
-    [LibraryImport("libc")]
-    private static partial int setpriority(int which, int who, int value);
 }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Supervision;
 
@@ -7,7 +7,7 @@ namespace MySqlHa.Supervision;
 /// The open-file limit of this process and its children. A login starts with 1,024 and may raise that; .NET's runtime does so by itself, a
 /// native build of the agent does not.
 /// </summary>
-public static partial class OpenFiles
+public static class OpenFiles
 {
     /// <summary>The limit that an agent requests: systemd's value for "no limit", and more than 100,000 clients need.</summary>
     private const ulong Enough = 1 << 20;
@@ -20,13 +20,13 @@ public static partial class OpenFiles
     /// <summary>Raises this process' limit as far as it may. Children inherit it. Returns the limit.</summary>
     public static int Raise()
     {
-        if (getrlimit(NumberOfFiles, out var limits) != 0)
+        if (Libc.getrlimit(NumberOfFiles, out var limits) != 0)
         {
             return int.MaxValue;
         }
 
         var wanted = Math.Min(limits.Most, Enough);
-        if (limits.Now < wanted && setrlimit(NumberOfFiles, limits with { Now = wanted }) == 0)
+        if (limits.Now < wanted && Libc.setrlimit(NumberOfFiles, limits with { Now = wanted }) == 0)
         {
             limits = limits with { Now = wanted };
         }
@@ -43,16 +43,6 @@ public static partial class OpenFiles
             ? new FewFiles(Math.Max(1, files - Reserved), wanted, files, wanted + Reserved)
             : null;
     }
-
-    /// <summary>The argument of setrlimit: the soft limit and the hard limit.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct Limits(ulong Now, ulong Most);
-
-    [LibraryImport("libc")]
-    private static partial int getrlimit(int resource, out Limits limits);
-
-    [LibraryImport("libc")]
-    private static partial int setrlimit(int resource, in Limits limits);
 }
 
 /// <summary>A mysqld that may open fewer files than its clients need.</summary>

@@ -1,12 +1,11 @@
 using System.Globalization;
-using MySqlHa.Linux;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>Who belongs to the groups of this machine.</summary>
 /// <param name="passwd">The lines of /etc/passwd.</param>
 /// <param name="groups">The lines of /etc/group.</param>
-internal sealed class LocalGroups(IEnumerable<string> passwd, IEnumerable<string> groups)
+public sealed class LocalGroups(IEnumerable<string> passwd, IEnumerable<string> groups)
 {
     private const uint Root = 0;
 

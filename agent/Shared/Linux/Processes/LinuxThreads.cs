@@ -1,12 +1,12 @@
 using System.Globalization;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>
 /// Detects that a process is dead before the kernel reports its end. The last thread of a dying process first frees all its memory, which
 /// takes long for a large buffer pool. The other threads end at once, and a pidfd of a thread reports that (Linux 6.9 and later).
 /// </summary>
-internal static class LinuxThreads
+public static class LinuxThreads
 {
     /// <summary>PF_EXITING: the thread has left its last system call, and never runs the program again.</summary>
     private const long Exiting = 4;
@@ -64,14 +64,14 @@ internal static class LinuxThreads
     internal static bool CanBeWatched { get; } = Probe();
 
     /// <summary>The main thread first, then the others from the oldest. Threads may be missing while some are ending.</summary>
-    internal static IEnumerable<int> Of(int pid) =>
+    public static IEnumerable<int> Of(int pid) =>
         Directory.EnumerateDirectories($"/proc/{pid}/task").Select(path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture));
 
     /// <inheritdoc cref="LinuxProcess.Stat"/>
-    internal static string[]? Stat(int pid, int thread) => LinuxProcess.Stat($"/proc/{pid}/task/{thread}/stat");
+    public static string[]? Stat(int pid, int thread) => LinuxProcess.Stat($"/proc/{pid}/task/{thread}/stat");
 
     /// <summary>Whether the thread is runnable or waits for a disk now.</summary>
-    internal static bool IsBusy(int pid, int thread) => Stat(pid, thread) is ["R" or "D", ..];
+    public static bool IsBusy(int pid, int thread) => Stat(pid, thread) is ["R" or "D", ..];
 
     /// <summary>
     /// A listing may miss threads. So the kernel's count has to equal the number of threads that were exiting before it was read, and

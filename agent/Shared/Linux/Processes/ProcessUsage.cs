@@ -1,7 +1,7 @@
 using System.Globalization;
 using MySqlHa.Model;
 
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Linux;
 
 /// <summary>What a process has used since its start, by the kernel's counters.</summary>
 /// <param name="Memory">Its resident bytes now.</param>
