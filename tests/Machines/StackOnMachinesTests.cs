@@ -155,8 +155,8 @@ public sealed partial class StackOnMachinesTests(StackFixture fixture) : IClassF
         var lost = fixture.Machines.First(m => m.Record.Id != fixture.Leader().Record.Id);
         await using var writer = await RowWriter.StartAsync(fixture);
         await lost.DeleteAsync();
-        var (good, told) =
-            await fixture.UpAsync(faults: new Dictionary<string, MachineFault> { [lost.Record.Name] = MachineFault.SlowBoot });
+        Dictionary<string, MachineFault> faults = new() { [lost.Record.Name] = MachineFault.SlowBoot };
+        var (good, told) = await fixture.UpAsync(faults: faults);
         Assert.True(good, told);
         var next = fixture.At(lost.Record.Address);
         Assert.NotEqual(lost.Record.Id, next.Record.Id);

@@ -1,8 +1,8 @@
+using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Cli;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Cli;
-using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Cli;
@@ -42,7 +42,7 @@ public sealed class LinkCommandTests
     [InlineData(0, OperatorOutcome.Refused, "no progress for 10 minutes in reading; look for locks there, and try again")]
     public async Task A_request_is_repeated_for_hours_if_its_work_advances(int step, OperatorOutcome outcome, string text)
     {
-        var clock = new HandClock();
+        var clock = new FakeTimeProvider();
         await using var messages = new StringWriter();
         var asked = 0;
 

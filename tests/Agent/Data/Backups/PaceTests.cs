@@ -1,7 +1,7 @@
+using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Api;
-using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Fixtures.Api.SampleCluster;
 
@@ -13,7 +13,7 @@ public sealed class PaceTests
     private const int PartMebibytes = 16;
     private const double DiskRate = 250;
 
-    private readonly HandClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
 
     [Theory]
     [InlineData(false, 8)]

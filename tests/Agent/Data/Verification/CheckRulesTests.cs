@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Api;
 using MySqlHa.Backups;
 using MySqlHa.Cli;
@@ -7,7 +8,6 @@ using MySqlHa.Model;
 using MySqlHa.Runtime;
 using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.Api;
-using MySqlHa.Tests.Support;
 using MySqlHa.Verification;
 using Xunit;
 
@@ -19,7 +19,7 @@ public sealed class CheckRulesTests
     [Fact]
     public void Work_keeps_to_its_share_even_after_a_long_rest()
     {
-        var (clock, step) = (new HandClock(), TimeSpan.FromMilliseconds(100));
+        var (clock, step) = (new FakeTimeProvider(), TimeSpan.FromMilliseconds(100));
         var pace = new CheckPace(0.02, clock);
         clock.Advance(TimeSpan.FromDays(1));
         var begun = clock.GetTimestamp();
@@ -37,7 +37,7 @@ public sealed class CheckRulesTests
     [InlineData(0.2, 40)]
     [InlineData(CheckPace.Urgent, 0)]
     public void Only_an_urgent_check_spends_saved_time_without_a_rest(double share, int milliseconds) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), new CheckPace(share, new HandClock()).After(TimeSpan.FromMilliseconds(10)));
+        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), new CheckPace(share, new FakeTimeProvider()).After(TimeSpan.FromMilliseconds(10)));
 
     [Theory]
     [InlineData(0.1, false, 9.9, 10.1)]
@@ -46,7 +46,7 @@ public sealed class CheckRulesTests
     [InlineData(10, true, 80, 84)]
     public void A_pass_takes_the_share_that_it_needs_to_end_in_time(double hoursOfWork, bool clientsSuffer, double least, double most)
     {
-        var clock = new HandClock();
+        var clock = new FakeTimeProvider();
         var step = TimeSpan.FromMilliseconds(100);
         var pace = new CheckPace(0.01, clock);
         for (var left = TimeSpan.FromHours(hoursOfWork); left > TimeSpan.Zero; left -= step)

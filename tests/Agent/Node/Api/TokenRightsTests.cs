@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Api;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
@@ -118,7 +119,7 @@ public sealed class TokenRightsTests : IDisposable
     public void A_refused_caller_is_logged_once_in_ten_minutes()
     {
         var log = new RecordedLog();
-        var clock = new HandClock();
+        var clock = new FakeTimeProvider();
         var refused = new RefusedCallers(log, clock);
 
         refused.Note("192.0.2.7", "token-unknown", "no such token");

@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Numerics;
+using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Runtime;
-using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Runtime;
@@ -19,7 +19,7 @@ public sealed class SignsOfLifeTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("signs");
     private readonly Socket _silent = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly List<Process> _processes = [];
-    private readonly HandClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
     private readonly SemaphoreSlim _seen = new(0);
     private readonly SignsOfLife _signs;
 

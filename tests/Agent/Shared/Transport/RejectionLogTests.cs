@@ -1,6 +1,6 @@
 using System.Net;
+using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Tests.Fixtures.Transport;
-using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;
 
@@ -12,7 +12,7 @@ public sealed class RejectionLogTests
 
     private readonly RecordedLog _log = new();
     private readonly RingCounters _counters = new();
-    private readonly HandClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
     private readonly RejectionLog _rejections;
 
     public RejectionLogTests() => _rejections = new RejectionLog(_counters, _log, _clock);
