@@ -411,7 +411,7 @@ tests:
             exp_annotations:
               summary: "n2 is 1m 30s behind"
               description: "It has received the commits and applies them too slowly; a failover to it would wait for them. Look for long transactions, a slow disk, tables without a primary key."
-              runbook: docs/operations.md#mysqlhafollowerlagging
+              runbook: docs/operation/runbook.md#mysqlhafollowerlagging
 
   - name: 'MysqlhaSlowFailover: every follower is behind for a minute'
     interval: 5s

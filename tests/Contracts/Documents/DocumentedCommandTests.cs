@@ -101,9 +101,9 @@ public sealed partial class DocumentedCommandTests
         Assert.All(starts, line => Assert.Contains(" --secure-file-priv=NULL", line, StringComparison.Ordinal));
     }
 
-    /// <summary>Whether the page only keeps an address alive that a release named.</summary>
-    private static bool IsRedirect(string file) =>
-        Repository.Lines(file) is [_, "", var text] && Link().IsMatch(text);
+    /// <summary>Whether the page only keeps addresses alive that a release named: each heading has one line, with a link.</summary>
+    private static bool IsRedirect(string file) => Repository.Lines(file).Where(line => line.Length > 0).Chunk(2)
+        .All(section => section is [['#', ..], var text] && Link().IsMatch(text));
 
     private static string ErrorsIn(params string[] lines) => string.Join(
         '\n', DocumentedCommand.In("here", lines).Select(c => c.Check(CommandLineRun.Root, Machines)).OfType<string>());

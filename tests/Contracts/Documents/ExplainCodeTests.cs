@@ -10,7 +10,7 @@ public sealed class ExplainCodeTests
 {
     [Theory]
     [InlineData("waiting-for-quorum", "remedy:  Start the missing voters")]
-    [InlineData("lag-unknown", "page:    docs/operations.md#mysqlhafollowerlagging")]
+    [InlineData("lag-unknown", "page:    docs/operation/runbook.md#mysqlhafollowerlagging")]
     [InlineData("epoch-opened", "code:    epoch-opened\nevent:   A new leader was chosen\n")]
     public async Task A_code_is_explained_without_a_cluster(string code, string expected)
     {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Contracts.Documents;
 
-/// <summary>The meaning and the remedy are documented for each reason (ReasonCodes) and alert (docs/operations.md).</summary>
+/// <summary>The meaning and the remedy are documented for each reason (ReasonCodes) and alert (docs/operation/runbook.md).</summary>
 public sealed partial class ReasonCodeTests
 {
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
@@ -49,13 +49,13 @@ public sealed partial class ReasonCodeTests
     [Fact]
     public void Each_alert_says_what_it_means_what_to_check_and_what_to_do()
     {
-        var sections = SectionsOf(Repository.Lines("docs/operations.md"));
+        var sections = SectionsOf(Repository.Lines("docs/operation/runbook.md"));
         Assert.NotEmpty(AlertRules.All);
         Repository.None(
             from alert in AlertRules.All
             from part in Parts
             where !sections.GetValueOrDefault(alert.Name, "").Contains($"**{part}.**", StringComparison.Ordinal)
-            select $"docs/operations.md, '{alert.Name}': add a paragraph **{part}.**");
+            select $"docs/operation/runbook.md, '{alert.Name}': add a paragraph **{part}.**");
         string[] sample = ["## A", "**What it means.** x", "```", "# NAME", "```", "**What to do.** y", "## B", "**What to check.** z"];
         Assert.Equal("## A\n**What it means.** x\n\n\n\n**What to do.** y\n", SectionsOf(sample)["A"]);
     }

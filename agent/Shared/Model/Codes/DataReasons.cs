@@ -7,7 +7,7 @@ internal static class DataReasons
     [
         new(["receiver-stopped"],
             "It receives nothing from the leader. The receiver is being restarted",
-            "Check port 3306 to the leader", "operations.md#mysqlhafollowernotreceiving"),
+            "Check port 3306 to the leader", "operation/runbook.md#mysqlhafollowernotreceiving"),
         new(["applier-error"],
             "The applier failed. The message has the error number, table and transaction; MySQL's "
             + "full message, which may contain rows, is in `mysqld.log` of that node",

@@ -54,7 +54,7 @@ internal static class RequestReasons
             "Nothing"),
         new(["planned-already"], "A switchover is already planned", "`mysqlha switchover --cancel`"),
         new(["plan-waits", "plan-dropped"], "A planned switchover cannot begin yet, or was dropped",
-            "Remove the causes", "operations.md#mysqlhaswitchoverdropped"),
+            "Remove the causes", "operation/runbook.md#mysqlhaswitchoverdropped"),
         new(["in-the-past", "too-far", "bad-time", "bad-count"], "The time or number is not allowed",
             "Use an allowed value"),
         new(["no-target"], "Data loss can be accepted only for a named node", "Add `--to N`"),

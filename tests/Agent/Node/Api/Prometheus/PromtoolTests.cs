@@ -61,7 +61,7 @@ public sealed partial class PromtoolTests
     [Fact]
     public void Each_alert_has_a_summary_a_description_and_a_runbook()
     {
-        var headings = Repository.Lines("docs/operations.md")
+        var headings = Repository.Lines("docs/operation/runbook.md")
             .Where(l => l.StartsWith("## ", StringComparison.Ordinal)).Select(l => l[3..]).ToHashSet();
         var tested = File.ReadAllText(Path.Combine(AlertRules.Folder, "mysqlha-alerts.test.yml"));
         Assert.All(AlertRules.All, alert =>
@@ -69,7 +69,7 @@ public sealed partial class PromtoolTests
             Assert.Contains(alert.Severity, new[] { "critical", "warning", "info" });
             Assert.NotEmpty(alert.Summary);
             Assert.True(alert.Description.Length > 40, alert.Name);
-            Assert.Equal($"docs/operations.md#{alert.Name.ToLowerInvariant()}", alert.Runbook);
+            Assert.Equal($"docs/operation/runbook.md#{alert.Name.ToLowerInvariant()}", alert.Runbook);
             Assert.Contains(alert.Name, headings);
             Assert.Contains($"- name: '{alert.Name}: ", tested, StringComparison.Ordinal);
         });
@@ -78,7 +78,7 @@ public sealed partial class PromtoolTests
     [Fact]
     public void Each_alert_is_in_the_index_of_the_runbooks()
     {
-        var index = string.Join('\n', Repository.Lines("docs/operations.md").Where(line => line.StartsWith('|')));
+        var index = string.Join('\n', Repository.Lines("docs/operation/runbook.md").Where(line => line.StartsWith('|')));
         Assert.All(AlertRules.All, alert => Assert.Contains($"[{alert.Name}](#", index, StringComparison.Ordinal));
     }
 
