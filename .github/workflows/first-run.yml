@@ -1,4 +1,4 @@
-# Runs tools/first-run, which creates a cluster on AWS, tries it and removes it. The set-up is in docs/start/aws.md.
+# Runs tools/first-run, which creates a cluster on AWS, tries it and removes it. The set-up is in docs/aws/ci.md.
 name: first-run
 on:
   workflow_dispatch:

@@ -1,5 +1,5 @@
 # What a pull request would change in the cloud, as a comment on it. Only for branches of this repository: a fork's pull request
-# could print any secret it is given, so it is given none, and the job does not run for it. Skipped until it is set up: docs/start/aws.md.
+# could print any secret it is given, so it is given none, and the job does not run for it. Skipped until it is set up: docs/aws/ci.md.
 name: preview
 on:
   pull_request:
@@ -34,9 +34,9 @@ jobs:
           HAS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN != '' }}
         run: |
           fail() { echo "::error::$*"; exit 1; }
-          [ -n "$REGION" ] || fail 'the variable AWS_REGION is not set: add it as docs/start/aws.md says'
-          [ -n "$STACK" ] || fail 'the variable PULUMI_STACK is not set: add it as docs/start/aws.md says'
-          [ "$HAS_TOKEN" = true ] || fail 'the secret PULUMI_ACCESS_TOKEN is not set: add it as docs/start/aws.md says'
+          [ -n "$REGION" ] || fail 'the variable AWS_REGION is not set: add it as docs/aws/ci.md says'
+          [ -n "$STACK" ] || fail 'the variable PULUMI_STACK is not set: add it as docs/aws/ci.md says'
+          [ "$HAS_TOKEN" = true ] || fail 'the secret PULUMI_ACCESS_TOKEN is not set: add it as docs/aws/ci.md says'
           file=Pulumi.${STACK##*/}.yaml
           [ -f "$file" ] || fail "without $file the preview would compare the stack with the default settings: commit that file"
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0

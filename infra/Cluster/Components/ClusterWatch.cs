@@ -44,7 +44,7 @@ internal sealed class ClusterWatch : ComponentResource
         }
         else if (settings is { Watch: not null, Existing.InstanceProfile: { } profile })
         {
-            Log.Info($"give the role of {profile} the rights in docs/start/aws.md, 'Rights of the machines'", this);
+            Log.Info($"give the role of {profile} the rights in docs/aws/alarms.md, 'Rights of the machines'", this);
         }
 
         Output<string> Step(NodeMachine machine) => Output.Tuple(Watched(machine), Output.All(secret, hostInSecret))
@@ -88,7 +88,7 @@ internal sealed class ClusterWatch : ComponentResource
         {
             Log.Info(
                 "alarmsTo: CloudWatch cannot publish to a topic with the key alias/aws/sns, and a key of yours has to allow it:"
-                    + " send a test alarm as in docs/start/aws.md, 'Alarms and growing volumes'",
+                    + " send a test alarm as in docs/aws/alarms.md",
                 this);
             return;
         }

@@ -13,7 +13,7 @@ internal sealed class SharedBackups : ComponentResource
     {
         if (plan.Settings.Existing.InstanceProfile is { } profile)
         {
-            Log.Info($"give the role of {profile} the rights on {place} in docs/start/aws.md, 'A bucket that you have'", this);
+            Log.Info($"give the role of {profile} the rights on {place} in docs/aws/backups.md, 'A bucket that you have'", this);
             Address = Output.Create(place);
         }
         else

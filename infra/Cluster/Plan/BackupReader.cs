@@ -128,7 +128,7 @@ internal static partial class BackupReader
         {
             read.Refuse(
                 $"{Key}.to", $"'{to}' without instanceProfile",
-                "set instanceProfile to a profile with access to the bucket (docs/start/aws.md, Backups), or set backup.to to new");
+                "set instanceProfile to a profile with access to the bucket (docs/aws/backups.md), or set backup.to to new");
         }
     }
 

@@ -61,7 +61,7 @@ internal sealed record OwnRoutes(IReadOnlyList<Cidr> Destinations, bool? HasEarl
             let cutOff = key.Ranges.Where(range => range.IsPrivate && !routed.Any(range.Overlaps)).ToList()
             where cutOff.Count > 0
             select $"{key.Key} '{string.Join(", ", cutOff)}': the cluster has its own VPC ({settings.Network}), with no route to these "
-                + "private addresses: for a new cluster set subnetIds, or else connect the networks as in docs/start/aws.md, 'Peering'";
+                + "private addresses: for a new cluster set subnetIds, or else connect the networks as in docs/aws/connect.md, 'Peering'";
     }
 
     private static async Task<OwnRoutes> ReadAsync(string id, Questions questions)

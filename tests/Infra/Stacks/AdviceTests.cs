@@ -57,12 +57,12 @@ public sealed class AdviceTests
     }
 
     [Theory]
-    [InlineData("aws.md", "restored")]
-    [InlineData("aws.md", "standby")]
-    [InlineData("production.md", "prod")]
+    [InlineData("aws/backups.md", "restored")]
+    [InlineData("aws/standby.md", "standby")]
+    [InlineData("start/production.md", "prod")]
     public void The_documented_commands_give_a_closed_and_protected_stack(string page, string stack)
     {
-        var commands = Repository.Lines($"docs/start/{page}")
+        var commands = Repository.Lines($"docs/{page}")
             .Select(line => line.Trim())
             .SkipWhile(line => line != $"pulumi stack init {stack}")
             .TakeWhile(line => line != "pulumi up")

@@ -5,7 +5,7 @@ using Xunit;
 namespace MySqlHa.Tests.Infra.Stacks;
 
 /// <summary>
-/// The preview role in docs/start/aws.md permits every read that a preview makes: the program's look-ups, and the refresh of all
+/// The preview role in docs/aws/ci.md permits every read that a preview makes: the program's look-ups, and the refresh of all
 /// resources of the stack.
 /// </summary>
 [Collection(PulumiCollection.Name)]
