@@ -79,6 +79,20 @@ public sealed partial class DocumentedCommandTests
     }
 
     [Fact]
+    public void Every_page_and_heading_that_a_release_named_still_exists()
+    {
+        var list = Repository.Tracked.Single(file => Path.GetFileName(file) == "released-addresses.txt");
+        var addresses = Repository.Lines(list).Where(line => line is [not '#', ..]).ToList();
+
+        Assert.Contains("docs/operations.md#mysqlhanoleader", addresses);
+        Repository.None(
+            from address in addresses
+            let problem = CheckLink("README.md", address, address)
+            where problem is not null
+            select $"{problem}. A release names it: keep it, with one line that links to the new place");
+    }
+
+    [Fact]
     public void Every_document_is_in_the_list_of_documents()
     {
         string[] indexes = ["docs/README.md", "docs/reference.md"];
