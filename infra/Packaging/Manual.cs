@@ -42,6 +42,8 @@ internal static class Manual
 
         return page
             .Heading("Settings of mysqld").Add(Named("configuration.md", "Settings of mysqld").Blocks)
+            .Subheading("Defaults").Add(Named("configuration.md", "Defaults that you can change").Blocks)
+            .Subheading("Fixed values").Add(Named("configuration.md", "Fixed values").Blocks)
             .Heading("See also").Paragraph("mysqlha(1)")
             .ToString();
     }

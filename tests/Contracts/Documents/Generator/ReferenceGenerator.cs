@@ -24,6 +24,8 @@ internal static partial class ReferenceGenerator
         ["sandbox commands"] = () => Sandbox.Groups(),
         ["sandbox options"] = () => Sandbox.SharedOptions(),
         ["keys"] = Keys,
+        ["mysqld defaults"] = MysqldSettingList.Changeable,
+        ["fixed mysqld settings"] = MysqldSettingList.Fixed,
         ["cluster events"] = () => Events(EventScope.Cluster),
         ["node events"] = () => Events(EventScope.Node),
         ["exit codes"] = Exits,
