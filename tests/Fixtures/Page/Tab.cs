@@ -121,7 +121,25 @@ internal sealed class Tab : IAsyncDisposable
     public Task HoverAsync(string selector) => _page.HoverAsync(selector);
 
     /// <summary>Saves a screenshot in the folder that MYSQLHA_PAGE_SHOTS names, if it is set.</summary>
-    public async Task ShootAsync(string name, bool whole = false)
+    public Task ShootAsync(string name, bool whole = false) => SaveAsync(name, new ScreenshotOptions { FullPage = whole });
+
+    /// <summary>Saves a screenshot of the page down to the end of an element, without the elements that a selector matches.</summary>
+    public async Task ShootAsync(string name, string downTo, string without)
+    {
+        const int Margin = 16;
+        await DisplayAsync(without, "none");
+        var width = await ValueAsync("document.documentElement.clientWidth");
+        var bottom = await ValueAsync($"Math.ceil(scrollY + document.querySelector({Quoted(downTo)}).getBoundingClientRect().bottom)");
+        await SaveAsync(name, new ScreenshotOptions { Clip = new() { Width = width.GetInt32(), Height = bottom.GetInt32() + Margin } });
+        await DisplayAsync(without, "");
+    }
+
+    internal static string Quoted(string text) => JsonSerializer.Serialize(text);
+
+    private async Task DisplayAsync(string selector, string display) =>
+        _ = await ValueAsync($"document.querySelectorAll({Quoted(selector)}).forEach(e => e.style.display = {Quoted(display)})");
+
+    private async Task SaveAsync(string name, ScreenshotOptions options)
     {
         if (Environment.GetEnvironmentVariable("MYSQLHA_PAGE_SHOTS") is not { Length: > 0 } folder)
         {
@@ -129,8 +147,6 @@ internal sealed class Tab : IAsyncDisposable
         }
 
         _ = Directory.CreateDirectory(folder);
-        await _page.ScreenshotAsync(Path.Combine(folder, $"{name}.png"), new ScreenshotOptions { FullPage = whole });
+        await _page.ScreenshotAsync(Path.Combine(folder, $"{name}.png"), options);
     }
-
-    internal static string Quoted(string text) => JsonSerializer.Serialize(text);
 }
