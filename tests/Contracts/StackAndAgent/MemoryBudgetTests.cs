@@ -2,6 +2,7 @@ using System.Globalization;
 using MySqlHa.Configuration;
 using MySqlHa.Infra.Plan;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Contracts.Documents;
 using MySqlHa.Tests.Infra.Stacks;
 using Xunit;
 
@@ -38,5 +39,20 @@ public sealed class MemoryBudgetTests
 
         var pool = Math.Ceiling(double.Parse(size.TrimEnd('M'), CultureInfo.InvariantCulture) / Chunk) * Chunk;
         Assert.InRange(usable - BesidePool - pool, BaseCopy, usable / 2.0);
+    }
+
+    [Fact]
+    public void The_manual_has_the_buffer_pools_of_the_stack()
+    {
+        var rows = Reference.Of("docs/operation/mysqld-settings.md").Rows("Defaults by memory").Select(Reference.Cells).ToList();
+
+        Assert.NotEmpty(rows);
+        Assert.All(rows, row =>
+        {
+            var (type, documented) = (row[^2].Trim('`'), row[^1]);
+            var plan = Good.Plan(("instanceType", type));
+            var options = AgentOptionsFile.Read(AgentYaml.Render(plan, plan.Nodes[0]), "agent.yaml", AgentContractTests.NoFlags);
+            Assert.Equal(options.Settings.TryGetValue(Pool, out var size) ? $"{size.TrimEnd('M')} MiB" : "the agent's", documented);
+        });
     }
 }

@@ -28,7 +28,7 @@ public sealed class ServerDefaultsTests : IDisposable
             var given = ServerDefaults.For(ServerDefaults.ShareOf(memory), 1000 * GiB);
             Assert.Equal(
                 [given["innodb_buffer_pool_size"], given["innodb_redo_log_capacity"], given["table_open_cache"], given["max_connections"]],
-                row[1..].Select(cell => cell.Replace(" MiB", "M", StringComparison.Ordinal)));
+                row[1..5].Select(cell => cell.Replace(" MiB", "M", StringComparison.Ordinal)));
         }
     }
 
