@@ -60,7 +60,7 @@ internal static class ConfigurationKeys
         new("timing.lease", Required, "Instead of a preset; all other times are derived from it"),
         new("timing.clock-drift", "`0.01`", "Largest difference in speed between two clocks"),
         new("mysqld", "the one in `PATH`", "The server program"),
-        new("memory", "`auto`; `small` for nodes of version 0.1.0", "How much memory `mysqld` may use",
+        new("memory", "`auto` for new nodes", "How much memory `mysqld` may use",
             "operation/mysqld-settings.md#defaults-by-memory"),
         new("adopt", "`false`", "Create a cluster with the data that is already there",
             "start/own-data.md"),
