@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Benchmarks;
@@ -83,6 +84,16 @@ public sealed class BenchmarkReportTests
     [Fact]
     public void The_template_names_only_what_is_measured() =>
         Assert.DoesNotContain("{", Report().Fill(BenchmarkReport.Template), StringComparison.Ordinal);
+
+    /// <summary>The next benchmark replaces the page, and with it any text that was not written into the template.</summary>
+    [Fact]
+    public void The_published_page_is_the_template_with_the_published_numbers()
+    {
+        var folder = Path.Combine(Repository.Root, "docs", "benchmarks");
+        var report = new BenchmarkReport(folder, MachineFacts.LoadOrDetect(folder), new RawNumbers(folder).All);
+
+        Assert.Equal(report.Fill(BenchmarkReport.Template), File.ReadAllText($"{folder}.md"));
+    }
 
     private static BenchmarkReport Report(params RawNumber[] more) => new("f", Machine, [.. Raw, .. more]);
 }
