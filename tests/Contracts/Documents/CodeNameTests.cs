@@ -24,6 +24,15 @@ public sealed partial class CodeNameTests
             select $"{document} names {name}, which is not in the code");
     }
 
+    /// <summary>A path may begin at the root, or in agent/.</summary>
+    [Fact]
+    public void Every_folder_and_file_that_a_document_names_exists() => Repository.None(
+        from document in Documents
+        from quoted in QuotedPath().Matches(File.ReadAllText(Path.Combine(Repository.Root, document)))
+        let path = quoted.Groups[1].Value
+        where !IsTracked(path) && !IsTracked($"agent/{path}")
+        select $"{document} names {path}, which is not in the repository");
+
     [Fact]
     public void Names_are_found_in_text_and_in_lists_of_code() =>
         Assert.Equal(
@@ -38,6 +47,12 @@ public sealed partial class CodeNameTests
         from name in quoted.Groups[1].Value.Split('.')
         where paragraph.StartsWith("Code:", StringComparison.Ordinal) || SeveralWords().IsMatch(quoted.Groups[1].Value)
         select name;
+
+    private static bool IsTracked(string path) =>
+        Repository.Tracked.Any(file => $"{file}/".StartsWith($"{path.TrimEnd('/')}/", StringComparison.Ordinal));
+
+    [GeneratedRegex(@"`((?:agent|client|tests|tools|infra|Shared|Decisions|Mysql|Data|Clients|Node|Commands)/(?!obj/)[\w./-]*)`")]
+    private static partial Regex QuotedPath();
 
     [GeneratedRegex(@"\w+")]
     private static partial Regex Word();
