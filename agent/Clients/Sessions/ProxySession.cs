@@ -6,7 +6,9 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>
-/// One client, from its greeting to its end. It takes one command at a time, also from drivers that send several at once.
+/// One client: its greeting, TLS, its login, and then its commands. A change of user goes back to the login. It takes one command at a
+/// time, also from drivers that send several at once, so a lost server leaves at most one outcome to find.
+/// One task does all that, and also moves the session. Other threads use only the members that say so, so its state needs no lock.
 /// </summary>
 /// <param name="id">The connection id that the client knows, which stays the same on all servers.</param>
 internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
@@ -15,8 +17,16 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     public const int FirstId = 1 << 30;
 
     private const string IdAttribute = "mysqlha_session";
+
+    private const int BadHandshake = 1043;
+    private const int UnknownStatement = 1243;
+
+    /// <summary>For each of the first packet, TLS and the password. It is the default of MySQL's connect_timeout.</summary>
     private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Clients that stall in their handshakes must not take all turns for a whole <see cref="LoginTimeout"/>.</summary>
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
+
     private readonly ClientLogin _login = new(proxy, client);
     private readonly PacketWriter _message = new();
     private volatile Attachment? _attachment;
@@ -73,7 +83,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
             if (_attachment is null)
             {
                 var text = $"Bad handshake: {e.Message}; try the read-write port (6446)";
-                await CloseAsync(reason: null, SqlError.Of(1043, "08S01", text));
+                await CloseAsync(reason: null, SqlError.Of(BadHandshake, "08S01", text));
             }
         }
         catch (Exception e) when (e is IOException or AuthenticationException)
@@ -97,11 +107,11 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     private async Task<LoginRequest> StartTlsAsync()
     {
         var certificate = proxy.Options.Certificate();
-        await proxy.Handshakes.WaitAsync();
+        await proxy.Turns.Handshakes.WaitAsync();
         var handshake = InTimeAsync(_login.StartTlsAsync(certificate));
         Task turn = handshake.WaitAsync(LongestTurn);
         await turn.WithoutThrowing();
-        _ = proxy.Handshakes.Release();
+        _ = proxy.Turns.Handshakes.Release();
         return await handshake;
     }
 
@@ -115,7 +125,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         var attachment = new Attachment(proxy, client, login);
         // A drain sees this session, or the session sees the drain.
         _ = Interlocked.Exchange(ref _attachment, attachment);
-        _ = await attachment.ReadyAsync(null, Clock.Now + proxy.Options.Wait);
+        _ = await attachment.Wait.ReadyAsync(null, Clock.Now + proxy.Options.Wait);
         _login.Accepted(request, password);
         return attachment;
     }
@@ -266,7 +276,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         if (expectsAnswer)
         {
             var text = $"Unknown prepared statement handler ({number}); prepare it again";
-            client.Output.Whole(SqlError.Of(1243, "HY000", text).Payload);
+            client.Output.Whole(SqlError.Of(UnknownStatement, "HY000", text).Payload);
         }
 
         return null;
@@ -296,7 +306,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         ClientCommand command, Attachment attachment, CommandRunner runner)
     {
         var (target, onlyQuery) = command.Facts.Kill!.Value;
-        var link = await attachment.ReadyAsync(command, Clock.Now + proxy.Options.Wait);
+        var link = await attachment.Wait.ReadyAsync(command, Clock.Now + proxy.Options.Wait);
         var local = proxy.Find(target)?.Attachment;
         if (local is not null && local != attachment)
         {

@@ -10,15 +10,27 @@ namespace MySqlHa.Sessions;
 /// <summary>All sessions of one proxy: accepts them, drains them when the leader asks (R20), and reports on them.</summary>
 public sealed class SessionProxy : IDisposable
 {
+    /// <summary>The period of reports, and of all work that time alone makes due.</summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(1);
+
+    /// <summary>Keeps a report short, however many sessions are in the way of a switchover.</summary>
     private const int MostNamed = 5;
-    private const int IdleAtOnce = 2;
+
+    /// <summary>See <see cref="AgentQuestions.PrepareFollowers"/>. It is rare, because it only saves time after a crash.</summary>
     private static readonly TimeSpan FollowersEvery = TimeSpan.FromMinutes(1);
+
+    /// <summary>Time alone can settle a session, so a drain looks again about twelve times in the shortest hold.</summary>
     private static readonly TimeSpan DrainCheck = TimeSpan.FromMilliseconds(20);
+
     private static readonly TimeSpan LibrariesEvery = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan GreetingTimeout = 3 * Heartbeat;
 
     /// <summary>For so long a leaving proxy closes only sessions that a pool is checking, so no application sees it.</summary>
     private static readonly TimeSpan PoolTime = TimeSpan.FromSeconds(10);
+
+    /// <summary>Spares frequent logins the exchange of the password. A longer time keeps it in memory for longer.</summary>
+    private static readonly TimeSpan PasswordMemory = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<uint, ProxySession> _sessions = new();
     private readonly CancellationTokenSource _ends = new();
     private readonly Lock _reporting = new();
@@ -50,8 +62,7 @@ public sealed class SessionProxy : IDisposable
     internal JobLocks Jobs { get; }
 
     /// <summary>See <see cref="ClientLogin.Accepted"/>.</summary>
-    internal Recent<(string User, IPAddress? From), byte[]> Passwords { get; } =
-        new(TimeSpan.FromSeconds(10));
+    internal Recent<(string User, IPAddress? From), byte[]> Passwords { get; } = new(PasswordMemory);
 
     internal FreeLinks FreeLinks { get; } = new();
 
@@ -59,17 +70,7 @@ public sealed class SessionProxy : IDisposable
 
     internal SessionCounters Counters { get; } = new();
 
-    /// <summary>Limits the logins of moving sessions. Thousands at once would starve running commands, and all time out.</summary>
-    public SemaphoreSlim Logins { get; } = new(8);
-
-    /// <summary>The same for new clients, apart so that they do not delay a change of leader.</summary>
-    public SemaphoreSlim FirstLogins { get; } = new(32);
-
-    /// <summary>The same for idle sessions, which must not delay busy ones.</summary>
-    public SemaphoreSlim IdleLogins { get; } = new(IdleAtOnce);
-
-    /// <summary>Limits the TLS handshakes with clients, for the same reason.</summary>
-    public SemaphoreSlim Handshakes { get; } = new(32);
+    internal LoginTurns Turns { get; } = new();
 
     /// <summary>Set by a session that has done its part of a drain.</summary>
     public Wakeup Settled { get; private set; } = new();
@@ -119,7 +120,7 @@ public sealed class SessionProxy : IDisposable
             var news = Cluster.News;
             try
             {
-                using var timeout = new CancellationTokenSource(3 * Heartbeat);
+                using var timeout = new CancellationTokenSource(GreetingTimeout);
                 if (Cluster.Gate.Leader is { } leader)
                 {
                     using var link = await ServerLink.ConnectAsync(leader, timeout.Token);
@@ -346,7 +347,7 @@ public sealed class SessionProxy : IDisposable
         Options.Log($"{leader.Name} {role}");
 
         // Idle sessions follow too, so that they keep one of the server's connections, and KILL finds them.
-        var limit = new ParallelOptions { MaxDegreeOfParallelism = IdleAtOnce };
+        var limit = new ParallelOptions { MaxDegreeOfParallelism = LoginTurns.IdleAtOnce };
         await Parallel.ForEachAsync(
             Attachments, limit, (attachment, _) => new ValueTask(attachment.AttachSoonAsync()));
     }

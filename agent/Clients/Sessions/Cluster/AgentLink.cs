@@ -12,13 +12,22 @@ namespace MySqlHa.Sessions;
 public sealed record AgentAccess(
     string Token, string? ServerName, SslClientAuthenticationOptions Tls);
 
-/// <summary>The connection to one agent, which is opened again whenever it ends.</summary>
+/// <summary>
+/// The connection to one agent, which is opened again whenever it ends. Nothing outlasts a connection: its end clears the notice and
+/// answers all open questions with null, so a dead agent cannot keep a hold in force.
+/// </summary>
 internal sealed class AgentLink(
     DnsEndPoint address, SessionProxyOptions options, Action<AgentLink> changed)
 {
+    /// <summary>Three heartbeats, the silence after which the connection is given up anyway.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Short, because a drain waits only for the proxies that are connected.</summary>
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(0.2);
+
+    /// <summary>Longer, because a refusal lasts until somebody changes a token, a certificate or the agent.</summary>
     private static readonly TimeSpan RetryRefused = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<long, TaskCompletionSource<AgentMessage?>> _calls = new();
     private volatile MessageSocket<AgentMessage, ProxyMessage>? _socket;
     private long _lastCall;

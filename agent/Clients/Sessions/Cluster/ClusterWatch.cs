@@ -8,7 +8,16 @@ using MySqlHa.Transport;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>Listens to all agents, and joins their notices into one <see cref="Gate"/>. Thread-safe.</summary>
+/// <summary>
+/// Listens to all agents, and joins their notices into one <see cref="Gate"/>. Thread-safe. The gate is
+/// <list type="bullet">
+/// <item>open when an agent has named the writer of the highest term,</item>
+/// <item>held while the agent of that writer asks for it, and</item>
+/// <item>closed once any agent reports that term as over, or a later one without a writer.</item>
+/// </list>
+/// Within a cluster the term only grows, and a closed one never opens again. So an agent that lags cannot send sessions back to a former
+/// leader.
+/// </summary>
 /// <param name="changed">Gets the gate before and after a change.</param>
 internal sealed class ClusterWatch(
     SessionProxyOptions options,

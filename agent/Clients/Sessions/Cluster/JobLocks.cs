@@ -5,6 +5,8 @@ namespace MySqlHa.Sessions;
 /// <summary>
 /// Which jobs hold named locks, through any proxy. A job may hold its lock on one connection and work on another. So its sessions continue
 /// on a new leader only when the lock is there too, and are closed if it is lost. Thread-safe.
+/// A claim is held (in the present term), moving (in an earlier one) or lost. Each proxy publishes all its claims with a version, so a late
+/// or repeated message changes nothing, and a loss closes a job only once.
 /// </summary>
 /// <param name="publish">Sends <see cref="Own"/> to the agents.</param>
 /// <param name="close">Closes the sessions of a job that has lost a lock.</param>

@@ -10,8 +10,16 @@ namespace MySqlHa.Sessions;
 public sealed class MessageSocket<TIn, TOut>(
     WebSocket socket, JsonTypeInfo<TIn> incoming, JsonTypeInfo<TOut> outgoing)
 {
+    /// <summary>
+    /// With <see cref="MostQueued"/>, it bounds the memory that a faulty or stuck peer can take. Either ends the connection.
+    /// </summary>
     private const int LongestMessage = 8 << 20;
+
     private const int MostQueued = 100_000;
+
+    /// <summary>A frozen peer closes nothing, so silence ends the connection. Two late heartbeats do not.</summary>
+    private const int SilentHeartbeats = 3;
+
     private readonly Channel<TOut> _queue = Channel.CreateBounded<TOut>(MostQueued);
 
     public void Send(TOut message)
@@ -45,7 +53,7 @@ public sealed class MessageSocket<TIn, TOut>(
         var message = new ArrayBufferWriter<byte>();
         while (message.WrittenCount < LongestMessage)
         {
-            ends.CancelAfter(3 * SessionProxy.Heartbeat);
+            ends.CancelAfter(SilentHeartbeats * SessionProxy.Heartbeat);
             var part = await socket.ReceiveAsync(message.GetMemory(1024), ends.Token);
             message.Advance(part.Count);
             if (part.EndOfMessage)

@@ -7,6 +7,9 @@ namespace MySqlHa.Sessions;
 internal sealed class Answer(
     CommandCode command, SessionState state, Capabilities client, PacketWriter output)
 {
+    /// <summary>Room for the row of OUT parameters, whose end changes the EOF before it. More would cost memory in each session.</summary>
+    private const int PiecesBeforeEofIsSent = 16;
+
     private Part _part =
         command is CommandCode.Fetch or CommandCode.FieldList ? Part.Rows : Part.First;
     private ulong _definitions;
@@ -15,8 +18,13 @@ internal sealed class Answer(
 
     private enum Part
     {
+        /// <summary>A result begins: an OK, an error, a request for a file, or the number of columns. One may follow another.</summary>
         First,
+
+        /// <summary>Those of columns or parameters. They are counted, because the server sends the proxy no EOF after them.</summary>
         Definitions,
+
+        /// <summary>An older client is owed that EOF. It waits for the next packet, which tells whether a cursor was opened.</summary>
         BeforeRows,
         Rows,
         Done,
@@ -35,7 +43,7 @@ internal sealed class Answer(
     public bool IsDone => _part == Part.Done;
 
     /// <summary>The output should be sent. It is kept longer while its EOF after the columns may still have to change.</summary>
-    public bool IsFull => output.Count >= (ColumnsEofMayChange ? 16 : 1) * Wire.Piece;
+    public bool IsFull => output.Count >= (ColumnsEofMayChange ? PiecesBeforeEofIsSent : 1) * Wire.Piece;
 
     public bool IsBetweenResults => _part == Part.First && HasEffect;
 
@@ -119,6 +127,7 @@ internal sealed class Answer(
 
     private void TakePrepared(byte first, ref PacketReader reader)
     {
+        // COM_STMT_PREPARE_OK: the statement's id, the numbers of columns and parameters, a filler byte, the warnings.
         var id = (uint)reader.Fixed(4);
         output.Begin().Byte(first).Fixed(StatementId, 4).Bytes(reader.Rest).End();
         var columns = reader.Fixed(2);

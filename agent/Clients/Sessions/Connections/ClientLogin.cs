@@ -13,8 +13,15 @@ internal sealed class ClientLogin(SessionProxy proxy, Wire client)
 {
     /// <summary>MySQL allows 64 KiB of connection attributes.</summary>
     private const int LongestRequest = 66 * 1024;
+
+    /// <summary>
+    /// Bounds what a client may send before it is known. A password that is encrypted with <see cref="Key"/> has 256 bytes.
+    /// </summary>
     private const int LongestPassword = 1024;
+
+    /// <summary>In caching_sha2_password, a client without TLS sends this in place of its password.</summary>
     private const byte AsksForKey = 2;
+
     private static readonly RSA Key = RSA.Create(2048);
     private static readonly Lazy<Task<string>> PublicKey =
         new(() => Task.Run(Key.ExportSubjectPublicKeyInfoPem));

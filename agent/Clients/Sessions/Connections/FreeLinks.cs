@@ -11,8 +11,12 @@ internal sealed class FreeLinks
     /// <summary>From this many equal logins in this heartbeat and the last.</summary>
     public const int Often = 10;
 
+    /// <summary>With <see cref="KeepTime"/>, it limits how many of the server's connections are taken without a client.</summary>
     private const int Most = 8;
+
+    /// <summary>At <see cref="Often"/> logins in two heartbeats, the next one comes after this time on average.</summary>
     private static readonly TimeSpan KeepTime = TimeSpan.FromSeconds(0.2);
+
     private readonly Lock _lock = new();
     private readonly List<Free> _free = [];
     private Dictionary<string, int> _logins = [];

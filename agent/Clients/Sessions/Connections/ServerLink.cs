@@ -143,6 +143,7 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
             return await QueryAsync(sql);
         }
 
+        // After the id: no cursor, and the count of iterations, which is always 1.
         await SendAsync(CommandCode.Execute, (byte[])[.. id, 0, 1, 0, 0, 0]);
         await SendAsync(CommandCode.CloseStatement, id);
         return await ReadResultAsync(isBinary: true);

@@ -13,6 +13,16 @@ public sealed class ProxyControl(string name)
 {
     /// <summary>An agent of an earlier release waits this long for a port that no process shows as its own.</summary>
     private static readonly TimeSpan KeepTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Longer than <see cref="Timeout"/>: a successor that gives up cannot open the ports that its predecessor still has.
+    /// </summary>
+    private static readonly TimeSpan SuccessionTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Keeps an error that lasts from taking a whole core.</summary>
+    private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>For each send and receive, so that a frozen process on the other side blocks nobody for long.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     public UnixDomainSocketEndPoint Address { get; } = AddressOf(name);
@@ -37,7 +47,7 @@ public sealed class ProxyControl(string name)
 
     /// <summary>Takes the listening sockets of the running proxy, which accepts no more clients.</summary>
     public List<Socket> Succeed() =>
-        Ask(Request.Succeed, peer => SocketPassing.Receive(peer, 5 * Timeout)) ?? [];
+        Ask(Request.Succeed, peer => SocketPassing.Receive(peer, SuccessionTimeout)) ?? [];
 
     /// <summary>Keeps listening sockets open for a few seconds after this process has closed them.</summary>
     public void Deposit(IReadOnlyList<Socket> listeners) => Ask(Request.Deposit, peer =>
@@ -70,7 +80,7 @@ public sealed class ProxyControl(string name)
             }
             catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
             {
-                await Task.Delay(10, CancellationToken.None);
+                await Task.Delay(AfterFailure, CancellationToken.None);
             }
         }
     }

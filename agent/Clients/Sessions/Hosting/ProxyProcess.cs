@@ -5,18 +5,36 @@ using MySqlHa.Linux;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>The life of <c>mysqlha proxy</c>: takes or opens its sockets, serves, and ends when its clients have left.</summary>
+/// <summary>
+/// The life of <c>mysqlha proxy</c>. It is
+/// <list type="bullet">
+/// <item>starting until it hears an agent. Only then does it take the sockets of a running proxy, so that a failed upgrade replaces
+/// nothing;</item>
+/// <item>serving until a successor takes them, it is no longer wanted, or its machine reboots;</item>
+/// <item>retired while it still has clients, which it goes on moving between leaders. So an upgrade closes no session;</item>
+/// <item>stopping after a signal, when it closes each session at the end of its transaction.</item>
+/// </list>
+/// </summary>
 public static class ProxyProcess
 {
+    /// <summary>Lets short transactions end, without a long one delaying the exit.</summary>
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>Longer than one attempt of an <see cref="AgentLink"/>, so that the first one has a result.</summary>
     private static readonly TimeSpan FirstContact = TimeSpan.FromSeconds(5);
+
+    /// <summary>A node's proxy without clients and agents ends after this time. Its agent starts a new one when it returns.</summary>
     private static readonly TimeSpan Abandoned = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Linux' default limit (net.core.somaxconn), because whole pools connect at once.</summary>
+    private const int Backlog = 4096;
 
     /// <summary>Call it before the process uses any socket.</summary>
     public static void Prepare()
     {
-        const int SetDumpable = 4;
+        const int SetDumpable = 4; // PR_SET_DUMPABLE
         // The process holds passwords. This keeps them out of core dumps, and from other processes of the same user.
         _ = Libc.prctl(SetDumpable, 0, 0, 0, 0);
         // Handing each message to another thread would cost more than passing it on.
@@ -172,7 +190,7 @@ public static class ProxyProcess
             }
 
             listener.Bind(address);
-            listener.Listen(4096);
+            listener.Listen(Backlog);
             if (file is null)
             {
                 return listener;
@@ -197,7 +215,7 @@ public static class ProxyProcess
     /// <summary>Whether the file is a socket on which nobody listens.</summary>
     private static bool IsLeftOver(string file)
     {
-        const int NoSuchDevice = 6;
+        const int NoSuchDevice = 6; // ENXIO, from opening a socket as a file
         using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, default);
         try
         {

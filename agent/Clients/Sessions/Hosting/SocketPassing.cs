@@ -7,10 +7,10 @@ namespace MySqlHa.Sessions;
 /// <summary>Passes sockets to another process over a Unix socket (SCM_RIGHTS), on 64-bit Linux.</summary>
 internal static unsafe class SocketPassing
 {
-    private const int Rights = 1;
-    private const int PeerCredentials = 17;
+    private const int Rights = 1; // SCM_RIGHTS
+    private const int PeerCredentials = 17; // SO_PEERCRED
     private const int ReceivedCloseOnExec = 0x40000000; // MSG_CMSG_CLOEXEC
-    private const int ControlHeader = 16;
+    private const int ControlHeader = 16; // sizeof(struct cmsghdr)
     private const int Most = 4;
 
     public static bool IsOfThisUser(Socket peer)

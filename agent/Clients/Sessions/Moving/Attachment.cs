@@ -4,20 +4,26 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>
-/// Keeps one logged-in session attached to the leader: notices a lost server, and moves the session or closes it. Other threads may use
-/// only the members that say so.
+/// Keeps one logged-in session attached to the leader. Other threads may use only the members that say so. The session is
+/// <list type="bullet">
+/// <item>attached while it has a <see cref="Link"/>, until that ends or another server leads;</item>
+/// <item>detached then, if all of its state is known. It keeps that state while nobody leads;</item>
+/// <item>attached again at its next command or turn, when the new leader has the state and it was read back.</item>
+/// </list>
+/// Every other way out is a <see cref="SessionClosedException"/>: a client can handle a closed connection, but not state that has changed
+/// in silence. A session that a serving leader has ended, by KILL or wait_timeout, never comes back.
 /// </summary>
 internal sealed class Attachment : IDisposable
 {
     /// <summary>How long others wait for a session, or for its locks, to arrive on a new leader.</summary>
     public static readonly TimeSpan Arrival = TimeSpan.FromSeconds(5);
 
+    /// <summary>The longest wait for news before the next attempt. It can add this much to the pause that a client sees.</summary>
     public static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(50);
 
     private readonly SessionProxy _proxy;
     private readonly Wire _client;
     private readonly MoveCheck _check;
-    private readonly LeaderWait _wait;
     private volatile ServerLink? _link;
     private TaskCompletionSource? _wanted;
     private Instant _activeAt = Clock.Now;
@@ -29,7 +35,7 @@ internal sealed class Attachment : IDisposable
         _proxy = proxy;
         _client = client;
         _check = new MoveCheck(proxy.Agents, this);
-        _wait = new LeaderWait(proxy, client, this);
+        Wait = new LeaderWait(proxy, client, this);
         Login = login;
         Locks = new NamedLocks(proxy.Jobs, login);
         Drain = new SessionDrain(proxy, this);
@@ -40,6 +46,8 @@ internal sealed class Attachment : IDisposable
     public NamedLocks Locks { get; }
 
     public SessionDrain Drain { get; }
+
+    public LeaderWait Wait { get; }
 
     public SessionState State { get; set; } = new();
 
@@ -117,14 +125,6 @@ internal sealed class Attachment : IDisposable
         Locks.Claim(State.Hidden.MayHoldLock, _term);
         _proxy.NoteActivity();
     }
-
-    /// <summary>Waits until a command may be sent, and returns its connection.</summary>
-    /// <param name="command">Null: the first login.</param>
-    public ValueTask<ServerLink> ReadyAsync(ClientCommand? command, Instant deadline) =>
-        _wait.ReadyAsync(command, deadline);
-
-    /// <summary>See <see cref="LeaderWait.StillServesAsync"/>.</summary>
-    public Task<bool> StillServesAsync(ServerLink link) => _wait.StillServesAsync(link);
 
     /// <summary>See <see cref="NamedLocks.AwaitsJob"/>.</summary>
     public bool AwaitsJob() => DependsOnJob && Locks.AwaitsJob(_term);
@@ -213,7 +213,7 @@ internal sealed class Attachment : IDisposable
 
         // If the same leader still serves, the session was ended on purpose, and must not come back.
         _brokeIn = link.Term;
-        var stillServes = await _wait.StillServesAsync(link);
+        var stillServes = await Wait.StillServesAsync(link);
         if (stillServes)
         {
             throw new SessionClosedException(CloseReasons.EndedByServer, lastWord);

@@ -7,21 +7,45 @@ namespace MySqlHa.Sessions;
 /// <summary>Where a client comes from. The server sees only the proxy.</summary>
 internal static class ClientOrigin
 {
+    /// <summary>The digits of a 64-bit number. The client chooses the text, and all proxies get it.</summary>
+    private const int LongestProcessId = 20;
+
     /// <summary>Proxies beside different applications all see a loopback address.</summary>
     public static ClientJob JobOf(Wire client, LoginRequest request)
     {
         var address = IsLocal(client)
             ? $"{client.Remote ?? IPAddress.Loopback} of {Environment.MachineName}"
             : $"{client.Remote}";
-        var process = request.Attribute("_pid"u8) is { Length: <= 20 } id ? id : "";
+        var process = request.Attribute("_pid"u8) is { Length: <= LongestProcessId } id ? id : "";
         return new ClientJob(address, request.UserName, process);
     }
 
-    public static bool IsSecure(Wire client, SessionProxyOptions options) =>
+    /// <summary>Throws if the server would refuse the client from its own address, or without TLS. False: no agent can tell now.</summary>
+    public static async Task<bool> AdmitAsync(SessionProxy proxy, Wire client, string user, ServerLink link, IPAddress proxyAddress)
+    {
+        var isSecure = IsSecure(client, proxy.Options);
+        var from = DirectAddress(client, link, proxyAddress);
+        if (isSecure && from.Equals(proxyAddress))
+        {
+            return true;
+        }
+
+        var question = new AdmissionQuestion(user, $"{from}", $"{proxyAddress}", !isSecure);
+        var admission = await proxy.Agents.AdmitAsync(question);
+        return admission switch
+        {
+            null => false,
+            { SameAccount: false } => throw new RefusedException(Denied(user, from)),
+            { NeedsTls: true } when !isSecure => throw new RefusedException(SqlError.NeedsTls),
+            _ => true,
+        };
+    }
+
+    private static bool IsSecure(Wire client, SessionProxyOptions options) =>
         client.IsSecure || (IsLocal(client) && options.TrustsLocalClients);
 
     /// <summary>The address that the server would see if the client connected directly.</summary>
-    public static IPAddress DirectAddress(Wire client, ServerLink link, IPAddress proxyAddress)
+    private static IPAddress DirectAddress(Wire client, ServerLink link, IPAddress proxyAddress)
     {
         if (client.Remote is null)
         {
@@ -33,7 +57,7 @@ internal static class ClientOrigin
         return sharesAddress ? proxyAddress : client.Remote;
     }
 
-    public static SqlError Denied(string user, IPAddress from)
+    private static SqlError Denied(string user, IPAddress from)
     {
         var text = $"Access denied for user '{user}'@'{from}'"
             + "; an account that is limited by host or certificate needs a proxy beside the application, or a direct connection";

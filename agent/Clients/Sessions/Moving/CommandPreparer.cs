@@ -6,6 +6,8 @@ namespace MySqlHa.Sessions;
 /// <summary>Does what a command needs on its connection before it is sent, or answers it in place of the server.</summary>
 internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachment attachment)
 {
+    private const int UnknownThread = 1094;
+
     public LostValues LostValues { get; } = new(proxy.Agents, attachment);
 
     private SessionState State => attachment.State;
@@ -18,7 +20,7 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
         if (command.OnlyOn is { } meant && meant != link)
         {
             const string Text = "Unknown thread id, because the leader has changed; try again";
-            client.Output.Whole(SqlError.Of(1094, "HY000", Text).Payload);
+            client.Output.Whole(SqlError.Of(UnknownThread, "HY000", Text).Payload);
             return false;
         }
 

@@ -5,7 +5,15 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>
-/// Runs a client's commands on the leader, at most once each, and answers truthfully for a server that is lost meanwhile.
+/// Runs a client's commands on the leader, at most once each, and answers truthfully for a server that is lost meanwhile. What follows a
+/// loss depends on how far the command has got:
+/// <list type="bullet">
+/// <item>Not sent: it waits for the next leader.</item>
+/// <item>Sent: <see cref="LostCommandJudge"/> finds out whether it was committed. If not, it is sent again unless <see cref="ResendGuard"/>
+/// suspects it. If that is unknown, or the client has a part of the answer, the session is closed.</item>
+/// <item>Answered: the answer stands, and the loss is handled between commands.</item>
+/// </list>
+/// The mark is taken before each send, because the next leader searches only the transactions after it.
 /// </summary>
 internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment attachment, ProxySession session)
 {
@@ -32,14 +40,15 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         {
             var index = proxy.Agents.Code;
             command.Reached = index.ReachedBy(command.Facts.Effects);
-            var link = await attachment.ReadyAsync(command, deadline);
+            var link = await attachment.Wait.ReadyAsync(command, deadline);
             var enclosed = State.Encloses(command);
             var mark = 0L;
             Answer? answer = null;
             var delivered = false;
             try
             {
-                if (_guard?.Decide() is { } refusal)
+                var refusal = _guard?.Decide();
+                if (refusal is not null)
                 {
                     await _preparer.RefuseAsync(link, command, refusal);
                     break;
@@ -134,7 +143,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             // The job's other sessions do not wait for this outcome.
             attachment.LoseLocks();
             Discard(sequence);
-            serverLives = _unjudged is { } lost && await attachment.StillServesAsync(lost.Link);
+            serverLives = _unjudged is { } lost && await attachment.Wait.StillServesAsync(lost.Link);
             await new LastAnswer(proxy, client, attachment, _judge).GiveAsync(command, _unjudged, serverLives);
         }
 

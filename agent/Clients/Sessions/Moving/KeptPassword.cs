@@ -10,7 +10,9 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class KeptPassword : IDisposable
 {
+    /// <summary>For so long after a trial, the others log in without one. The password may have been changed later.</summary>
     private static readonly TimeSpan Trusted = TimeSpan.FromSeconds(2);
+
     private static readonly Dictionary<string, KeptPassword> InUse = [];
     private readonly Dictionary<NodeId, (Task<SqlError?> Refusal, Instant At)> _trials = [];
     private int _sessions;

@@ -8,7 +8,8 @@ internal sealed class LeaderWait(SessionProxy proxy, Wire client, Attachment att
 {
     private SessionDrain Drain => attachment.Drain;
 
-    /// <summary>See <see cref="Attachment.ReadyAsync"/>.</summary>
+    /// <summary>Waits until a command may be sent, and returns its connection.</summary>
+    /// <param name="command">Null: the first login.</param>
     public ValueTask<ServerLink> ReadyAsync(ClientCommand? command, Instant deadline)
     {
         if (attachment.Link is { } link && IsReady(link))

@@ -6,6 +6,9 @@ namespace MySqlHa.Sessions;
 /// <summary>Refuses a command that may read a value which a change of leader has lost. The server would give a wrong one.</summary>
 internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
 {
+    /// <summary>A busy proxy renews the index in each heartbeat, so this one has missed a renewal.</summary>
+    private static readonly TimeSpan OldIndex = 2 * SessionProxy.Heartbeat;
+
     private InsertTarget? _lastInsert;
     private bool _refusedIndirectRead;
 
@@ -31,8 +34,7 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
         // Stored code may be newer than its index.
         var mayStoreLostValue = command.Kind is CommandKind.Write or CommandKind.Compound
             && (State.Values.InsertIdIsLost || command.Has(SqlTraits.CallsRoutine));
-        var isIndexOld = Clock.Now - agents.CodeAt > 2 * SessionProxy.Heartbeat
-            && agents.Code != CodeIndex.Unknown;
+        var isIndexOld = Clock.Now - agents.CodeAt > OldIndex && agents.Code != CodeIndex.Unknown;
         if (isIndexOld || (mayStoreLostValue && !State.Hidden.HasUsedAll(command.Facts.Effects)))
         {
             _ = await agents.UpdateCodeAsync();

@@ -5,11 +5,25 @@ namespace MySqlHa.Sessions;
 
 /// <summary>
 /// The locks that a session has from GET_LOCK. In a hold it takes them on the next leader too, while that still follows. So no other client
-/// can get them in between, on any port.
+/// can get them in between, on any port. They are
+/// <list type="bullet">
+/// <item>claimed from before the statement that may take one is sent,</item>
+/// <item>copied, or else stuck, in a hold. A dropped switchover drops the copy;</item>
+/// <item>moved when the copy becomes the session's connection, and</item>
+/// <item>lost in every other change of leader. That is final, and closes the job: it must not work on without its lock.</item>
+/// </list>
 /// </summary>
 internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
 {
+    /// <summary>Counting takes a round trip for each time that a lock is held, while clients wait. A session with more is closed.</summary>
     private const int MostCalls = 1024;
+
+    /// <summary>The wait is for the copy of an earlier hold, which the server may not have ended yet.</summary>
+    private const int CopyWaitSeconds = 1;
+
+    /// <summary>As long as the longest hold.</summary>
+    private static readonly TimeSpan CopyTimeout = 2 * SessionProxy.Heartbeat;
+
     private volatile ServerLink? _copy;
     private volatile bool _jobLostOne;
     private volatile bool _commandMayFinish;
@@ -150,10 +164,9 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
         _copy = next;
         try
         {
-            // The wait is for the copy of an earlier hold, which the server may not have ended yet.
-            using var limit = new CancellationTokenSource(2 * SessionProxy.Heartbeat);
+            using var limit = new CancellationTokenSource(CopyTimeout);
             await using var abort = limit.Token.Register(next.Wire.Abort);
-            var areTaken = await TakeAsync(next, calls, seconds: 1);
+            var areTaken = await TakeAsync(next, calls, CopyWaitSeconds);
             if (areTaken)
             {
                 return true;

@@ -8,8 +8,13 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class SessionDefaults
 {
+    /// <summary>Up to this rate each session reads its own, because a crash can close one that has only assumed them.</summary>
     private const int ReadsPerBeat = 100;
-    private readonly Recent<string, SessionSettings> _recent = new(TimeSpan.FromSeconds(0.1));
+
+    /// <summary>A change of the defaults is missed for at most this time.</summary>
+    private static readonly TimeSpan SharedFor = TimeSpan.FromSeconds(0.1);
+
+    private readonly Recent<string, SessionSettings> _recent = new(SharedFor);
     private int _sessions;
 
     /// <summary>Settings with the inherited variables that this server has. A link's source may be older than MySQL 8.4.</summary>

@@ -3,7 +3,15 @@ using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>R20: one session's part of a drain. It waits for a good moment, logs in at the next leader, and saves its state.</summary>
+/// <summary>
+/// R20: one session's part of a drain. In each step it is busy until a good moment, which is mostly the end of a transaction, and then
+/// settles:
+/// <list type="bullet">
+/// <item>In <see cref="DrainStep.Prepare"/> it logs in at the next leader, and goes on working. Logins would make a hold too long.</item>
+/// <item>In <see cref="DrainStep.Hold"/> it saves its state, copies its locks, and is held until the gate opens.</item>
+/// </list>
+/// A held session sends nothing, so the saved state stays true. A busy one must not be held, because it could never end its transaction.
+/// </summary>
 internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
 {
     /// <summary>How long a drain waits for an idle transaction that only read, or for state that is usually given up soon.</summary>
@@ -11,6 +19,9 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
 
     /// <summary>How long a hold waits for a question about the last statement.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>After this time a session is unlikely to run a command before the hold, which would outdate its saved state.</summary>
+    private static readonly TimeSpan LongIdle = 2 * Patience;
 
     private volatile Drain? _settled;
     private Instant? _pinnedAt;
@@ -122,7 +133,7 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
     {
         // Idle sessions are saved before the hold, to keep that short.
         var holds = drain.Step == DrainStep.Hold;
-        var isIdle = attachment.IdleFor >= 2 * Patience;
+        var isIdle = attachment.IdleFor >= LongIdle;
         if (holds || isIdle)
         {
             await SaveAsync(link);

@@ -7,10 +7,15 @@ using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>Logs one session in at leaders: first for the client, then after each change, where it restores the session's state.</summary>
+/// <summary>
+/// Logs one session in at leaders: first for the client, then after each change, where it restores the session's state. In a drain it logs
+/// in early, and keeps that connection as a spare. A later login counts only if the server chooses the same account, is writable, and has
+/// the commits of the last one (<see cref="Gate.Lineage"/>).
+/// </summary>
 internal sealed class SessionLogin(
     SessionProxy proxy, Wire client, LoginRequest request, Credential password) : IDisposable
 {
+    /// <summary>For one login with its restored state. It begins with the login's turn, so a long queue times nobody out.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>For so long idle sessions log in at the next leader. The others follow after the switchover.</summary>
@@ -201,7 +206,7 @@ internal sealed class SessionLogin(
     {
         if (isIdle)
         {
-            var hasTurn = await proxy.IdleLogins.WaitAsync(IdleTime, CancellationToken.None);
+            var hasTurn = await proxy.Turns.IdleLogins.WaitAsync(IdleTime, CancellationToken.None);
             if (!hasTurn)
             {
                 return null;
@@ -224,7 +229,7 @@ internal sealed class SessionLogin(
         {
             if (isIdle)
             {
-                _ = proxy.IdleLogins.Release();
+                _ = proxy.Turns.IdleLogins.Release();
             }
         }
     }
@@ -234,7 +239,7 @@ internal sealed class SessionLogin(
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(ends);
         var serves = false;
-        var queue = Account is null ? proxy.FirstLogins : proxy.Logins;
+        var queue = Account is null ? proxy.Turns.FirstLogins : proxy.Turns.Logins;
         var turn = link is null ? queue : null;
         if (turn is not null)
         {
@@ -370,29 +375,14 @@ internal sealed class SessionLogin(
         return true;
     }
 
-    /// <summary>Throws if the server would refuse the client from its own address, or without TLS. False: no agent can tell now.</summary>
     private async Task<bool> AdmitAsync(ServerLink link, IPAddress proxyAddress)
     {
-        var isSecure = ClientOrigin.IsSecure(client, proxy.Options);
-        var from = ClientOrigin.DirectAddress(client, link, proxyAddress);
-        if (isSecure && from.Equals(proxyAddress))
+        var isAdmitted = await ClientOrigin.AdmitAsync(proxy, client, Request.UserName, link, proxyAddress);
+        if (!isAdmitted)
         {
-            return true;
+            Problem = "no agent can check the account";
         }
 
-        var user = Request.UserName;
-        var question = new AdmissionQuestion(user, $"{from}", $"{proxyAddress}", !isSecure);
-        switch (await proxy.Agents.AdmitAsync(question))
-        {
-            case null:
-                Problem = "no agent can check the account";
-                return false;
-            case { SameAccount: false }:
-                throw new RefusedException(ClientOrigin.Denied(user, from));
-            case { NeedsTls: true } when !isSecure:
-                throw new RefusedException(SqlError.NeedsTls);
-            default:
-                return true;
-        }
+        return isAdmitted;
     }
 }

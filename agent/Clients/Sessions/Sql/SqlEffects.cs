@@ -12,7 +12,7 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStored)
 {
-    /// <summary>More words than this are not collected.</summary>
+    /// <summary>Bounds the memory of a huge statement. One with more words counts as hiding state.</summary>
     public const int MostWords = 4096;
 
     /// <summary>Stands for an unknown number of calls of GET_LOCK.</summary>

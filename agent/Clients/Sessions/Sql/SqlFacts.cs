@@ -261,7 +261,7 @@ internal sealed class SqlFacts(SqlEffects effects)
 
     private CommandKind ReadBeginning(SqlLexer lexer, string schema, bool isFirst)
     {
-        Span<char> verb = stackalloc char[12];
+        Span<char> verb = stackalloc char[12]; // no verb below is longer
         var word = lexer.Token is SqlToken.Word or SqlToken.Symbol ? lexer.Text : [];
         var length = Ascii.ToUpper(word, verb, out _) == OperationStatus.Done ? word.Length : 0;
         lexer.Next();

@@ -9,7 +9,12 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class HiddenEffects
 {
+    /// <summary>So many words cost too little memory to be worth forgetting.</summary>
     private const int FewWords = 256;
+
+    /// <summary>Beyond this, all words are dropped, and the session counts as changed until the agent lists it.</summary>
+    private const int MostWords = 4 * SqlEffects.MostWords;
+
     private readonly Dictionary<SqlName, (Instant Used, Instant Written)> _words = [];
     private CodeIndex? _reviewedWith;
     private volatile Place _place = new(new KnownServer(""), 0, Instant.Zero);
@@ -69,7 +74,7 @@ internal sealed class HiddenEffects
     public void Ran(SqlEffects text, Instant now)
     {
         RanAt = now;
-        if (_words.Count > 4 * SqlEffects.MostWords)
+        if (_words.Count > MostWords)
         {
             _words.Clear();
             _changedAt = now;

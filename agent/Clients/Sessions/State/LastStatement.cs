@@ -5,7 +5,8 @@ namespace MySqlHa.Sessions;
 
 /// <summary>
 /// What a client can ask about its last statement: warnings, ROW_COUNT() and FOUND_ROWS(). Another server does not know them, and a
-/// statement of the proxy's own replaces them. Each is then restored, or counts as lost.
+/// statement of the proxy's own replaces them. So each is on the server, replaced (and restored before the next command), or lost until a
+/// statement sets it again. A question for a lost one is refused, because the server would give a wrong answer without an error.
 /// </summary>
 internal sealed class LastStatement
 {

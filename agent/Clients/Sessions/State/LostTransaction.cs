@@ -5,7 +5,12 @@ namespace MySqlHa.Sessions;
 
 /// <summary>
 /// A transaction that went with its server. A client may ignore any error, so all SQL is refused until the client itself ends the
-/// transaction. Otherwise its remaining statements would commit without the earlier ones.
+/// transaction. Otherwise its remaining statements would commit without the earlier ones. It is
+/// <list type="bullet">
+/// <item>unreported until the client has had an error. Only ROLLBACK passes;</item>
+/// <item>reported then, so that BEGIN and SET TRANSACTION pass too;</item>
+/// <item>ending while a ROLLBACK or BEGIN runs. A refused COMMIT ends it as well.</item>
+/// </list>
 /// </summary>
 internal sealed class LostTransaction(string[] beginning)
 {

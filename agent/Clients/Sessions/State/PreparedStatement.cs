@@ -106,7 +106,7 @@ internal sealed class PreparedStatement(
     /// <summary>Clients send the parameters' types once, also with a command that never reaches a server.</summary>
     public void NoteTypes(ReadOnlySpan<byte> execute)
     {
-        var length = 2 * parameters;
+        var length = 2 * parameters; // a type and its flags
         var hasTypes = length > 0 && execute.Length > TypesFlag + length && execute[TypesFlag] != 0;
         if (!hasTypes)
         {

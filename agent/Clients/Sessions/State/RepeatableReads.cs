@@ -8,9 +8,15 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class RepeatableReads : IDisposable
 {
+    /// <summary>Each session keeps this much SQL in memory. A transaction beyond any of these limits is lost with its server.</summary>
     public const int MostCommandBytes = 32 * 1024;
+
+    /// <summary>Each read is a round trip on the next leader, before the client's command.</summary>
     private const int MostCommands = 64;
+
+    /// <summary>For each answer. Rows are hashed in all transactions, although few ever move.</summary>
     private const int MostRowBytes = 1 << 20;
+
     private readonly List<(ClientCommand Command, byte[] Digest)> _reads = [];
     private IncrementalHash? _hash;
     private long _rowBytes;

@@ -5,11 +5,23 @@ using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>The schema, roles and system variables of a session, and whether the server has confirmed them.</summary>
+/// <summary>
+/// The schema, roles and system variables of a session, and how well they are known. They are
+/// <list type="bullet">
+/// <item>assumed after a login or reset that took them from an equal session,</item>
+/// <item>confirmed once they were read from the server, and while its reports tell every change, or</item>
+/// <item>unconfirmed after a change that it reports wrongly or not at all. Losing the server then closes the session.</item>
+/// </list>
+/// They are not read after each command, because a query of the proxy's own would replace the warnings and the row count.
+/// </summary>
 internal sealed class SessionContext
 {
+    /// <summary>The present command has set character_set_connection. The report lacks its collation.</summary>
     private bool _characterSetChanged;
+
+    /// <summary>It has set character_set_results, which a client can do alone. See <see cref="ResultsCollation"/>.</summary>
     private bool _resultsChanged;
+
     private StrongBox<SessionSettings?>? _awaited;
 
     public string Schema { get; set; } = "";

@@ -8,8 +8,17 @@ namespace MySqlHa.Sessions;
 /// <summary>User variables and LAST_INSERT_ID(). No server reports them, so they are read before a planned change of leader.</summary>
 internal sealed class SessionValues
 {
+    /// <summary>For all variables of a session, in equal shares. They are read while clients are held, and kept in memory.</summary>
     private const int MostBytes = 1 << 20;
+
+    /// <summary>The protocol's MYSQL_TYPE_DOUBLE, MYSQL_TYPE_LONGLONG and MYSQL_TYPE_NEWDECIMAL.</summary>
     private const byte Double = 5, Integer = 8, Decimal = 246;
+
+    /// <summary>The column that shows the type also has the value up to this length, which is enough for a double.</summary>
+    private const int LongestNumber = 32;
+
+    private const int ColumnsOfVariable = 3;
+
     private ImmutableArray<string> _assignments = [];
     private bool _areUnreadable;
     private bool _areTooLong;
@@ -73,7 +82,8 @@ internal sealed class SessionValues
     public void AddQuery(ServerLink link)
     {
         var columns = Names.Select(name => $"@`{name}`").Select(
-            n => $"IF(LENGTH({n}) <= 32, {n}, NULL), LEFT(CAST({n} AS BINARY), {Longest + 1}), CAST(COLLATION({n}) AS BINARY)");
+            n => $"IF(LENGTH({n}) <= {LongestNumber}, {n}, NULL), LEFT(CAST({n} AS BINARY), {Longest + 1}),"
+                + $" CAST(COLLATION({n}) AS BINARY)");
         var query = $"SELECT {string.Join(", ", columns)} LIMIT 1";
         link.Add(CommandCode.Query, Encoding.UTF8.GetBytes(query));
     }
@@ -93,7 +103,7 @@ internal sealed class SessionValues
     private static bool IsDecimalLiteral(string number) => number.Contains('.', StringComparison.Ordinal) || number.Length > 21;
 
     private IEnumerable<string> AssignmentsIn(Result result) =>
-        Names.Select((name, i) => Assignment(name, result, at: 3 * i));
+        Names.Select((name, i) => Assignment(name, result, at: ColumnsOfVariable * i));
 
     private static string Assignment(string name, Result result, int at)
     {
