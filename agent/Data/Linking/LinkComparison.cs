@@ -6,7 +6,12 @@ using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
-/// <summary>Compares both sides in the background: at first, again from time to time, and after statements.</summary>
+/// <summary>
+/// Compares both sides in the background, in rounds. The first round compares everything, and so does one from time to time. The others
+/// compare what replayed statements have put in doubt, and the faults of the last round.
+/// A switch relies on <see cref="EqualAt"/>. So a new statement or a first fault withdraws it at once, although a fault is reported only
+/// when a second round has found it too.
+/// </summary>
 /// <param name="isWayIn">The source takes the writes.</param>
 /// <param name="equalAt">A clean result in the other direction, which counts until there is a new one.</param>
 /// <param name="start">The place in the writable side's log from which on statements count.</param>
@@ -18,7 +23,20 @@ internal sealed class LinkComparison(
     LinkPosition start,
     CancellationToken cancellation)
 {
+    /// <summary>The least pause between two rounds that compare everything.</summary>
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(30);
+
+    /// <summary>A round uses about a core on each side. Resting this many times as long keeps that below a tenth of the time.</summary>
+    private const int RestFactor = 10;
+
+    /// <summary>The least pause before a fault is looked at again, so that DDL under way can reach the other side.</summary>
+    private static readonly TimeSpan AfterFault = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan AfterInterruption = TimeSpan.FromSeconds(1);
+
+    /// <summary>How soon a new statement is noticed. A switch waits only a few seconds for its comparison.</summary>
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
+
     private readonly ServerAccess _source = LinkSessions.AccessTo(source, node.OnSource);
     private readonly Dictionary<SchemaObject, (int Times, string What)> _faults = [];
     private ReplayedStatements.Doubts _doubts = new();
@@ -77,7 +95,7 @@ internal sealed class LinkComparison(
             var took = clock.Elapsed - begun;
             if (_doubts.All)
             {
-                nextWhole = clock.Elapsed + Every + (took * 10);
+                nextWhole = clock.Elapsed + Every + (took * RestFactor);
                 wholeAt = DateTimeOffset.UtcNow;
             }
 
@@ -85,15 +103,18 @@ internal sealed class LinkComparison(
             Volatile.Write(ref _coveredStatements, statements);
             _left = null;
             var needsConfirmation = confirmedFaults < _faults.Count;
-            var rest = TimeSpan.FromSeconds(2) + (needsConfirmation ? TimeSpan.Zero : took * 10);
+            var rest = AfterFault + (needsConfirmation ? TimeSpan.Zero : took * RestFactor);
             var due = _faults.Count == 0 ? nextWhole : clock.Elapsed + rest;
 
             // Writes that are logged as statements may never pause.
-            await Task.Delay(
-                Statements.LastWrite > statements ? took : TimeSpan.Zero, cancellation);
+            if (Statements.LastWrite > statements)
+            {
+                await Task.Delay(took, cancellation);
+            }
+
             do
             {
-                await Task.Delay(250, cancellation);
+                await Task.Delay(LookEvery, cancellation);
             }
             while (!IsOutdated && clock.Elapsed < due);
         }
@@ -111,7 +132,7 @@ internal sealed class LinkComparison(
             }
 
             _interruption = $"the comparison is interrupted: {ServerCalls.Sentence(outcome)}";
-            await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
+            await Task.Delay(AfterInterruption, cancellation);
         }
     }
 

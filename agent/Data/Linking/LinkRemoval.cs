@@ -7,11 +7,14 @@ namespace MySqlHa.Linking;
 /// <summary>Removes what a link has left on both sides. It works without the source, which may be gone.</summary>
 internal static class LinkRemoval
 {
+    /// <summary>A source that is gone must leave most of the request's 25 s for the cluster's side.</summary>
+    private static readonly TimeSpan SourceTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>Call it after the copy, the comparison and the way in have ended.</summary>
     public static async Task RunAsync(LinkSessions both, LinkRecord link)
     {
         var node = both.Node;
-        var limit = ServerCalls.Within(TimeSpan.FromSeconds(10), both.Cancellation);
+        var limit = ServerCalls.Within(SourceTimeout, both.Cancellation);
         await using var brief = new LinkSessions(node, link.Source, node.OnSource, limit);
         var isWayBackRemoved = await TryRemoveWayBackAsync(brief);
         if (!isWayBackRemoved)

@@ -18,7 +18,11 @@ public sealed record LinkResult
 /// <summary>Carries out the steps of the link, and ends all their work when this node's server stops leading.</summary>
 public sealed class LinkRunner(ILinkNode node) : IDisposable
 {
+    /// <summary>For a step that an operator waits for. Work that can take longer is a <see cref="LongWork{T}"/>.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(25);
+
+    /// <summary>For a regular step. Nobody waits for it, but it keeps all other steps from running.</summary>
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Clients wait meanwhile. The rest of two seconds is for the log entries and for opening a side.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1.5);
@@ -71,7 +75,7 @@ public sealed class LinkRunner(ILinkNode node) : IDisposable
     {
         var drains = step is LinkStep.DrainSource or LinkStep.DrainCluster;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(leads, life);
-        var usualTimeout = request is null ? TimeSpan.FromMinutes(2) : RequestTimeout;
+        var usualTimeout = request is null ? StepTimeout : RequestTimeout;
         limit.CancelAfter(drains ? DrainTimeout : usualTimeout);
         var outcome = await OutcomeAsync(() => StepAsync(StepsOf(server, leads, life), step, link, request, limit.Token));
         if (outcome is Outcome<LinkResult>.Done done)

@@ -12,6 +12,9 @@ public sealed class LinkSessions(
     /// <summary>Patterns of the tables that stay on their side. The first one also keeps account statements there.</summary>
     public static readonly string[] OwnTables = ["mysql.%", "sys.%", "mysqlha%.%"];
 
+    /// <summary>For the killed session to end. It keeps the lock until its statement is rolled back.</summary>
+    private const int FenceSeconds = 5;
+
     public ILinkNode Node => node;
 
     public CancellationToken Cancellation => cancellation;
@@ -46,7 +49,7 @@ public sealed class LinkSessions(
             _ = await Source.TryAsync(Kills.Sql(id), Kills.UnknownThread);
         }
 
-        var locked = await Source.RowAsync($"SELECT GET_LOCK({name}, 5) AS taken");
+        var locked = await Source.RowAsync($"SELECT GET_LOCK({name}, {FenceSeconds}) AS taken");
         if (locked["taken"] != "1" || !node.LeaseRuns())
         {
             throw Refused(

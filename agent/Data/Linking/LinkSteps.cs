@@ -6,13 +6,27 @@ using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
-/// <summary>The steps of one leader, one at a time, and its one job in the background: the copy or the comparison.</summary>
+/// <summary>
+/// The steps of one leader, one at a time, and its one job in the background: the copy or the comparison. The core chooses each step by the
+/// logged <see cref="LinkPhase"/>, and logs the returned record before the next. A change of direction has three parts:
+/// <list type="bullet">
+/// <item>Prepare does all that is slow or may fail, while clients still write.</item>
+/// <item>Drain closes the writable side, and waits until the other one has everything. If it fails, the change is undone.</item>
+/// <item>The other side opens only after that is logged, so the two are never writable at once.</item>
+/// </list>
+/// The fields last only as long as this leader. The next one repeats the step from the record, and compares again.
+/// </summary>
 internal sealed class LinkSteps(
     ILinkNode node, LocalServer server, TimeSpan answerAfter, CancellationToken leads, CancellationToken life)
 {
     private const string NoWayBack =
         "the switch was made without a way back; run 'mysqlha link end'";
     private const int Interrupted = 1317;
+
+    /// <summary>Three seconds in all. After that the request is refused, and names what it waits for.</summary>
+    private const int ComparisonLooks = 30;
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
+
     private readonly WayIn _in = new(server);
     private readonly WayBack _back = new();
     private readonly Counters _counters = new(new LongWork<Nothing>(answerAfter, leads));
@@ -150,9 +164,9 @@ internal sealed class LinkSteps(
     private async Task AwaitComparisonAsync(LinkSessions both, LinkRecord link, bool isWayIn)
     {
         var comparison = await ComparisonAsync(both, link, isWayIn);
-        for (var tenths = 0; tenths < 30 && comparison.IsOutdated; tenths++)
+        for (var look = 0; look < ComparisonLooks && comparison.IsOutdated; look++)
         {
-            await Task.Delay(100, both.Cancellation);
+            await Task.Delay(BetweenLooks, both.Cancellation);
         }
     }
 

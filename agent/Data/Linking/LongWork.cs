@@ -20,7 +20,7 @@ internal sealed class LongWork<T>(TimeSpan answerAfter, CancellationToken life)
     private readonly Lock _gate = new();
     private readonly Dictionary<object, Run> _runs = [];
 
-    /// <summary>The work ends this long after the last answer.</summary>
+    /// <summary>The work ends this long after the last answer. The HTTP API gives its callers this time to repeat a request.</summary>
     public TimeSpan Forgotten { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Throws <see cref="UnfinishedException"/>, or what the work has thrown.</summary>

@@ -10,8 +10,17 @@ namespace MySqlHa.Linking;
 /// <summary>Copies the source's accounts with their passwords, and with no more rights than the application's account has.</summary>
 internal static class AccountCopy
 {
+    private const int UnknownSchema = 1049;
+    private const int UnknownColumn = 1054;
+    private const int UnknownTable = 1146;
+    private const int UnknownRoutine = 1305;
+    private const int UnknownRole = 3523;
+
+    /// <summary>A checksum only has to show a change, and each one is in the replicated record.</summary>
+    private const int SumBytes = 8;
+
     /// <summary>MySQL keeps grants on tables, columns and routines that were dropped. A role may be one that is not copied.</summary>
-    private static readonly int[] ObjectIsGone = [1049, 1054, 1146, 1305, 3523];
+    private static readonly int[] ObjectIsGone = [UnknownSchema, UnknownColumn, UnknownTable, UnknownRoutine, UnknownRole];
 
     public static Task<List<string>> PluginsAsync(TableReader cluster) =>
         cluster.ColumnAsync(
@@ -117,7 +126,7 @@ internal static class AccountCopy
     {
         var key = Encoding.UTF8.GetBytes(both.Node.OnSource.Password);
         var text = Encoding.UTF8.GetBytes(string.Join('\n', statements));
-        return Convert.ToHexStringLower(HMACSHA256.HashData(key, text), 0, 8);
+        return Convert.ToHexStringLower(HMACSHA256.HashData(key, text), 0, SumBytes);
     }
 
     private sealed record WantedAccount(

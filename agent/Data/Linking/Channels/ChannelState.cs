@@ -10,8 +10,11 @@ namespace MySqlHa.Linking;
 /// <summary>A replication channel of the link, on either side, or of a standby.</summary>
 public sealed partial class ChannelState(Row channel, Row? error)
 {
-    /// <summary>A channel that has stopped is created again after this time.</summary>
+    /// <summary>A channel that has stopped is created again after this time. Meanwhile its error can be read, and skipped.</summary>
     public static readonly TimeSpan Retry = TimeSpan.FromSeconds(20);
+
+    /// <summary>ER_REPLICA_WORKER_STOPPED_PREVIOUS_THD_ERROR. It is only the result of another worker's error.</summary>
+    private const int EarlierWorkerFailed = 3030;
 
     public string Name => channel.Text("name");
 
@@ -73,7 +76,7 @@ public sealed partial class ChannelState(Row channel, Row? error)
               JOIN performance_schema.replication_applier_status a USING (CHANNEL_NAME) WHERE {where};
             SELECT LAST_ERROR_NUMBER AS number, LAST_ERROR_MESSAGE AS said FROM performance_schema.replication_connection_configuration c
               JOIN performance_schema.replication_applier_status_by_worker USING (CHANNEL_NAME)
-              WHERE {where} AND LAST_ERROR_NUMBER NOT IN (0, 3030)
+              WHERE {where} AND LAST_ERROR_NUMBER NOT IN (0, {EarlierWorkerFailed})
               ORDER BY APPLYING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP;
             SELECT LAST_ERROR_NUMBER AS number, LAST_ERROR_MESSAGE AS said FROM performance_schema.replication_connection_configuration c
               JOIN performance_schema.replication_applier_status_by_coordinator USING (CHANNEL_NAME)

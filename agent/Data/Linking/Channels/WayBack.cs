@@ -7,15 +7,28 @@ using static System.FormattableString;
 
 namespace MySqlHa.Linking;
 
-/// <summary>The source's channel from the cluster, by MySQL's statements or else by the procedures of RDS.</summary>
+/// <summary>
+/// The source's channel from the cluster, by MySQL's statements or else by the procedures of RDS. It is proven and removed again before a
+/// switch, kept while the cluster leads, and removed when the cluster follows again or the link ends.
+/// The source must never apply what the cluster wrote for the copy, which would drop its tables. So every start first adds those
+/// transactions to its gtid_purged, and checks that.
+/// </summary>
 internal sealed class WayBack
 {
     private const string Channel = "mysqlha";
     private const string For = $"FOR CHANNEL '{Channel}'";
     private const string SetSource = "rds_set_external_source_with_auto_position";
     private const string AddPurged = "rds_set_external_source_gtid_purged";
+
+    /// <summary>ER_SIGNAL_EXCEPTION, with which a stored procedure reports its own errors.</summary>
     private const int ProcedureFailed = 1644;
+
+    /// <summary>For the source to connect and apply one commit. With the other steps it has to fit into the time of a request.</summary>
+    private const int ProofSeconds = 8;
+
+    /// <summary>A new channel gets this time to connect. Then another follower is chosen if necessary.</summary>
     private static readonly TimeSpan Reconnect = TimeSpan.FromSeconds(5);
+
     private static readonly string NeedsFilter = "the source would apply the cluster's own tables and accounts;"
         + $" set its parameter replicate-wild-ignore-table={string.Join(',', LinkSessions.OwnTables)}";
 
@@ -109,12 +122,13 @@ internal sealed class WayBack
         var executed = await both.Cluster.ExecutedAsync();
         var sent = Sql.Quoted(executed.OnlyServer(leader.First).ToString());
         var waited = await both.Source.RowAsync(
-            $"SELECT WAIT_FOR_EXECUTED_GTID_SET({sent}, 8) AS late");
+            $"SELECT WAIT_FOR_EXECUTED_GTID_SET({sent}, {ProofSeconds}) AS late");
         string? why = null;
         if (waited.Flag("late"))
         {
             var progress = await ProgressAsync(both);
-            why = progress.Problem ?? "the source did not follow the cluster within 8 s; let it reach the nodes' MySQL port";
+            why = progress.Problem
+                ?? $"the source did not follow the cluster within {ProofSeconds} s; let it reach the nodes' MySQL port";
         }
 
         await RemoveAsync(both);

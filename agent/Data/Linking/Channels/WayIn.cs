@@ -10,11 +10,20 @@ namespace MySqlHa.Linking;
 
 /// <summary>
 /// The leader's channel from the source. It starts at a file and position, also if the source has GTIDs: otherwise all nodes and backups
-/// would need those from before the copy in gtid_purged.
+/// would need those from before the copy in gtid_purged. Each call of <see cref="KeepAsync"/> moves it one state on:
+/// <list type="bullet">
+/// <item>Absent, or stopped for a while: the first unapplied transaction is proposed as the position, with a new uuid.</item>
+/// <item>Proposed, and now logged: the channel starts there.</item>
+/// <item>Running: the position is moved forward from time to time.</item>
+/// </list>
+/// It never starts under a uuid that is not logged. The next leader counts the transactions of that uuid to find its place, so it would
+/// apply some twice.
 /// </summary>
 internal sealed class WayIn(LocalServer server)
 {
+    /// <summary>Each position costs a log entry. An older one leaves the next leader more of the source's log to list.</summary>
     private static readonly TimeSpan LogEvery = TimeSpan.FromSeconds(30);
+
     private readonly Stopwatch _sinceStart = new();
     private readonly Stopwatch _sinceLogged = new();
     private string? _proposedUuid;

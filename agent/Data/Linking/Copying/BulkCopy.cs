@@ -12,6 +12,18 @@ namespace MySqlHa.Linking;
 /// </summary>
 internal sealed class BulkCopy(LinkSessions both, SourceChanges changes, RowCount rows)
 {
+    /// <summary>A guess for rows of unknown size. Each range then sets the size of the next.</summary>
+    private const int FirstRangeRows = 1000;
+
+    /// <summary>The least that <see cref="TableReader.NextRows"/> returns.</summary>
+    private const int FewestRangeRows = 16;
+
+    /// <summary>A range may take this many times as long as a comparison's, so 0.8 s: fewer commits, but DDL waits longer.</summary>
+    private const int RangeTimeFactor = 8;
+
+    /// <summary>The log is read before the source purges it, which RDS can do within minutes.</summary>
+    private static readonly TimeSpan ReadLogEvery = TimeSpan.FromSeconds(5);
+
     private readonly Stopwatch _sinceLogRead = Stopwatch.StartNew();
 
     public Task RunAsync(IEnumerable<TableName> tables) =>
@@ -24,7 +36,7 @@ internal sealed class BulkCopy(LinkSessions both, SourceChanges changes, RowCoun
         var copier = new TableCopier(from, to, job.Table);
         var written = await job.TryAsync(() => copier.WriteAsync(range));
         var took = Stopwatch.GetElapsedTime(begun);
-        job.RangeRows = TableReader.NextRows(Math.Max(16, written), took / 8);
+        job.RangeRows = TableReader.NextRows(Math.Max(FewestRangeRows, written), took / RangeTimeFactor);
         rows.Add(written);
     }
 
@@ -52,9 +64,9 @@ internal sealed class BulkCopy(LinkSessions both, SourceChanges changes, RowCoun
                 }
 
                 yield return (job, ranges.Current);
-                if (_sinceLogRead.Elapsed > TimeSpan.FromSeconds(5))
+                if (_sinceLogRead.Elapsed > ReadLogEvery)
                 {
-                    await changes.AdvanceAsync(); // before the source purges its log
+                    await changes.AdvanceAsync();
                     _sinceLogRead.Restart();
                 }
             }
@@ -67,7 +79,7 @@ internal sealed class BulkCopy(LinkSessions both, SourceChanges changes, RowCoun
 
         public TableShape Table => table;
 
-        public long RangeRows { get; set; } = 1000;
+        public long RangeRows { get; set; } = FirstRangeRows;
 
         public async Task<T> TryAsync<T>(Func<Task<T>> work)
             where T : struct

@@ -13,6 +13,10 @@ namespace MySqlHa.Linking;
 internal sealed class CopiedObjects(LinkSessions both, Action<string, int> report)
 {
     private const string Records = "mysqlha.link_table";
+
+    /// <summary>Tables are read, created and recorded in groups. Larger ones save round trips, and report progress less often.</summary>
+    private const int TablesAtOnce = 100;
+
     private HashSet<TableName> _namesInCode = [];
     private bool _hasTriedCode;
 
@@ -24,7 +28,8 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
     /// <summary>Afterwards, the next copy keeps no table.</summary>
     public static async Task ForgetAsync(TableReader cluster)
     {
-        if (await cluster.RunAsync("SHOW TABLES FROM mysqlha LIKE 'link_table'") is [_, ..])
+        var tables = await cluster.RunAsync("SHOW TABLES FROM mysqlha LIKE 'link_table'");
+        if (!tables.IsEmpty)
         {
             _ = await cluster.RunAsync($"DROP TABLE {Records}");
         }
@@ -175,7 +180,7 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
     {
         var all = tables.ToList();
         var remaining = all.Count;
-        foreach (var some in all.Chunk(100))
+        foreach (var some in all.Chunk(TablesAtOnce))
         {
             report(work, remaining);
             yield return some;

@@ -19,10 +19,19 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     public const string Session =
         $"{DefinitionWriter.AgentSession}, transaction_isolation = 'READ-COMMITTED'";
     private const string Incomplete = "the copy is not complete";
+
+    /// <summary>Passes that DDL may spoil before the copy fails. It is high, because each keeps the work of the earlier ones.</summary>
     private const int Attempts = 100;
 
     /// <summary>A pass is about this many times as fast as the copy.</summary>
     private const int PassSpeed = 4;
+
+    /// <summary>Shorter than the half minute for which the user is asked to pause writers, so an attempt falls into it.</summary>
+    private static readonly TimeSpan AfterBusySource = TimeSpan.FromSeconds(20);
+
+    /// <summary>Short, so that a gap between two XA transactions is found.</summary>
+    private static readonly TimeSpan AfterPreparedXa = TimeSpan.FromMilliseconds(100);
+
     private readonly LinkSessions _sessions = new(node, link.Source, node.OnSource, cancellation);
 
     /// <summary>The tables that were equal in the last snapshot.</summary>
@@ -71,7 +80,12 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
                 return await FinishAsync(objects.Code) with { Position = position };
             }
 
-            spoiledPasses += _lockedTable is null ? 1 : 0;
+            // A lock can last for hours, and is no reason to give up.
+            if (_lockedTable is null)
+            {
+                spoiledPasses++;
+            }
+
             await AwaitLockedTableAsync(changes);
         }
 
@@ -196,9 +210,12 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
             _ = _done.Add(name);
         }
 
-        return left.Find(name => !_done.Contains(name)) is { } lost
-            ? throw LinkSessions.Refused($"the cluster has lost its copy of {lost}")
-            : position;
+        if (left.Find(name => !_done.Contains(name)) is { } lost)
+        {
+            throw LinkSessions.Refused($"the cluster has lost its copy of {lost}");
+        }
+
+        return position;
 
         IEnumerable<TableName> Altered() =>
             changes.Altered.SelectMany(name => SourceLog.TablesMatching(name, objects.Tables.Keys));
@@ -238,7 +255,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
                 ? "the source is too busy to begin a snapshot; wait for a quieter time, or pause its writers for half a minute"
                 : "an XA transaction is prepared on the source; commit it or roll it back";
             await changes.AdvanceAsync(); // before the source purges its log
-            await Task.Delay(isTooBusy ? TimeSpan.FromSeconds(20) : TimeSpan.FromMilliseconds(100), cancellation);
+            await Task.Delay(isTooBusy ? AfterBusySource : AfterPreparedXa, cancellation);
         }
 
         async Task<bool> HasPreparedAsync() =>

@@ -11,6 +11,8 @@ internal static class ReadOnlySchemas
     /// <summary>MySQL's error for a change in such a schema.</summary>
     public const int Error = 3989;
 
+    private static readonly Version FirstWithOption = new(8, 0, 22);
+
     public static async Task ReleaseAsync(TableReader cluster)
     {
         foreach (var schema in await ListAsync(cluster))
@@ -33,7 +35,7 @@ internal static class ReadOnlySchemas
     /// <summary>A schema with events stays writable, because each new leader has to alter them.</summary>
     public static async Task<(List<string> Carried, List<string> WithEvents)> OfSourceAsync(TableReader server, ServerProfile source)
     {
-        var all = source.Version < new Version(8, 0, 22) ? [] : await ListAsync(server);
+        var all = source.Version < FirstWithOption ? [] : await ListAsync(server);
         var withEvents = await server.ColumnAsync("SELECT DISTINCT EVENT_SCHEMA FROM information_schema.EVENTS");
         return ([.. all.Except(withEvents)], [.. all.Intersect(withEvents)]);
     }

@@ -8,15 +8,18 @@ namespace MySqlHa.Linking;
 /// <param name="before">The rows that were done earlier.</param>
 internal sealed class RowCount(long estimate, long before = 0)
 {
+    private const double AlmostAll = 0.99;
+
     private readonly Stopwatch _time = new();
     private long _done;
 
     /// <summary>Never 1, because the estimate may be too low.</summary>
     public double Share =>
-        Math.Min(0.99, Math.Round((double)(before + _done) / Math.Max(1, estimate), 3));
+        Math.Min(AlmostAll, Math.Round((double)(before + _done) / Math.Max(1, estimate), 3));
 
+    /// <summary>Null in the first and the last percent, where the speed or the estimate tells too little.</summary>
     public double? SecondsLeft =>
-        _done > estimate / 100 && Share < 0.99
+        _done > estimate / 100 && Share < AlmostAll
             ? Math.Ceiling(_time.Elapsed.TotalSeconds * (estimate - before - _done) / _done)
             : null;
 

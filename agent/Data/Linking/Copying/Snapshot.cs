@@ -16,11 +16,23 @@ internal sealed class Snapshot(
     TableReader aside, ServerAccess access, List<TableName> tables, List<ForeignKey> keys, CancellationToken cancellation)
     : IAsyncDisposable
 {
-    /// <summary>For sessions that have to last as long as the copy.</summary>
+    /// <summary>
+    /// For sessions that have to last as long as the copy: a year idle, which is the maximum, and a day for a slow reader.
+    /// </summary>
     public const string KeepOpenSql = "SET SESSION wait_timeout = 31536000, net_write_timeout = 86400";
 
     private const string OwnCommit = "ALTER USER CURRENT_USER() ACCOUNT UNLOCK;";
+
+    /// <summary>Few, because each delays the source's clients for up to 2 s, and can cause deadlocks.</summary>
     private const int AttemptsWithLock = 10;
+
+    /// <summary>The last attempts also stop what the log does not show by table, such as writes that are logged as statements.</summary>
+    private const int AttemptsWithAllTables = 2;
+
+    private static readonly TimeSpan AfterAttempt = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Clients get as long to catch up as a lock may have delayed them.</summary>
+    private static readonly TimeSpan AfterLock = TimeSpan.FromSeconds(2);
 
     private readonly TableReader _earlier = aside.OtherSession();
     private readonly TableReader _later = aside.OtherSession();
@@ -31,6 +43,7 @@ internal sealed class Snapshot(
     private HashSet<TableName> _inEarlier = [];
     private int _failedLocks;
 
+    /// <summary>Many, because they delay no client.</summary>
     public int AttemptsWithoutLock { get; init; } = 50;
 
     /// <summary>The tables that were locked for the snapshot.</summary>
@@ -52,23 +65,27 @@ internal sealed class Snapshot(
                 return position;
             }
 
-            await Task.Delay(20, cancellation);
+            await Task.Delay(AfterAttempt, cancellation);
         }
 
         for (; _failedLocks < AttemptsWithLock; _failedLocks++)
         {
-            // The last attempts also stop what the log does not show by table, such as writes that are logged as statements.
-            var locksAll = !isOrdered || _busy.Count == 0 || _failedLocks >= AttemptsWithLock - 2;
+            var locksAll = !isOrdered || _busy.Count == 0 || _failedLocks >= AttemptsWithLock - AttemptsWithAllTables;
             var position = await TryWithLockAsync(locksAll ? tables : [.. _busy], urgent: _failedLocks >= AttemptsWithLock / 2);
             if (position is not null)
             {
                 return position;
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(2), cancellation);
+            await Task.Delay(AfterLock, cancellation);
         }
 
-        return isOrdered ? null : throw LinkSessions.Refused("the source is too busy to begin a snapshot; set binlog_order_commits=ON");
+        if (!isOrdered)
+        {
+            throw LinkSessions.Refused("the source is too busy to begin a snapshot; set binlog_order_commits=ON");
+        }
+
+        return null;
     }
 
     public async ValueTask DisposeAsync()

@@ -5,7 +5,9 @@ namespace MySqlHa.Linking;
 /// <summary>What Amazon's managed servers cannot do for a link.</summary>
 internal static class RdsLimits
 {
+    /// <summary>The log has to outlast the copy, whose time is unknown. So less than this is only a note.</summary>
     private const int EnoughHours = 24;
+
     private const string KeepLogs =
         "run CALL mysql.rds_set_configuration('binlog retention hours', 72)";
 

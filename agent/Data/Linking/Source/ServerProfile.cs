@@ -6,6 +6,9 @@ namespace MySqlHa.Linking;
 internal sealed class ServerProfile(
     Dictionary<string, string> variables, List<Grant> grants, List<string> procedures)
 {
+    /// <summary>The way back uses CHANGE REPLICATION SOURCE.</summary>
+    private static readonly Version FirstWithChangeSource = new(8, 0, 23);
+
     public SystemZone Zone { get; private init; } = new("0");
 
     public IEnumerable<string> Variables => variables.Keys;
@@ -24,7 +27,7 @@ internal sealed class ServerProfile(
         May("REPLICATION_SLAVE_ADMIN")
         && May("SYSTEM_VARIABLES_ADMIN")
         && May("RELOAD")
-        && Version >= new Version(8, 0, 23);
+        && Version >= FirstWithChangeSource;
 
     /// <summary>Empty: there is no such variable.</summary>
     public string this[string variable] => variables.GetValueOrDefault(variable, "");

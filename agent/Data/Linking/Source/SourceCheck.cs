@@ -13,6 +13,9 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         "REPLICATION CLIENT",
     ];
 
+    private const int NamesInSentence = 20;
+    private const int SecondsOfDay = 86_400;
+
     private readonly List<string> _obstacles = [];
     private readonly List<string> _notes = [];
 
@@ -142,10 +145,10 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         return new LinkFindings([.. _obstacles], [.. beforeSwitch], [.. noWayBack], [.. _notes]);
     }
 
-    /// <summary>Adds a sentence for every 20 names, and none if there are no names.</summary>
+    /// <summary>Adds a sentence for each group of names, and none if there are no names.</summary>
     public static void Add(
         List<string> list, IEnumerable<string> names, string what, string remedy) =>
-        list.AddRange(names.Chunk(20).Select(some => $"{what}: {NewNames.List(some)}; {remedy}"));
+        list.AddRange(names.Chunk(NamesInSentence).Select(some => $"{what}: {NewNames.List(some)}; {remedy}"));
 
     private void CheckVersionAndPrivileges()
     {
@@ -227,7 +230,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
     private async Task LogNotesAsync()
     {
         var seconds = source["binlog_expire_logs_seconds"];
-        if (long.TryParse(seconds, out var kept) && kept is > 0 and < 86_400)
+        if (long.TryParse(seconds, out var kept) && kept is > 0 and < SecondsOfDay)
         {
             _notes.Add($"the source keeps binary logs for {seconds} s; raise that if the copy may take longer");
         }

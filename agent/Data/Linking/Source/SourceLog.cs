@@ -12,6 +12,7 @@ namespace MySqlHa.Linking;
 /// <summary>Finds places in the source's binary log.</summary>
 internal static partial class SourceLog
 {
+    /// <summary>A binary log begins with four magic bytes.</summary>
     private const int FirstEvent = 4;
 
     public static Task<string> EndStatementAsync(TableReader source) => source.UseAsync(connection =>

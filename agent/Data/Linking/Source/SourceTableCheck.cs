@@ -11,6 +11,12 @@ internal sealed record TableFindings(List<string> Obstacles, List<string> Notes)
 /// <param name="begin">Gets the name of each step.</param>
 internal sealed class SourceTableCheck(TableReader server, Action<string> begin)
 {
+    /// <summary>
+    /// Multiples of the rows' size. A node has them twice, in tables and in binary logs, and its indexes are not counted.
+    /// </summary>
+    private const int NeededRoom = 2;
+    private const int AmpleRoom = 3;
+
     private readonly List<string> _obstacles = [];
     private readonly List<string> _notes = [];
 
@@ -113,9 +119,9 @@ internal sealed class SourceTableCheck(TableReader server, Action<string> begin)
         var sizes = await server.UseAsync(Catalog.SizesAsync);
         var bytes = sizes.Values.Sum();
         var free = new DriveInfo(cluster["datadir"]).AvailableFreeSpace;
-        if (free < bytes * 3)
+        if (free < bytes * AmpleRoom)
         {
-            var list = free < bytes * 2 ? _obstacles : _notes;
+            var list = free < bytes * NeededRoom ? _obstacles : _notes;
             list.Add(FormattableString.Invariant(
                 $"about {bytes >> 20} MiB of rows, with indexes and binary logs, may not fit into {free >> 20} MiB; use larger disks"));
         }

@@ -11,6 +11,7 @@ namespace MySqlHa.Linking;
 /// <summary>Carries AUTO_INCREMENT counters over. Replication misses the numbers of inserts that failed or were rolled back.</summary>
 internal sealed class Counters(LongWork<Nothing> work)
 {
+    /// <summary>ER_ALTER_OPERATION_NOT_SUPPORTED_REASON: the change is not possible in place.</summary>
     private const int NeedsRebuild = 1846;
 
     /// <summary>The source's values that earlier switches have dealt with, so that the next one is quicker.</summary>
@@ -36,7 +37,14 @@ internal sealed class Counters(LongWork<Nothing> work)
         {
             begin("raising AUTO_INCREMENT counters");
             var exact = await Task.WhenAll(ExactAsync(both.Source, name), ExactAsync(cluster, name));
-            var isSettled = exact[0] <= exact[1] || await TryRaiseAsync(cluster, name, exact[0]);
+            var onSource = exact[0];
+            var inCluster = exact[1];
+            var isSettled = onSource <= inCluster;
+            if (!isSettled)
+            {
+                isSettled = await TryRaiseAsync(cluster, name, onSource);
+            }
+
             _settled[name] = isSettled ? wanted[name] : 0;
         }
     }

@@ -12,6 +12,7 @@ namespace MySqlHa.Linking;
 /// <param name="start">A place in the writable side's log, from before the first comparison.</param>
 internal sealed class ReplayedStatements(LinkPosition start)
 {
+    /// <summary>Bounds the memory. With more names, everything is compared.</summary>
     private const int MostNames = 1000;
 
     /// <summary>These depend on settings of the session that the log does not have.</summary>

@@ -12,13 +12,19 @@ public static class Writers
     private const string Sessions = "SELECT ID AS id, USER AS user FROM information_schema.PROCESSLIST"
         + $" WHERE USER NOT REGEXP '{SourceAccount.Internal}' AND COMMAND NOT LIKE 'Binlog Dump%'";
 
+    /// <summary>A transaction that is older than the whole pause of a switch is unlikely to end within it.</summary>
+    private const int LongSeconds = 2;
+
+    /// <summary>KILL returns before its session has ended. Clients wait meanwhile, so the next look comes soon.</summary>
+    private static readonly TimeSpan AfterKill = TimeSpan.FromMilliseconds(2);
+
     /// <summary>Work that a change of direction would end, or that would make it too slow.</summary>
     public static async Task<IEnumerable<string>> LongWorkAsync(
         TableReader writable, TableReader cluster)
     {
         var sessions = await writable.ColumnAsync(
             "SELECT DISTINCT trx_mysql_thread_id FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id > 0"
-            + " AND trx_started < CONVERT_TZ(NOW(), '+00:00', 'SYSTEM') - INTERVAL 2 SECOND"
+            + $" AND trx_started < CONVERT_TZ(NOW(), '+00:00', 'SYSTEM') - INTERVAL {LongSeconds} SECOND"
             + " AND (trx_rows_modified > 0 OR trx_query REGEXP '^ *(ALTER|CREATE|OPTIMIZE) ')");
         var found = new List<string>();
         if (sessions.Count > 0)
@@ -104,7 +110,7 @@ public static class Writers
                 _ = await both.Source.TryAsync(kill, Kills.UnknownThread);
             }
 
-            await Task.Delay(2, both.Cancellation);
+            await Task.Delay(AfterKill, both.Cancellation);
             left.IntersectWith(await both.Source.ColumnAsync(Sessions));
         }
     }
