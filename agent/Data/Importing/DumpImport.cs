@@ -7,7 +7,16 @@ namespace MySqlHa.Importing;
 /// <param name="IsWrong">The two numbers have to be equal, and are not.</param>
 public sealed record TableCount(TableName Name, long? Rows, long InDump, bool IsWrong);
 
-/// <summary>Checks a dump, loads it, and counts the result. Each part throws <see cref="ImportException"/>.</summary>
+/// <summary>
+/// Imports a dump in three phases, each of which throws <see cref="ImportException"/>:
+/// <list type="bullet">
+/// <item>The check reads all of it, and lets the leader try its definitions. So most obstacles are found before anything is changed.</item>
+/// <item>The load reads it again, because no dump is kept in memory. A pipe can be read only once, so it has no check.</item>
+/// <item>The count compares the tables' rows with those of the dump, also after a failure.</item>
+/// </list>
+/// Nothing that the cluster had is changed without consent. The load checks that before each step, because the cluster may have changed
+/// since the check.
+/// </summary>
 /// <param name="schema">The schema for a dump that names none.</param>
 public sealed class DumpImport(DumpSource source, string? schema, FindLeader find)
 {

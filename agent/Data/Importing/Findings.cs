@@ -44,7 +44,9 @@ public sealed record Finding(string Text, List<Place> Places, long Count)
 /// <summary>Sentences about a dump, each once, with its first places. Thread-safe.</summary>
 public sealed class Findings
 {
+    /// <summary>Bounds the memory and the output for a dump that is wrong throughout.</summary>
     public const int Limit = 1000;
+
     private const int ShownPlaces = 5;
     private readonly OrderedDictionary<string, (List<Place> First, long Count)> _all = [];
     private readonly Lock _gate = new();

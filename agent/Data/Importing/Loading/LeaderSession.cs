@@ -14,15 +14,35 @@ namespace MySqlHa.Importing;
 /// <summary>Returns the access to the current leader over TCP; null: there is none.</summary>
 public delegate Task<ServerAccess?> FindLeader(CancellationToken cancellation);
 
-/// <summary>A session that follows the leader. It does not use the driver, which sends only UTF-8: a dump has raw bytes.</summary>
+/// <summary>
+/// A session that follows the leader. It does not use the driver, which sends only UTF-8: a dump has raw bytes.
+/// It connects at its first use and after each loss, unless it is bound to state that went with the connection. A new connection counts
+/// only when the old one has ended on that server, so that no statement is judged or repeated while it still runs.
+/// </summary>
 public sealed class LeaderSession(FindLeader find, CancellationToken cancellation) : IDisposable
 {
     public static readonly Place Leader = new("the leader");
+
+    /// <summary>See <see cref="Patience"/>.</summary>
     public static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(15);
 
+    /// <summary>The id of the collation utf8mb4_0900_ai_ci.</summary>
     private const byte Utf8mb4 = 255;
+
+    /// <summary>Ends a statement that always deadlocks, or that always costs its connection.</summary>
     private const int MaxAttempts = 20;
+
+    /// <summary>The longest pause after a deadlock grows by this with each attempt. It is random, so that the sessions part.</summary>
+    private const int BackOffMilliseconds = 100;
+
+    /// <summary>How often a session that waits for an answer asks who leads. Each time is a request to an agent.</summary>
     private static readonly TimeSpan Glance = TimeSpan.FromSeconds(3);
+
+    /// <summary>Includes the 5 s for which a login waits for the end of the previous connection.</summary>
+    private static readonly TimeSpan LoginTimeout = 4 * Glance;
+
+    private static readonly TimeSpan BetweenLogins = TimeSpan.FromMilliseconds(200);
+
     private readonly Guid _id = Guid.NewGuid();
     private ServerConnection? _link;
     private DumpSettings? _settings;
@@ -75,7 +95,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
             catch (RefusedException e)
                 when (e.Error.Number is LockErrors.Deadlock or LockErrors.Timeout && attempt < MaxAttempts)
             {
-                await Task.Delay(Random.Shared.Next(100 * attempt), cancellation);
+                await Task.Delay(Random.Shared.Next(BackOffMilliseconds * attempt), cancellation);
             }
             catch (RefusedException e)
             {
@@ -187,7 +207,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
             }
 
             Dispose();
-            await Task.Delay(200, cancellation);
+            await Task.Delay(BetweenLogins, cancellation);
         }
 
         throw new ImportException(
@@ -199,7 +219,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
     {
         var (host, port) = access.Remote!.Value;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(4 * Glance);
+        limit.CancelAfter(LoginTimeout);
         _link = await ServerConnection.OpenAsync(
             new RouteTarget(default, host, host, port), limit.Token);
         await using var abort = limit.Token.Register(_link.Wire.Abort);

@@ -6,14 +6,22 @@ namespace MySqlHa.Importing;
 /// <summary>
 /// Runs steps in several sessions, with the same result as in one. Definitions run in their order, after the rows of their table. Rows with
 /// primary keys run in any order. Short INSERT statements are joined, because each commit waits for a follower.
+/// A batch is open while statements join it, and then pending until a session has committed it. Rows without keys keep their order, so that
+/// <see cref="StepRun"/> can count them. A batch that may touch other tables runs alone. After the first failure no batch begins.
 /// </summary>
 internal sealed class Loader(
     LeaderSession main, Func<LeaderSession> open, Plan plan, int jobs, int limit)
     : IStepTarget, IAsyncDisposable
 {
+    /// <summary>The reader runs ahead of the sessions by this much memory: a full batch for each of the most jobs, 32.</summary>
     private const int MaxPendingBytes = 32 << 20;
+
     private const int MaxPending = 64;
-    private readonly int _batchBytes = Math.Min(1 << 20, limit);
+
+    /// <summary>A larger batch saves commits, but is a longer transaction for followers to apply.</summary>
+    private const int MaxBatchBytes = 1 << 20;
+
+    private readonly int _batchBytes = Math.Min(MaxBatchBytes, limit);
     private readonly List<(KnownObject Table, int Bytes, bool IsOrdered, Task Done)> _pending = [];
     private readonly ConcurrentStack<LeaderSession> _idle = [];
     private readonly SemaphoreSlim _turns = new(jobs);

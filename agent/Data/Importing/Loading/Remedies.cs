@@ -2,14 +2,15 @@ using System.Text;
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
 using MySqlHa.Packets;
+using static MySqlHa.Importing.ServerErrors;
 
 namespace MySqlHa.Importing;
 
 /// <summary>Explains the server's errors.</summary>
 internal static partial class Remedies
 {
-    public const int Duplicate = 1062;
-    public const int Syntax = 1064;
+    /// <summary>In an error packet: after its marker, the number, '#' and the SQLSTATE.</summary>
+    private const int MessageAt = 1 + 2 + 1 + 5;
 
     public static ImportException Uncertain(Place place) => new(
         place, "the connection to the leader was lost, and this statement cannot be repeated safely; import the dump again")
@@ -19,7 +20,7 @@ internal static partial class Remedies
 
     public static ImportException For(SqlError error, Place place)
     {
-        var message = Encoding.UTF8.GetString(error.WithState().Payload[9..]);
+        var message = Encoding.UTF8.GetString(error.WithState().Payload[MessageAt..]);
         var remedy = Remedy(error.Number);
 
         // MySQL tells the place of a syntax error only in its text.
@@ -63,19 +64,19 @@ internal static partial class Remedies
         Duplicate => "remove one of the rows, or give the column a collation that tells them apart",
         SqlError.AccessDenied => "check --user and --password-file",
         SqlError.TooManyConnections => "pass fewer --jobs",
-        1044 or 1142 or 1227 => "use an account that has this right, or remove the statement",
-        1046 => "pass --schema NAME",
-        1067 or 1101 or 3770 => "change the column's default, or remove it",
-        1071 or 1170 or 1709 => "index only a prefix of the column, like name(191)",
-        1075 =>
+        SchemaDenied or TableDenied or PrivilegeNeeded => "use an account that has this right, or remove the statement",
+        NoSchemaSelected => "pass --schema NAME",
+        InvalidDefault or BlobWithDefault or FunctionInDefault => "change the column's default, or remove it",
+        KeyTooLong or BlobKeyWithoutLength or IndexColumnTooLong => "index only a prefix of the column, like name(191)",
+        AutoIncrementWithoutKey =>
             "InnoDB numbers rows for the whole table, not for each group: add a key that begins with the AUTO_INCREMENT column",
-        1114 => "make room on the leader's disk",
-        1115 or 1273 => "replace it by one that SHOW COLLATION lists",
-        1118 => "change long VARCHAR columns to TEXT, and use ROW_FORMAT=DYNAMIC",
-        1048 or 1264 or 1265 or 1292 or 1366 or 1406 =>
+        TableFull => "make room on the leader's disk",
+        UnknownCharacterSet or UnknownCollation => "replace it by one that SHOW COLLATION lists",
+        RowTooLarge => "change long VARCHAR columns to TEXT, and use ROW_FORMAT=DYNAMIC",
+        NullNotAllowed or OutOfRange or Truncated or WrongValue or WrongValueForColumn or DataTooLong =>
             "the column cannot hold this value unchanged: correct the value or the column",
-        1193 or 1231 or 1298 => "correct the setting, or remove it",
-        1305 => "replace the function by one of MySQL, or make the dump with --routines",
+        UnknownVariable or WrongValueForVariable or UnknownTimeZone => "correct the setting, or remove it",
+        UnknownRoutine => "replace the function by one of MySQL, or make the dump with --routines",
         _ => "correct the statement in the dump, or the object on the old server",
     };
 

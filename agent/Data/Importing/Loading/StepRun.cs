@@ -3,22 +3,29 @@ using System.Text.RegularExpressions;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Packets;
+using static MySqlHa.Importing.ServerErrors;
 using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;
 
-/// <summary>Runs one step exactly once, even if the leader changes. If its outcome cannot be found, it fails.</summary>
+/// <summary>
+/// Runs one step exactly once, even if the leader changes. A step is unsent, sent, or possibly done: rows are written in a transaction, so
+/// they are possibly done only once their COMMIT was sent. The next attempt then asks the data:
+/// <list type="bullet">
+/// <item>Rows with keys are sent again, and a duplicate shows that they had arrived.</item>
+/// <item>Rows without keys are counted.</item>
+/// <item>A definition is sent again, and "exists already" is a success. An alteration shows in the table's definition.</item>
+/// </list>
+/// Other statements, and rows that take AUTO_INCREMENT values, are never sent twice. The import then fails as uncertain rather than guess.
+/// </summary>
 internal sealed partial class StepRun(Step step, Plan plan)
 {
-    private const int NonUniqueParent = 6125;
-    private const string Truncated = "1265";
-
     /// <summary>The errors of a second run: a schema, table, routine, trigger or event exists already, or is gone.</summary>
-    private static readonly int[] AlreadyDone = [1007, 1008, 1050, 1304, 1359, 1537];
+    private static readonly int[] AlreadyDone = [SchemaExists, SchemaIsGone, TableExists, RoutineExists, TriggerExists, EventExists];
 
     /// <summary>The warnings with which the server stores another value than it was given.</summary>
-    private static readonly string[] Changes =
-        ["1048", "1263", "1264", Truncated, "1292", "1299", "1366", "1406"];
+    private static readonly int[] Changes =
+        [NullNotAllowed, NullBecameDefault, OutOfRange, Truncated, WrongValue, InvalidTimestamp, WrongValueForColumn, DataTooLong];
 
     private readonly bool _canCount = plan.Inventory.KnowsRows
         && step.Table is { MergesRows: false };
@@ -88,7 +95,7 @@ internal sealed partial class StepRun(Step step, Plan plan)
         {
             await TransactAsync(session);
         }
-        catch (RefusedException e) when (_mayBeDone && e.Error.Number == Remedies.Duplicate)
+        catch (RefusedException e) when (_mayBeDone && e.Error.Number == Duplicate)
         {
             // These rows had no duplicate before their commit was sent.
             _ = await session.OwnAsync("ROLLBACK");
@@ -180,7 +187,7 @@ internal sealed partial class StepRun(Step step, Plan plan)
         foreach (var (row, _) in warnings.Rows.Index())
         {
             // MySQL names the column only in the text. Without one, the warning is about an expression.
-            var code = warnings.Text(1, row);
+            var code = int.Parse(warnings.Text(1, row), CultureInfo.InvariantCulture);
             var text = warnings.Text(2, row);
             var namesColumn = text.Contains("column '", StringComparison.OrdinalIgnoreCase);
             var column = Array.Find(

@@ -1,6 +1,7 @@
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Packets;
+using static MySqlHa.Importing.ServerErrors;
 using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;
@@ -11,7 +12,14 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
 {
     /// <summary>Each one takes memory of the server.</summary>
     private const int MaxTables = 500;
-    private const int UnknownFunction = 1305;
+
+    /// <summary>Other errors may come from objects that do not exist yet.</summary>
+    private static readonly int[] Obstacles =
+    [
+        Syntax, SchemaDenied, NameTooLong, WrongSchemaName, WrongTableName, UnknownCharacterSet, TableDenied, UnknownVariable,
+        PrivilegeNeeded, CollationOfOtherCharacterSet, UnknownCollation,
+    ];
+
     private readonly OrderedDictionary<KnownObject, TableName> _tables = [];
     private readonly HashSet<KnownObject> _altered = [];
     private int _connection;
@@ -46,13 +54,11 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
             return false;
         }
 
-        // Other errors may come from objects that do not exist yet: these are about syntax, character sets, variables and rights.
-        await ParseAsync(
-            step.Sql, Remedies.Syntax, 1044, 1059, 1102, 1103, 1115, 1142, 1193, 1227, 1253, 1273);
+        await ParseAsync(step.Sql, Obstacles);
         foreach (var function in step.Functions.Distinct())
         {
             await ParseAsync(
-                System.Text.Encoding.Latin1.GetBytes($"DO {function}()"), UnknownFunction);
+                System.Text.Encoding.Latin1.GetBytes($"DO {function}()"), UnknownRoutine);
         }
 
         if (step.Definition is { Creates: true } definition)

@@ -97,10 +97,10 @@ internal sealed class ObjectPlanner(
     private int KindAt(Tokens t)
     {
         var at = t.Skip(1, "OR", "REPLACE", "UNIQUE", "FULLTEXT", "SPATIAL");
-        at += t[at] == "ALGORITHM" ? 3 : 0;
+        at += t[at] == "ALGORITHM" ? 3 : 0; // ALGORITHM = MERGE
         if (t[at] == "DEFINER")
         {
-            var lengthWithHost = t.Raw(at + 3) == "@" ? 5 : 4;
+            var lengthWithHost = t.Raw(at + 3) == "@" ? 5 : 4; // DEFINER = user @ host, where the last two can be one token
             var end = t[at + 3] == "@" ? at + lengthWithHost : t.Skip(at + 3, "(", ")");
             t.Remove(at, end);
             plan.Adapted.Add(
@@ -162,7 +162,8 @@ internal sealed class ObjectPlanner(
         if (t[0] == "DROP")
         {
             _inventory.In(name).ToList().ForEach(dropped => Forget(dropped, t.Place));
-            return _inventory.Schemas.Remove(name);
+            _ = _inventory.Schemas.Remove(name);
+            return true;
         }
 
         if (_inventory.In(name).Any(o => o.IsOld))

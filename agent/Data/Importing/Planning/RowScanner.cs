@@ -28,7 +28,7 @@ internal sealed class RowScanner
         _dialect = step.Settings.Dialect;
         HeadLength = t.RowsAt;
         Columns = all;
-        _hasPairs = _dialect.BeginsPair(0x81);
+        _hasPairs = _dialect.BeginsPair(DumpReader.LeadByte);
         _hasInvalidText = step.Settings.IsUtf8 && !Utf8.IsValid(step.Sql.Span);
         _columns = t.Has("(") && all.Length > 0
             ? [.. t.Items(t.Find("(") + 1, t.Count - 2).Select(item => Named(t.Name(item.To - 1)))]

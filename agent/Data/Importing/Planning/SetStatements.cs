@@ -7,6 +7,10 @@ namespace MySqlHa.Importing;
 internal sealed class SetStatements(
     Findings adapted, EndMarks marks, bool wasUtf16, string defaultMode)
 {
+    /// <summary>Bound the stack and the memory for nested expressions. All modes together have fewer than 500 characters.</summary>
+    private const int MaxDepth = 20;
+    private const int MaxModeLength = 1000;
+
     private static readonly string[] Modes =
     [
         "ALLOW_INVALID_DATES", "ANSI", "ANSI_QUOTES", "ERROR_FOR_DIVISION_BY_ZERO", "HIGH_NOT_PRECEDENCE", "IGNORE_SPACE",
@@ -134,7 +138,6 @@ internal sealed class SetStatements(
     /// <summary>Also computes the expressions with which scripts add or remove a mode.</summary>
     private string? ModeOf(Tokens t, int from, int to)
     {
-        const int MaxDepth = 20;
         var isSetting = t[from] == "@@" && t.Skip(from + 1, "SESSION", "GLOBAL", ".") == to - 1;
         if (isSetting && t[to - 1] == "SQL_MODE")
         {
@@ -156,7 +159,7 @@ internal sealed class SetStatements(
             ("CONCAT", _) => string.Concat(values),
             ("LIST_ADD", [var list, var mode]) => $"{list},{mode}",
             ("LIST_DROP", [var list, var mode]) => string.Join(',', list.Split(',').Except([mode])),
-            ("REPLACE", [var list, { Length: > 0 } old, { } mode]) when list.Length + mode.Length < 1000 =>
+            ("REPLACE", [var list, { Length: > 0 } old, { } mode]) when list.Length + mode.Length < MaxModeLength =>
                 list.Replace(old, mode, StringComparison.Ordinal),
             _ => ValueOf(t, from, to),
         };

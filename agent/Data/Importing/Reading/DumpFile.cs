@@ -48,11 +48,11 @@ public sealed record DumpFile(string Name, long Length, Func<Stream> Open)
             {
                 switch (stream.Peek())
                 {
-                    case [0x1f, 0x8b, ..]:
+                    case [0x1f, 0x8b, ..]: // gzip
                         stream = new PeekedStream(
                             new GZipStream(stream, CompressionMode.Decompress));
                         break;
-                    case [0x28, 0xb5, 0x2f, 0xfd, ..] or [>= 0x50 and <= 0x5f, 0x2a, 0x4d, 0x18, ..]:
+                    case [0x28, 0xb5, 0x2f, 0xfd, ..] or [>= 0x50 and <= 0x5f, 0x2a, 0x4d, 0x18, ..]: // Zstandard, or its skippable frame
                         stream = new PeekedStream(
                             new DecompressionStream(stream, leaveOpen: false));
                         break;

@@ -15,7 +15,14 @@ internal readonly record struct Statement(
 /// <param name="version">The server's version, like 80402. Comments with code for newer servers or MariaDB become blanks.</param>
 internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int version)
 {
+    /// <summary>Tests whether a character set has pairs, whose second byte can look like a backslash or a backtick.</summary>
+    public const byte LeadByte = 0x81;
+
     private const int MaxDelimiter = 16;
+
+    /// <summary>MySQL's versions in comments have five digits. MariaDB writes 999999 to hide code from all servers.</summary>
+    private const int NewestMysql = 99999;
+
     private static readonly byte[] Specials = [.. "'\"`#-/\0"u8];
     private byte[] _buffer = new byte[1 << 16];
     private byte[] _delimiter = [(byte)';'];
@@ -37,7 +44,7 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
         {
             if (first is > 0 and <= ' ' || Has(0, "\uFEFF"u8))
             {
-                _ = Take(first <= ' ' ? 1 : 3);
+                _ = Take(first <= ' ' ? 1 : "\uFEFF"u8.Length);
             }
             else if (first == '#' || Has(0, "--"u8))
             {
@@ -115,7 +122,7 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
     private int StatementEnd(SqlDialect dialect)
     {
         // mydumper sets no delimiter. It writes a blank after each semicolon that ends a line within a routine.
-        var hasPairs = dialect.BeginsPair(0x81);
+        var hasPairs = dialect.BeginsPair(LeadByte);
         var endsWithLine = file.Schema is not null && _delimiter is [(byte)';'];
         for (var at = 0; ;)
         {
@@ -197,7 +204,7 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
             needed = (needed * 10) + At(digit) - '0';
         }
 
-        return At(at + 2) == '!' && needed <= Math.Min(version, 99999);
+        return At(at + 2) == '!' && needed <= Math.Min(version, NewestMysql);
     }
 
     private int Advance(int at, int found) => found < 0 ? Rest.Length : at + found;

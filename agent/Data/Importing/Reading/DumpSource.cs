@@ -8,8 +8,15 @@ namespace MySqlHa.Importing;
 /// <summary>A file, folder, zip archive or pipe, as files in the order of loading.</summary>
 public sealed partial class DumpSource(string name) : IDisposable
 {
+    /// <summary>Metadata is read into memory, and a small compressed file can have any size.</summary>
     private const int MaxMetadata = 64 << 20;
+
+    /// <summary>Ends files that include each other.</summary>
     private const int MaxDepth = 16;
+
+    /// <summary>Those of a 64-bit number.</summary>
+    private const int MaxDigits = 20;
+
     private Stream? _archive;
 
     /// <summary>Finds a file by its path within the dump's folder; null: there is none.</summary>
@@ -201,7 +208,7 @@ public sealed partial class DumpSource(string name) : IDisposable
 
     /// <summary>Makes numbers in names sort by their values.</summary>
     private static string PaddedName(DumpFile file) =>
-        Digits().Replace(file.Name, number => number.Value.PadLeft(20, '0'));
+        Digits().Replace(file.Name, number => number.Value.PadLeft(MaxDigits, '0'));
 
     private void RefuseTextRows(List<DumpFile> others)
     {

@@ -5,7 +5,12 @@ namespace MySqlHa.Importing;
 /// <summary>What the beginning of a file creates, needs and includes.</summary>
 internal sealed class FileOutline
 {
+    /// <summary>Only so much is read, so that ordering the files does not cost a pass over all rows.</summary>
     private const int Length = 4 << 20;
+
+    /// <summary>The server's limit is not known yet. This is the default of max_allowed_packet.</summary>
+    private const int LongestStatement = 16 * Length;
+
     private readonly HashSet<string> _creates = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _needs = new(StringComparer.OrdinalIgnoreCase);
 
@@ -15,7 +20,7 @@ internal sealed class FileOutline
         try
         {
             using var text = file.Unpack().Text;
-            var reader = new DumpReader(text, file, 16 * Length, int.MaxValue);
+            var reader = new DumpReader(text, file, LongestStatement, int.MaxValue);
             var read = 0;
             while (read < Length && reader.Next(default) is { } statement)
             {

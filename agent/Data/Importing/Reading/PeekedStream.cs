@@ -5,6 +5,9 @@ namespace MySqlHa.Importing;
 /// <summary>A stream whose first bytes can be inspected before it is read.</summary>
 internal sealed class PeekedStream(Stream inner) : FilterStream(inner)
 {
+    /// <summary>A block of tar, whose mark at byte 257 is the last that a format is recognised by.</summary>
+    private const int HeadBytes = 512;
+
     private readonly Crc32 _crc = new();
     private ReadOnlyMemory<byte> _head;
 
@@ -19,7 +22,7 @@ internal sealed class PeekedStream(Stream inner) : FilterStream(inner)
 
     public ReadOnlySpan<byte> Peek()
     {
-        var head = new byte[512];
+        var head = new byte[HeadBytes];
         _head = head.AsMemory(0, ReadAtLeast(head, head.Length, throwOnEndOfStream: false));
         return _head.Span;
     }

@@ -17,6 +17,7 @@ internal sealed partial class ShellDump(List<DumpFile> all, Func<DumpFile, strin
     private DumpSettings _settings = DumpSettings.Default;
     private string _reading = Index;
 
+    /// <summary>The order of loading. Views come after all tables, and triggers last, so that none fires for the rows.</summary>
     private enum Stage
     {
         Schemas,
@@ -72,7 +73,7 @@ internal sealed partial class ShellDump(List<DumpFile> all, Func<DumpFile, strin
         var index = Json(Index);
         var characters = Text(index, "defaultCharacterSet");
         var isName = characters.All(char.IsAsciiLetterOrDigit);
-        if (!isName || new SqlDialect(CharacterSet: characters).BeginsPair(0x81))
+        if (!isName || new SqlDialect(CharacterSet: characters).BeginsPair(DumpReader.LeadByte))
         {
             throw new ImportException(
                 new Place(Index),

@@ -10,8 +10,12 @@ namespace MySqlHa.Importing;
 internal sealed class TextRows(Stream text, TextRows.Format format, long? length)
     : FilterStream(text)
 {
+    /// <summary>Only a buffer size, because the loader joins statements again.</summary>
     private const int StatementLength = 1 << 16;
+
+    /// <summary>Bounds the memory if a file lacks the end of a value.</summary>
     private const int LongestValue = 1 << 28;
+
     private readonly byte[] _input = new byte[1 << 16];
     private readonly List<byte> _value = [];
     private ReadOnlyMemory<byte> _unread;
