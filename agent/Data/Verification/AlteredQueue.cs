@@ -9,7 +9,14 @@ namespace MySqlHa.Verification;
 /// <param name="FilesBefore">If the table still has these files, no row was changed; null: it has to be compared.</param>
 internal sealed record QueuedTable(AlteredTable Altered, string? FilesBefore = null);
 
-/// <summary>Decides which tables the followers have to compare after DDL, and which of them the leader's report lists.</summary>
+/// <summary>
+/// Decides which tables the followers have to compare after DDL, and which of them the leader's report lists. A table is
+/// <list type="bullet">
+/// <item>undecided while its statement can have changed rows only by a rebuild. It is dropped if it has kept its files;</item>
+/// <item>open otherwise, until every other member has compared it.</item>
+/// </list>
+/// Each new statement gives the table a new id, so that no comparison from before it counts.
+/// </summary>
 internal sealed class AlteredQueue
 {
     /// <summary>For each follower. The list is in every report.</summary>

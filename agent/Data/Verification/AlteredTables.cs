@@ -10,6 +10,9 @@ namespace MySqlHa.Verification;
 /// <summary>On the leader: lists tables whose rows each server has computed by itself, and names tables without a key.</summary>
 internal sealed class AlteredTables
 {
+    /// <summary>Ids begin at a random number below this, so that they do not meet those of an earlier leader.</summary>
+    private const long FirstIds = 1L << 48;
+
     /// <summary>A dump may add its keys at the end, so tables are named only after DDL has paused for this time.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
 
@@ -35,7 +38,7 @@ internal sealed class AlteredTables
         _node = node;
         _ledger = ledger;
         _file = new AlteredFile(Path.Combine(node.StateDirectory, "altered.json"));
-        _queue = new AlteredQueue(_file.Read(ledger.Record.Checks), Random.Shared.NextInt64(1L << 48));
+        _queue = new AlteredQueue(_file.Read(ledger.Record.Checks), Random.Shared.NextInt64(FirstIds));
     }
 
     /// <summary>Reads the new statements, and drops tables that all other members have compared. Thread-safe.</summary>

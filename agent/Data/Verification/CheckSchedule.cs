@@ -11,7 +11,9 @@ internal static class CheckSchedule
     /// <summary>Data counts as verified from the beginning of a pass until the end of the next. Both must fit into a week.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromDays(3.5);
 
+    /// <summary>The 21 hours: 60 hours at a share that grows to a half give 15, and the last 12 hours give 6.</summary>
     private static readonly TimeSpan GrowsFrom = TimeSpan.FromHours(12);
+
     private static readonly TimeSpan GrowsUntil = TimeSpan.FromDays(3);
 
     public static double NeededShare(TimeSpan age, bool clientsSuffer)

@@ -7,9 +7,11 @@ namespace MySqlHa.Verification;
 /// <summary>Runs work between this follower and its leader, and cancels it when its results would no longer be valid.</summary>
 public sealed class LeaderLink(IVerifiedNode node)
 {
+    /// <summary>Work goes on for at most this time after the view shows it to be invalid.</summary>
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
 
-    private volatile int _repairs; // odd during a repair
+    /// <summary>Counts beginnings and ends, so it is odd during a repair, and shows one that has come and gone in a comparison.</summary>
+    private volatile int _repairs;
 
     public bool IsRepairing => _repairs % 2 == 1;
 

@@ -4,11 +4,19 @@ using MySqlHa.Supervision;
 
 namespace MySqlHa.Verification;
 
-/// <summary>Checks that this node's data files exist and that their pages are intact: again and again, and faster after a clone.</summary>
+/// <summary>
+/// Checks that this node's data files exist and that their pages are intact: again and again, and faster after a clone.
+/// The server writes the files meanwhile, and a defect can cost a clone. So a bad page is only a suspect. It is damaged if the server must
+/// have written it by now, if it stays the same in several readings, and if it still does while DDL is blocked.
+/// </summary>
 internal sealed class PageChecks(IVerifiedNode node, CheckLedger ledger)
 {
+    /// <summary>One step, after which the pass rests and notes its position.</summary>
     private const int ChunkBytes = 1 << 20;
+
+    /// <summary>A page that was read in the middle of a write is different in a later reading.</summary>
     private const int Readings = 3;
+
     private static readonly TimeSpan BetweenReadings = TimeSpan.FromMilliseconds(200);
 
     private readonly CheckPace _pace = new(node.CheckShare, TimeProvider.System);

@@ -7,17 +7,28 @@ using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 
-/// <summary>Comparisons that operators request. Each runs beside the requests that ask for its progress, and ends when they stop.</summary>
+/// <summary>
+/// Comparisons that operators request. One can take hours, so it runs beside the requests that ask for its progress. It is running, then
+/// done, and forgotten when nobody asks any more, which also ends it. It keeps its position through a repair or a change of leader.
+/// </summary>
 public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, CheckLedger ledger)
 {
+    /// <summary>Each one reads on the leader too, usually without a rest.</summary>
     private const int MaxRunning = 4;
+
+    /// <summary>The differing rows that are named for one table.</summary>
     private const int MaxKeys = 20;
 
     /// <summary>Limits each list, so that the answer fits into a message.</summary>
     private const int MaxListed = 200;
 
+    /// <summary>A request waits this long for the end, and then answers with the progress.</summary>
     private static readonly TimeSpan AnswerAfter = TimeSpan.FromSeconds(5);
+
+    /// <summary>For a caller that no longer asks, and for a comparison that no longer advances.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<long, Job> _jobs = new();
 
@@ -162,7 +173,11 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
                 return null;
             }
 
-            await Task.Delay(failed ? 500 : 0, cancellation);
+            cancellation.ThrowIfCancellationRequested();
+            if (failed)
+            {
+                await Task.Delay(AfterFailure, cancellation);
+            }
         }
 
         if (request.Schema is null && job.View is { Differences: [], NotCompared: [] })

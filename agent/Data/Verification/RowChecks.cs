@@ -46,7 +46,12 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
             {
                 ledger.Update(record => record with { Altered = new AlteredPass(altered.Id, reached) });
                 var isWanted = Listed().Any(listed => listed.Id == altered.Id);
-                return isWanted ? Task.Delay(pace.After(work), valid) : throw new OperationCanceledException();
+                if (!isWanted)
+                {
+                    throw new OperationCanceledException();
+                }
+
+                return Task.Delay(pace.After(work), valid);
             });
             if (pass is null)
             {

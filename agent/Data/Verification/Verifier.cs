@@ -9,10 +9,12 @@ namespace MySqlHa.Verification;
 /// <summary>Runs all checks of this node's data, and carries out repairs of tables. The core decides what follows from a finding.</summary>
 public sealed class Verifier
 {
-    /// <summary>The pause after a complete pass.</summary>
+    /// <summary>The pause after a complete pass, so that little data is not checked all the time.</summary>
     public static readonly TimeSpan BetweenPasses = TimeSpan.FromSeconds(30);
 
+    /// <summary>How soon an altered table or a sign of damage is noticed.</summary>
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(5);
 
     private readonly IVerifiedNode _node;

@@ -17,6 +17,10 @@ public sealed class CachePublisher(
     /// <summary>Clients read fewer pages from a disk within a fraction of a second.</summary>
     private const int FewPages = 1024;
 
+    /// <summary>InnoDB saves the list in the background. After five seconds the last one is used.</summary>
+    private const int ListLooks = 50;
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
+
     private TableReader? _offering;
 
     /// <summary>A follower needs the rest of its cache for what it applies, and for the pages at the edges of ranges.</summary>
@@ -82,9 +86,9 @@ public sealed class CachePublisher(
     internal static async Task<IEnumerable<string>> NextListAsync(
         string file, DateTime last, CancellationToken cancellation)
     {
-        for (var tries = 0; tries < 50 && File.GetLastWriteTimeUtc(file) <= last; tries++)
+        for (var tries = 0; tries < ListLooks && File.GetLastWriteTimeUtc(file) <= last; tries++)
         {
-            await Task.Delay(100, cancellation);
+            await Task.Delay(BetweenLooks, cancellation);
         }
 
         return File.Exists(file) ? File.ReadLines(file) : [];

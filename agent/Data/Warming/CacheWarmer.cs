@@ -10,6 +10,7 @@ namespace MySqlHa.Warming;
 /// <param name="share">The share of the time for which it may read, above 0 and up to 1.</param>
 public sealed class CacheWarmer(ServerAccess agent, double share, CancellationToken cancellation)
 {
+    /// <summary>16 MiB of the usual pages. They share one wait of <see cref="UntilYoung"/>, and must stay cached during it.</summary>
     private const int BatchPages = 1024;
 
     /// <summary>In a full cache, each range is read again in one of so many rounds.</summary>
@@ -39,7 +40,8 @@ public sealed class CacheWarmer(ServerAccess agent, double share, CancellationTo
         var poolPages = pool.Number("pages");
         var workingSet = JsonSerializer.Deserialize(offered, WorkingSetJson.Default.ListHotIndex)!;
         var parts = PartsThatFit(workingSet, CachePublisher.ShareOf(poolPages));
-        BeginRound(parts, cacheIsFull: pool.Number("free") < poolPages / 4);
+        var cacheIsFull = pool.Number("free") < poolPages / 4;
+        BeginRound(parts, cacheIsFull);
 
         var unread = parts.FindAll(part => !_read.Contains(part.Id));
         foreach (var batch in Split(unread, BatchPages))

@@ -5,7 +5,7 @@ namespace MySqlHa.Warming;
 /// <summary>The most recently used pages of users' tables, from the list that InnoDB saves for its next start.</summary>
 internal sealed class CachedPages
 {
-    /// <summary>This bounds the agent's memory.</summary>
+    /// <summary>This bounds the agent's memory: 16 MB, for about 32 GB of the usual pages.</summary>
     private const int MaxPages = 2_000_000;
 
     /// <summary>The spaces of MySQL's own tables, undo logs and temporary tables begin here.</summary>
@@ -54,6 +54,7 @@ internal sealed class CachedPages
             && uint.TryParse(second, CultureInfo.InvariantCulture, out page);
     }
 
+    /// <summary>InnoDB's own formula (buf_pool_get), which keeps 64 neighbouring pages in one instance.</summary>
     private static uint InstanceOf(uint space, uint page, int instances) =>
         unchecked((space << 20) + space + (page >> 6)) % (uint)instances;
 }

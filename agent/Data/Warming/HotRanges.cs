@@ -13,6 +13,9 @@ internal sealed class HotRanges(
     /// <summary>If the usable part of the key is the same on more pages, they are left out.</summary>
     private const int MaxPages = 4096;
 
+    /// <summary>A cut that depends on the page stays in its place, so that a follower recognises the ranges that it has read.</summary>
+    private const int CutEvery = 64;
+
     private bool _lastWasCached;
 
     public IEnumerable<HotRange> Below(uint root)
@@ -28,8 +31,7 @@ internal sealed class HotRanges(
         foreach (var (key, first, pages, cached) in Joined(leaves))
         {
             var isHot = cached * 2 >= pages && pages <= MaxPages;
-            // A cut that depends on the page stays in its place, so that a follower recognises the ranges that it has read.
-            if (open is not null && (!isHot || first % 64 == 0 || open.Pages >= UsualPages))
+            if (open is not null && (!isHot || first % CutEvery == 0 || open.Pages >= UsualPages))
             {
                 yield return open with { To = key };
                 open = null;

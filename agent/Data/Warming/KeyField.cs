@@ -78,12 +78,14 @@ internal sealed record KeyField(
         return isSigned ? stored - (BigInteger.One << ((bytes.Length * 8) - 1)) : stored;
     }
 
+    /// <summary>From the lowest bit: 5 for the day, 4 for the month, and the year.</summary>
     private static Cell.Time Date(byte[] bytes)
     {
         var date = (int)Integer(bytes, isSigned: true);
         return new(Invariant($"{date >> 9:0000}-{(date >> 5) & 15:00}-{date & 31:00}"));
     }
 
+    /// <summary>From the lowest bit: 6 each for second and minute, 5 each for hour and day, and year * 13 + month.</summary>
     private static Cell.Time DateAndTime(byte[] bytes)
     {
         var time = (long)Integer(bytes.AsSpan(0, 5), isSigned: true);

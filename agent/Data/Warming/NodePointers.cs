@@ -12,11 +12,21 @@ internal readonly record struct NodePointer(ImmutableArray<string> Key, uint Pag
 /// </summary>
 internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
 {
-    private const int IndexPage = 17855;
-    private const int Infimum = 99;
-    private const int Supremum = 112;
-    private const int Heap = 120;
-    private const int RecordHeader = 5;
+    // Offsets in a page, with InnoDB's names.
+    private const int TypeAt = 24; // FIL_PAGE_TYPE
+    private const int HeapTopAt = 40; // PAGE_HEAP_TOP
+    private const int GarbageAt = 46; // PAGE_GARBAGE
+    private const int LevelAt = 64; // PAGE_LEVEL
+    private const int IndexAt = 66; // PAGE_INDEX_ID
+    private const int Infimum = 99; // PAGE_NEW_INFIMUM
+    private const int Supremum = 112; // PAGE_NEW_SUPREMUM
+    private const int Heap = 120; // PAGE_NEW_SUPREMUM_END
+
+    private const int IndexPage = 17855; // FIL_PAGE_INDEX
+    private const int RecordHeader = 5; // REC_N_NEW_EXTRA_BYTES
+    private const int FirstOfLevel = 0x10; // REC_INFO_MIN_REC_FLAG
+
+    /// <summary>A bit for each of InnoDB's at most 1,023 fields.</summary>
     private const int MaxNullBytes = 128;
 
     private readonly int _literals = fields.TakeWhile(f => f.Literal is not null).Count();
@@ -25,11 +35,11 @@ internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
     private int _nullBytes;
 
     public static ulong IndexOf(byte[] page) =>
-        BinaryPrimitives.ReadUInt64BigEndian(page.AsSpan(66));
+        BinaryPrimitives.ReadUInt64BigEndian(page.AsSpan(IndexAt));
 
     /// <summary>0: a leaf; null: no page of this index.</summary>
     public int? LevelOf(byte[] page) =>
-        Short(page, 24) == IndexPage && IndexOf(page) == index ? Short(page, 64) : null;
+        Short(page, TypeAt) == IndexPage && IndexOf(page) == index ? Short(page, LevelAt) : null;
 
     /// <summary>In the order of the keys; empty: the page cannot be read.</summary>
     public List<NodePointer> Read(byte[] page)
@@ -74,8 +84,8 @@ internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
     private List<NodePointer>? TryRead(byte[] page, int nullBytes)
     {
         var pointers = new List<NodePointer>();
-        var top = Math.Min(Short(page, 40), page.Length);
-        var left = top - Heap - Short(page, 46);
+        var top = Math.Min(Short(page, HeapTopAt), page.Length);
+        var left = top - Heap - Short(page, GarbageAt);
         for (var record = Next(page, Infimum); record != Supremum; record = Next(page, record))
         {
             var lengths = record - RecordHeader - nullBytes;
@@ -111,7 +121,7 @@ internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
                 end += size;
             }
 
-            var isFirst = (page[record - RecordHeader] & 0x10) != 0;
+            var isFirst = (page[record - RecordHeader] & FirstOfLevel) != 0;
             var child = BinaryPrimitives.ReadUInt32BigEndian(page.AsSpan(end));
             pointers.Add(new NodePointer(isFirst ? [] : key.MoveToImmutable(), child));
             left -= end + sizeof(uint) - lengths;

@@ -13,6 +13,9 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
     /// <summary>This bounds what followers fetch.</summary>
     private const int MaxRanges = 100_000;
 
+    /// <summary>
+    /// A flag in the TYPE of INNODB_INDEXES, where 2 is unique. From 4 on, an index is of a special kind, like full-text.
+    /// </summary>
     private const int Clustered = 1;
 
     // INNODB_TABLES encodes special characters of names. The name of a table's own tablespace has them as they are.
