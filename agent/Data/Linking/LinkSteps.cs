@@ -52,6 +52,7 @@ internal sealed class LinkSteps(
     public async Task<LinkResult> RunAsync(
         LinkStep step, LinkRecord link, LinkRequest? request, CancellationToken cancellation)
     {
+        LinkPreconditions.Require(step, link, request);
         await using var both = new LinkSessions(node, link.Source, node.OnSource, cancellation);
         if (step is not (LinkStep.Close or LinkStep.End or LinkStep.Lead or LinkStep.UnlockSource))
         {
@@ -105,11 +106,13 @@ internal sealed class LinkSteps(
                     : link with { Position = await _in.SkipAsync(both, link, transaction) };
                 await EndJobAsync();
                 return skipped;
-            default:
+            case LinkStep.End:
                 await EndJobAsync();
                 await _in.RemoveAsync(both);
                 await LinkRemoval.RunAsync(both, link);
                 return new LinkRecord(link.Source with { Authority = null });
+            default:
+                throw new ArgumentOutOfRangeException(nameof(step), step, "no such step of a link");
         }
     }
 
