@@ -97,12 +97,23 @@ public sealed class Verifier
         _ledger.Update(_ => new CheckRecord(new DataChecks { ChecksClone = byClone }));
     }
 
-    public Task<(Outcome<Nothing> Outcome, bool HasChanged)> RepairAsync(
+    /// <summary>Refuses on the leader, which a repair would close to clients, and whose logs it would purge.</summary>
+    public async Task<(Outcome<Nothing> Outcome, bool HasChanged)> RepairAsync(
         long epoch,
         NodeAddress leader,
         IEnumerable<TableName> tables,
-        CancellationToken cancellation) =>
-        _link.RepairAsync(epoch, valid => ReplaceRowsAsync(leader, tables, valid), cancellation);
+        CancellationToken cancellation)
+    {
+        // The view can be older than the order, so it counts only for the same epoch.
+        var leads = _node.View is { } view && view.Epoch == epoch && view.Leader == view.Self;
+        if (leads)
+        {
+            var refusal = new ServerRefusal(RefusalReason.Unfit, $"This node leads epoch {epoch}, and only a follower is repaired.");
+            return (new Outcome<Nothing>.Refused(refusal), HasChanged: false);
+        }
+
+        return await _link.RepairAsync(epoch, valid => ReplaceRowsAsync(leader, tables, valid), cancellation);
+    }
 
     private void Save()
     {
