@@ -87,6 +87,9 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
 
         if (mayOverwrite && _checked is not null)
         {
+            // The load would stop at the obstacle, after the tables that it was to replace are gone.
+            RequireNoObstacle(_checked);
+
             // Foreign keys of old tables could refuse the new definitions of their parents.
             foreach (var table in _checked.Replaced)
             {
@@ -157,14 +160,18 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
         }
     }
 
-    /// <summary>Throws unless the step may run.</summary>
-    private void Admit(Step step, Plan plan, bool mayOverwrite)
+    private static void RequireNoObstacle(Plan plan)
     {
         if (plan.Obstacles.First is { } obstacle)
         {
             throw new ImportException(obstacle.Place, obstacle.Text);
         }
+    }
 
+    /// <summary>Throws unless the step may run.</summary>
+    private void Admit(Step step, Plan plan, bool mayOverwrite)
+    {
+        RequireNoObstacle(plan);
         if (!mayOverwrite && plan.Overwrites.First is { } change)
         {
             throw new ImportException(change.Place, $"{change.Text}; pass --yes to allow that");

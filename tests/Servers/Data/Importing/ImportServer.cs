@@ -65,12 +65,14 @@ public sealed class ImportServer : IAsyncLifetime
         return json;
     }
 
+    internal Task<ServerAccess?> FindAsync(CancellationToken _) =>
+        Task.FromResult<ServerAccess?>(ServerAccess.At(Node.Options.Host, Node.Options.Port, MysqldTemplate.Accounts.Application!));
+
     private async Task<string> RunAsync(
         int exit, DumpSource source, string? schema, bool yes, bool isDry = false, ImportReport? report = null, bool keepsZeroKeys = false)
     {
-        var access = ServerAccess.At(Node.Options.Host, Node.Options.Port, MysqldTemplate.Accounts.Application!);
         using var said = new StringWriter();
-        var import = new DumpImport(source, schema, _ => Task.FromResult<ServerAccess?>(access)) { KeepsZeroKeys = keepsZeroKeys };
+        var import = new DumpImport(source, schema, FindAsync) { KeepsZeroKeys = keepsZeroKeys };
         var run = new ImportRun(import, source, said, said) { MayOverwrite = yes, IsDry = isDry, Report = report ?? new() };
         var code = await run.RunAsync(TestNode.Within(600));
         Assert.True(code == exit, $"exit code {code}: {said}");

@@ -128,6 +128,25 @@ public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServe
     }
 
     [Fact]
+    public async Task A_load_drops_no_table_if_its_check_has_found_an_obstacle()
+    {
+        const string Table = "CREATE TABLE t (id INT PRIMARY KEY);";
+        _ = await server.ImportAsync(ExitCodes.Ok, $"{Table} INSERT t VALUES (1);", "spared");
+        using var folder = new TemporaryDirectory();
+        var cancellation = TestContext.Current.CancellationToken;
+        await File.WriteAllTextAsync(folder.File("d"), $"DROP TABLE t; {Table}\nINSERT missing VALUES (1);", cancellation);
+        using var source = DumpSource.Open(folder.File("d"));
+        var import = new DumpImport(source, "spared", server.FindAsync);
+        _ = Assert.Single((await import.CheckAsync(cancellation)).Replaced);
+
+        var refused = await Assert.ThrowsAsync<ImportException>(() => import.LoadAsync(mayOverwrite: true, cancellation));
+
+        Assert.Equal(new Place("d", 2), refused.Place);
+        Assert.False(import.HasWritten);
+        Assert.Equal("1", await server.ReadAsync("id FROM spared.t"));
+    }
+
+    [Fact]
     public async Task With_json_a_missing_dump_is_refused_in_one_document()
     {
         using var folder = new TemporaryDirectory();
