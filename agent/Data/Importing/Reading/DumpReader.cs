@@ -112,7 +112,7 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
             throw At(0) < 0
                 ? CutOff("a delimiter is missing")
                 : new ImportException(
-                    Place, $"a delimiter has 1 to {MaxDelimiter} characters; correct the line");
+                    Place, $"a delimiter has 1 to {MaxDelimiter} characters, and this one has {delimiter.Length}; correct the line");
         }
 
         _delimiter = Encoding.Latin1.GetBytes(delimiter);

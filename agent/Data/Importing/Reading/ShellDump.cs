@@ -38,8 +38,9 @@ internal sealed partial class ShellDump(List<DumpFile> all, Func<DumpFile, strin
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException
             or ArgumentException)
         {
+            var line = e is JsonException { LineNumber: { } linesBefore } ? linesBefore + 1 : 0;
             throw new ImportException(
-                new Place(_reading),
+                new Place(_reading, line),
                 "this is not the metadata that MySQL Shell writes; copy or make the dump again");
         }
     }

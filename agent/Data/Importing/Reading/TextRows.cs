@@ -21,6 +21,7 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
     private ReadOnlyMemory<byte> _unread;
     private ReadOnlyMemory<byte> _sql;
     private long _total;
+    private long _row;
 
     public override int Read(byte[] buffer, int offset, int count)
     {
@@ -58,6 +59,7 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
 
     private string NextRow()
     {
+        _row++;
         var cells = new List<string>();
         foreach (var encoding in format.Encodings)
         {
@@ -67,7 +69,7 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
             if (!isTerminated)
             {
                 throw new InvalidDataException(
-                    $"a row does not have {format.Encodings.Count} values");
+                    $"row {_row} does not have {format.Encodings.Count} values");
             }
         }
 
@@ -84,7 +86,7 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
             var isEscaped = Skip(format.Escape);
             if (!Has(1) || _value.Count == LongestValue)
             {
-                throw new InvalidDataException("a value does not end");
+                throw new InvalidDataException($"a value in row {_row} does not end");
             }
 
             _value.Add(isEscaped ? SqlDialect.Unescaped(_unread.Span[0]) : _unread.Span[0]);
@@ -112,7 +114,7 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
         }
         catch (FormatException e)
         {
-            throw new InvalidDataException("a binary value is not encoded as the dump says", e);
+            throw new InvalidDataException($"a binary value in row {_row} is not encoded for {encoding}, as the dump says", e);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using MySqlHa.Importing;
 using Xunit;
 
@@ -80,9 +81,25 @@ public sealed class DumpReadingTests
     [InlineData("source a.sql\rsource b.sql\r", "CR alone")]
     [InlineData("DO 1;\rsource a.sql\rDO 2;\r", "CR alone")]
     [InlineData("DO 1;\rDELIMITER ;;\rDO 2;;\r", "CR alone")]
+    [InlineData("DELIMITER 12345678901234567\nDO 1;", "this one has 17")]
     [InlineData("DO\u00a01;", "no-break spaces")]
     [InlineData("SET @zone = @@time_zone; DO @zone;", "as a constant")]
     public void What_would_be_misread_is_refused_with_its_cause(string dump, string why) => Refuses(Encoding.UTF8.GetBytes(dump), why);
+
+    [Fact]
+    public void Damage_in_a_dump_of_MySQL_Shell_is_named_with_its_line_or_row()
+    {
+        Refuses(Dumps.Zip(("@.json", "{}"), ("@.done.json", "{\n\n?")), "@.done.json:3: ");
+
+        using var options = JsonDocument.Parse(
+            """
+            {"table": "t", "columns": ["a", "b"],
+             "fieldsTerminatedBy": ",", "linesTerminatedBy": ";", "fieldsEnclosedBy": "", "fieldsEscapedBy": "\\"}
+            """);
+        var format = new TextRows.Format(options.RootElement, "utf8mb4");
+        using var rows = new TextRows(new MemoryStream([.. "1,2;3;"u8]), format, length: null);
+        Assert.Equal("row 2 does not have 2 values", Assert.Throws<InvalidDataException>(() => rows.ReadByte()).Message);
+    }
 
     private static void Refuses(byte[] dump, string why) =>
         Assert.Contains(why, Assert.Throws<ImportException>(() => Dumps.Plan(dump)).Message, StringComparison.Ordinal);
