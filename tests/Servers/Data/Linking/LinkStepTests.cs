@@ -101,12 +101,12 @@ public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<Mysql
             "CREATE TABLE a (n INT PRIMARY KEY) SELECT 1 AS n", "CREATE TABLE b (n INT PRIMARY KEY) SELECT 2 AS n",
             "CREATE TABLE x (n INT)", "XA START 'x'", "INSERT x VALUES (1)", "XA END 'x'", "XA PREPARE 'x'");
         Assert.Empty((await Link.StartAsync()).Obstacles);
-        await UntilWaitingAsync();
+        await AssertWaitsForXaAsync();
         Link.Interrupt();
         await Source.DoAsync("USE s", "DELETE FROM t WHERE id % 1000 = 0", "RENAME TABLE a TO c, b TO a", "ALTER TABLE a ADD m INT");
-        await UntilWaitingAsync();
+        await AssertWaitsForXaAsync();
         await Source.RestartAsync();
-        _ = await Link.UntilAsync(LinkStep.Copy, result => result.Answer is not null);
+        _ = await Link.RepeatAsync(LinkStep.Copy, result => result.Answer is not null);
         await Source.DoAsync("XA COMMIT 'x'", "UPDATE s.t SET f = 1 WHERE id % 1000 = 1");
         var copy = Link.CopyAsync();
         for (var round = 0; !copy.IsCompleted; round++)
@@ -123,7 +123,7 @@ public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<Mysql
             "VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Innodb_rows_inserted'");
         Assert.InRange(int.Parse(inserted, provider: null), Rows, Rows * 1.1);
 
-        async Task UntilWaitingAsync() => Assert.Contains("XA", await ObstacleAsync(), StringComparison.Ordinal);
+        async Task AssertWaitsForXaAsync() => Assert.Contains("XA", await ObstacleAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -178,7 +178,7 @@ public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<Mysql
         await Source.DoAsync(
             "USE s", "CREATE TABLE stale (id INT PRIMARY KEY, note INT) SELECT 1 AS id",
             "CREATE TRIGGER g BEFORE INSERT ON stale FOR EACH ROW SET NEW.note = 1", "ALTER TABLE stale DROP note");
-        var failed = await Link.UntilAsync(LinkStep.Copy, result => result.Answer is not null);
+        var failed = await Link.RepeatAsync(LinkStep.Copy, result => result.Answer is not null);
         Assert.Matches("cannot create trigger s.g .*Unknown column", failed.Answer!.Reason.Text);
         Assert.Equal("0", await _cluster.ClientReadsAsync("COUNT(*) FROM s.stale"));
         await Source.DoAsync("DROP TRIGGER s.g");
@@ -186,5 +186,5 @@ public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<Mysql
     }
 
     private async Task<string> ObstacleAsync() =>
-        (await Link.UntilAsync(LinkStep.Copy, result => result.Progress is { IsBlocked: true })).Progress!.WaitsFor[0];
+        (await Link.RepeatAsync(LinkStep.Copy, result => result.Progress is { IsBlocked: true })).Progress!.WaitsFor[0];
 }

@@ -4,6 +4,7 @@ using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Linking;
@@ -58,24 +59,22 @@ internal sealed class LinkedServer(TestNode node, OldServer source) : ILinkNode,
     }
 
     /// <summary>Repeats a step until its result is the wanted one. A refusal that is not wanted fails.</summary>
-    public async Task<LinkResult> UntilAsync(LinkStep step, Func<LinkResult, bool> isWanted)
+    public async Task<LinkResult> RepeatAsync(LinkStep step, Func<LinkResult, bool> isWanted)
     {
-        for (var limit = TestNode.Within(300); ; await Task.Delay(step == LinkStep.Copy ? 100 : 500))
-        {
-            var result = await StepAsync(step);
-            if (isWanted(result))
-            {
-                return result;
-            }
-
-            Assert.True(result.Answer is null && !limit.IsCancellationRequested, $"{result.Answer?.Reason.Text} {result.Progress}");
-        }
+        var last = await Eventually.ReadAsync(
+            $"the step {step} has the wanted result",
+            () => StepAsync(step),
+            result => isWanted(result) || result.Answer is not null,
+            seconds: 300,
+            every: TimeSpan.FromMilliseconds(step == LinkStep.Copy ? 100 : 500));
+        Assert.True(isWanted(last), $"{last.Answer?.Reason.Text} {last.Progress}");
+        return last;
     }
 
-    public Task CopyAsync() => UntilAsync(LinkStep.Copy, result => result.Link is not null);
+    public Task CopyAsync() => RepeatAsync(LinkStep.Copy, result => result.Link is not null);
 
     /// <summary>Returns the link's problem; null: it has caught up, and found all equal.</summary>
     public async Task<string?> FollowAsync() =>
-        (await UntilAsync(LinkStep.Follow, r => r.Progress is { Problem: not null } or { EqualAt: not null, LagSeconds: < 1 }))
+        (await RepeatAsync(LinkStep.Follow, r => r.Progress is { Problem: not null } or { EqualAt: not null, LagSeconds: < 1 }))
         .Progress!.Problem;
 }
