@@ -52,7 +52,8 @@ public sealed class SqlFactsTests
         {
             var random = new Random(seed);
             var dialect = new SqlDialect(random.Next(2) == 0, random.Next(2) == 0, random.Next(2) == 0 ? "gbk" : "utf8mb4");
-            var (text, quote) = (string.Concat(random.GetItems(pieces, random.Next(12))), pieces[random.Next(3)]);
+            var text = string.Concat(random.GetItems(pieces, random.Next(12)));
+            var quote = pieces[random.Next(3)];
             var escapes = !dialect.NoBackslashEscapes && (quote == "'" || (quote == "\"" && !dialect.AnsiQuotes));
             var quoted = (escapes ? text.Replace("\\", "\\\\") : text).Replace(quote, (escapes && seed % 2 == 0 ? "\\" : quote) + quote)
                 .Replace("§", dialect.CharacterSet == "gbk" ? "\u0095\\" : "\u00c2\u00a7");

@@ -42,11 +42,13 @@ internal static class Dumps
             source.AddZip(new MemoryStream(dump));
         }
 
-        var (plan, sent) = (new Plan(new Inventory(ignoresCase: false), "s"), new List<string>());
+        var plan = new Plan(new Inventory(ignoresCase: false), "s");
+        var sent = new List<string>();
         foreach (var file in source.Files)
         {
             using var text = file.Unpack().Text;
-            var (reader, planner) = (new DumpReader(text, file, limit, 80400), new Planner(plan, file, wasUtf16: false));
+            var reader = new DumpReader(text, file, limit, 80400);
+            var planner = new Planner(plan, file, wasUtf16: false);
             while (reader.Next(planner.Settings.Dialect) is { } statement)
             {
                 foreach (var step in planner.Read(statement))

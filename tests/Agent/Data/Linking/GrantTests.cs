@@ -30,7 +30,8 @@ public sealed class GrantTests
         string Name() => Sql.Name(string.Concat(random.GetItems(Pieces, random.Next(1, 6))));
         for (var run = 0; run < 2000; run++)
         {
-            var (grant, user) = ($"GRANT SELECT ({Name()}, {Name()}), DELETE ON {Name()}.{Name()}", $"{Name()}@{Name()}");
+            var grant = $"GRANT SELECT ({Name()}, {Name()}), DELETE ON {Name()}.{Name()}";
+            var user = $"{Name()}@{Name()}";
             Assert.Equal([$"{grant} TO u"], Grant.Read($"{grant} TO {user}")!.For("u", []));
             Assert.Null(Grant.Read($"GRANT {Name()}@{Name()} TO {user}"));
             Assert.Null(Grant.Read($"GRANT PROXY ON {Name()}@{Name()} TO {user}"));

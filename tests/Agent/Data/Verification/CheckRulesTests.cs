@@ -19,7 +19,8 @@ public sealed class CheckRulesTests
     [Fact]
     public void Work_keeps_to_its_share_even_after_a_long_rest()
     {
-        var (clock, step) = (new FakeTimeProvider(), TimeSpan.FromMilliseconds(100));
+        var clock = new FakeTimeProvider();
+        var step = TimeSpan.FromMilliseconds(100);
         var pace = new CheckPace(0.02, clock);
         clock.Advance(TimeSpan.FromDays(1));
         var begun = clock.GetTimestamp();
@@ -124,7 +125,8 @@ public sealed class CheckRulesTests
     [Fact]
     public void Wait_needs_a_known_lag_and_a_possible_failover()
     {
-        var (view, why) = (SampleCluster.SeenByLeader, new Reason("no-ackers-left", ""));
+        var view = SampleCluster.SeenByLeader;
+        var why = new Reason("no-ackers-left", "");
         var follower = view.Members.First(m => m.Role == MemberRole.Follower);
         var behind = view with { Self = follower.Id, Members = view.Members.Replace(follower, follower with { LagSeconds = null }) };
         Assert.Equal(["catching-up"], WaitCommand.WaitReasons(behind, selfOnly: true).Select(r => r.Code));

@@ -42,12 +42,16 @@ public sealed class NodePointersTests
 
     private static (byte[] Page, List<string> Written) Page(Random random)
     {
-        var (page, written, nullBytes) = (new byte[16384], new List<string>(), random.Next(1, 4));
-        var (top, last) = (120, 99);
+        var page = new byte[16384];
+        var written = new List<string>();
+        var nullBytes = random.Next(1, 4);
+        var top = 120;
+        var last = 99;
         void Link(int to) => BinaryPrimitives.WriteInt16BigEndian(page.AsSpan(last - 2), (short)(to - last));
         for (var left = random.Next(5, 30); left > 0; left--)
         {
-            var (size, child) = (random.Next(-50, 400), random.Next());
+            var size = random.Next(-50, 400);
+            var child = random.Next();
             byte[] length = size < 0 ? [] : size < 128 ? [(byte)size] : [(byte)size, (byte)(0x80 | (size >> 8))];
             length.CopyTo(page, top);
             var record = top + length.Length + nullBytes + 5;

@@ -312,7 +312,8 @@ public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServe
             + $" ALTER TABLE t{n} ADD KEY (a);"));
         await server.Node.AgentDoesAsync("SET GLOBAL binlog_group_commit_sync_delay = 50000");
         await using var agent = await server.Node.AgentAsync();
-        var (import, kills) = (server.ImportAsync(ExitCodes.Ok, dump, "k"), 0);
+        var import = server.ImportAsync(ExitCodes.Ok, dump, "k");
+        var kills = 0;
         while (!import.IsCompleted)
         {
             const string committing = "SELECT ID FROM performance_schema.processlist WHERE DB = 'k' AND STATE LIKE '%handler commit'";

@@ -139,7 +139,8 @@ public sealed class GeneratedMoveTests(MysqldTemplate template, ITestOutputHelpe
     private async Task RepairAsync()
     {
         await using var follower = await TestNode.StartAsync(template, 152);
-        var (leader, local) = (AccessOf(MysqldTemplate.Accounts.Cloning), TestNode.Access(follower.Options));
+        var leader = AccessOf(MysqldTemplate.Accounts.Cloning);
+        var local = TestNode.Access(follower.Options);
         _ = await follower.FollowAsync(_leader.Node);
         var written = (await _leader.Node.StatusAsync()).Executed;
         var applied = await follower.UntilAsync("all is applied", s => s.Executed.Contains(written) || s.Applier.ErrorNumber > 0, 300);
@@ -172,7 +173,8 @@ public sealed class GeneratedMoveTests(MysqldTemplate template, ITestOutputHelpe
     private async Task RestoreAsync()
     {
         _ = await _leader.ArchiveAsync();
-        var (progress, within) = (new Progress<RestoreProgress>(), TestNode.Within(900));
+        var progress = new Progress<RestoreProgress>();
+        var within = TestNode.Within(900);
         var run = new RestoreRun(new ArchiveReader(_leader.Vault()), MysqldOnThisMachine.Mysqld, Path.Combine(_leader.Restored, "all"));
         await run.VisitAsync(await _leader.PlanAsync("latest"), async restored =>
         {

@@ -36,7 +36,8 @@ internal sealed class GeneratedSchema
 
     public GeneratedSchema(int seed)
     {
-        (_random, Name) = (new Random(seed), $"g{seed}");
+        _random = new Random(seed);
+        Name = $"g{seed}";
         Add($"CREATE SCHEMA {Name} {Any("CHARSET latin1", "CHARSET utf8mb4", "COLLATE utf8mb4_bin")}");
         CreateTable("t", isChild: false);
         CreateTable("größe", isChild: true);

@@ -42,7 +42,9 @@ internal sealed class Judge(DbConnection server) : IAsyncDisposable
 
     private static IEnumerable<string> Probes(string[] column)
     {
-        var (table, name, type) = (column[0], column[1], column[2]);
+        var table = column[0];
+        var name = column[1];
+        var type = column[2];
         if (column[3] == "1")
         {
             yield return $"SELECT 'default of {table}.{name}', {Value($"DEFAULT(`{name}`)", type)} FROM `{table}` LIMIT 1";

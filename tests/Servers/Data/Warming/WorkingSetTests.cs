@@ -47,7 +47,8 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
         {
             Settings = options.Settings.SetItem("innodb_buffer_pool_size", "128M").SetItem("innodb_read_ahead_threshold", "0"),
         });
-        var (leader, follower) = (nodes[0], nodes[1]);
+        var leader = nodes[0];
+        var follower = nodes[1];
         await Task.WhenAll(FillAsync(leader, "n"), FillAsync(follower, "CRC32(n)"));
         var onLeader = await ReadsAsync(leader, hot: true);
         await using var publisher = new CachePublisher(TestNode.Access(leader.Options), leader.Options.DataDirectory, ends);
@@ -63,7 +64,8 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
         await follower.StartAgainAsync();
         _ = await follower.UntilAsync("the cache is loaded", status => !status.LoadsCache);
 
-        var (hot, cold) = (await ReadsAsync(follower, hot: true), await ReadsAsync(follower, hot: false));
+        var hot = await ReadsAsync(follower, hot: true);
+        var cold = await ReadsAsync(follower, hot: false);
         var all = Shapes
             .Select((shape, i) => (shape.Name, Leader: onLeader[i], Warmed: warmed[i], Hot: hot[i], Cold: cold[i])).ToList();
         log.WriteLine($"{size} bytes\n{string.Join('\n', all)}");
