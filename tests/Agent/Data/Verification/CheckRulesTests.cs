@@ -38,7 +38,8 @@ public sealed class CheckRulesTests
     [InlineData(0.2, 40)]
     [InlineData(CheckPace.Urgent, 0)]
     public void Only_an_urgent_check_spends_saved_time_without_a_rest(double share, int milliseconds) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), new CheckPace(share, new FakeTimeProvider()).After(TimeSpan.FromMilliseconds(10)));
+        Assert.Equal(
+            TimeSpan.FromMilliseconds(milliseconds), new CheckPace(share, new FakeTimeProvider()).After(TimeSpan.FromMilliseconds(10)));
 
     [Theory]
     [InlineData(0.1, false, 9.9, 10.1)]
