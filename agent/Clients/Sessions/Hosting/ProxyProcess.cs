@@ -8,7 +8,7 @@ namespace MySqlHa.Sessions;
 /// <summary>
 /// The life of <c>mysqlha proxy</c>. It is
 /// <list type="bullet">
-/// <item>starting until it hears an agent. Only then does it take the sockets of a running proxy, so that a failed upgrade replaces
+/// <item>starting while it waits for an agent. Without one it leaves a running proxy its sockets, so that a failed upgrade replaces
 /// nothing;</item>
 /// <item>serving until a successor takes them, it is no longer wanted, or its machine reboots;</item>
 /// <item>retired while it still has clients, which it goes on moving between leaders. So an upgrade closes no session;</item>

@@ -10,7 +10,7 @@ namespace MySqlHa.Sessions;
 /// <list type="bullet">
 /// <item>Not sent: it waits for the next leader.</item>
 /// <item>Sent: <see cref="LostCommandJudge"/> finds out whether it was committed. If not, it is sent again unless <see cref="ResendGuard"/>
-/// suspects it. If that is unknown, or the client has a part of the answer, the session is closed.</item>
+/// suspects it. If the outcome is unknown, or the client has a part of the answer, the session is closed.</item>
 /// <item>Answered: the answer stands, and the loss is handled between commands.</item>
 /// </list>
 /// The mark is taken before each send, because the next leader searches only the transactions after it.
