@@ -51,13 +51,14 @@ public sealed class CheckRulesTests
         var clock = new FakeTimeProvider();
         var step = TimeSpan.FromMilliseconds(100);
         var pace = new CheckPace(0.01, clock);
+        var begun = clock.GetTimestamp();
         for (var left = TimeSpan.FromHours(hoursOfWork); left > TimeSpan.Zero; left -= step)
         {
             clock.Advance(step);
-            clock.Advance(pace.After(step, CheckSchedule.NeededShare(clock.GetElapsedTime(0), clientsSuffer)));
+            clock.Advance(pace.After(step, CheckSchedule.NeededShare(clock.GetElapsedTime(begun), clientsSuffer)));
         }
 
-        Assert.InRange(clock.GetElapsedTime(0).TotalHours, least, most);
+        Assert.InRange(clock.GetElapsedTime(begun).TotalHours, least, most);
     }
 
     [Fact]
