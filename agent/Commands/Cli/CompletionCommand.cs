@@ -32,8 +32,17 @@ internal static class CompletionCommand
     {
         var shell = new Argument<string>("shell") { Description = "bash or zsh" };
         shell.TakeOneOf("bash", "zsh");
-        var command = new Command("completion", "Prints code for shell completion with Tab: eval \"$(mysqlha completion bash)\"") { shell };
-        command.SetAction(parse => parse.InvocationConfiguration.Output.WriteLine(parse.GetRequiredValue(shell) == "bash" ? Bash : Zsh));
+        var command = new Command(
+            "completion",
+            "Prints code for shell completion with Tab: eval \"$(mysqlha completion bash)\"")
+        {
+            shell,
+        };
+        command.SetAction(parse =>
+        {
+            var code = parse.GetRequiredValue(shell) == "bash" ? Bash : Zsh;
+            parse.InvocationConfiguration.Output.WriteLine(code);
+        });
         return command;
     }
 }

@@ -28,6 +28,8 @@ internal static class MemberLookup
         }
 
         return StatusDocument.MemberAt(view, node)
-            ?? throw new ClientException(ExitCodes.Refused, $"the cluster does not know {node.Name} ({node.Ip}) yet; try again later");
+            ?? throw new ClientException(
+                ExitCodes.Refused,
+                $"the cluster does not know {node.Name} ({node.Ip}) yet; try again later");
     }
 }

@@ -19,15 +19,18 @@ public static class MysqlhaCommand
     /// <summary>
     /// Commands that manage processes on this machine, which needs Linux. All others only talk to nodes, and run on any system.
     /// </summary>
-    private static readonly string[] OnLinux = ["agent", "guard", "proxy", "stop", "restore", "restore-schema", SandboxCommand.Name];
+    private static readonly string[] OnLinux =
+        ["agent", "guard", "proxy", "stop", "restore", "restore-schema", SandboxCommand.Name];
 
     /// <param name="runAgent">Runs the node until the token is cancelled; returns the exit code.</param>
     /// <param name="runGuard">
     /// Guards the mysqld below a data directory, for ever or until neither agent nor mysqld runs; returns the exit code.
     /// </param>
-    public static RootCommand Build(Func<AgentOptions, CancellationToken, Task<int>> runAgent, Func<string, bool, int> runGuard)
+    public static RootCommand Build(
+        Func<AgentOptions, CancellationToken, Task<int>> runAgent, Func<string, bool, int> runGuard)
     {
-        var root = new RootCommand($"Runs, shows and changes a MySQL cluster that repairs itself.\n{ExitCodes.Help}")
+        var root = new RootCommand(
+            $"Runs, shows and changes a MySQL cluster that repairs itself.\n{ExitCodes.Help}")
         {
             StatusCommand.Build(),
             InstallCommand.Build(),
@@ -48,7 +51,8 @@ public static class MysqlhaCommand
 
     private static Command BuildSandbox()
     {
-        var sandbox = SandboxCommand.Build(new SandboxQuestion(Confirmation.Yes, Confirmation.IsAgreed));
+        var question = new SandboxQuestion(Confirmation.Yes, Confirmation.IsAgreed);
+        var sandbox = SandboxCommand.Build(question);
         LinkCommand.AddToUp(sandbox);
         Array.ForEach(ClusterCommands(inSandbox: true), sandbox.Subcommands.Add);
         return sandbox;
@@ -115,11 +119,16 @@ public static class MysqlhaCommand
     }
 
     /// <summary>Parses the arguments and runs the command; invalid arguments return <see cref="ExitCodes.Usage"/>.</summary>
-    public static Task<int> RunAsync(RootCommand root, IReadOnlyList<string> args, TextWriter output, TextWriter error) =>
+    public static Task<int> RunAsync(
+        RootCommand root, IReadOnlyList<string> args, TextWriter output, TextWriter error) =>
         RunAsync(root, args, output, error, OperatingSystem.IsLinux());
 
     internal static async Task<int> RunAsync(
-        RootCommand root, IReadOnlyList<string> args, TextWriter output, TextWriter error, bool isLinux)
+        RootCommand root,
+        IReadOnlyList<string> args,
+        TextWriter output,
+        TextWriter error,
+        bool isLinux)
     {
         ParseResult parse;
         try
@@ -129,26 +138,28 @@ public static class MysqlhaCommand
         catch (InvalidOperationException e)
         {
             // A command's validator has read an option whose value is missing, repeated or invalid.
-            var program = args is [SandboxCommand.Name, ..] ? CommandTree.SandboxScript : CommandTree.Program;
+            var isSandbox = args is [SandboxCommand.Name, ..];
+            var program = isSandbox ? CommandTree.SandboxScript : CommandTree.Program;
             await error.WriteLineAsync(PlainText.OneLine(e.Message));
             await error.WriteLineAsync(UsageErrors.Hint(program));
             return ExitCodes.Usage;
         }
 
-        if (parse.Action is not HelpAction && UsageErrors.UnknownOption(parse) is { } unknownOption)
+        var wantsHelp = parse.Action is HelpAction;
+        if (!wantsHelp && UsageErrors.UnknownOption(parse) is { } unknownOption)
         {
             await error.WriteLineAsync(unknownOption);
             return ExitCodes.Usage;
         }
 
-        var wantsUnknownHelp = parse.Action is HelpAction && UsageErrors.UnknownCommand(parse) is not null;
+        var wantsUnknownHelp = wantsHelp && UsageErrors.UnknownCommand(parse) is not null;
         if (parse.Action is ParseErrorAction || wantsUnknownHelp)
         {
             await error.WriteLineAsync(UsageErrors.Describe(parse));
             return ExitCodes.Usage;
         }
 
-        if (parse.Action is HelpAction)
+        if (wantsHelp)
         {
             CommandHelp.Write(parse.CommandResult.Command, output);
             return ExitCodes.Ok;
@@ -157,7 +168,8 @@ public static class MysqlhaCommand
         var first = FirstWord(parse.CommandResult);
         if (!isLinux && OnLinux.Contains(first))
         {
-            await error.WriteLineAsync($"mysqlha: '{first}' works on Linux only; commands that ask nodes work here too");
+            await error.WriteLineAsync(
+                $"mysqlha: '{first}' works on Linux only; commands that ask nodes work here too");
             return ExitCodes.Usage;
         }
 
@@ -185,16 +197,30 @@ public static class MysqlhaCommand
     private static IReadOnlyList<string> AddImpliedHelp(Command command, IReadOnlyList<string> args)
     {
         var past = 0;
-        while (past < args.Count && command.Subcommands.FirstOrDefault(c => c.Name == args[past]) is { } named)
+        while (past < args.Count && Subcommand(command, args[past]) is { } named)
         {
-            (command, past) = (named, past + 1);
+            command = named;
+            past++;
         }
 
-        return command.Subcommands.Count == 0 ? args
-            : past < args.Count ? args[past] == "help" ? [.. args.Take(past), .. args.Skip(past + 1), "--help"] : args
-            : command.Action is null ? [.. args, "--help"] : args;
+        if (command.Subcommands.Count == 0)
+        {
+            return args;
+        }
+
+        if (past == args.Count)
+        {
+            return command.Action is null ? [.. args, "--help"] : args;
+        }
+
+        return args[past] == "help" ? [.. args.Take(past), .. args.Skip(past + 1), "--help"] : args;
     }
 
+    private static Command? Subcommand(Command command, string name) =>
+        command.Subcommands.FirstOrDefault(below => below.Name == name);
+
     private static string FirstWord(CommandResult result) =>
-        result.Parent is CommandResult { Parent: CommandResult } above ? FirstWord(above) : result.Command.Name;
+        result.Parent is CommandResult { Parent: CommandResult } above
+            ? FirstWord(above)
+            : result.Command.Name;
 }

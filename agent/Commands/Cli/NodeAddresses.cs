@@ -27,36 +27,43 @@ internal static class NodeAddresses
             return [.. given.Select(g => Parse(g, "--address"))];
         }
 
-        const StringSplitOptions Trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
-        if (Environment.GetEnvironmentVariable(Variable)?.Split(',', Trimmed) is { Length: > 0 } fromVariable)
+        var listed = (Environment.GetEnvironmentVariable(Variable) ?? "").Split(
+            ',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (listed.Length > 0)
         {
-            return [.. fromVariable.Select(v => Parse(v, Variable))];
+            return [.. listed.Select(v => Parse(v, Variable))];
         }
 
-        return [.. (File is not { } file ? [] : KnownNodes.In(file)).Append(new PeerAddress("127.0.0.1", HttpPort)).Distinct()];
+        var configured = File is { } file ? KnownNodes.In(file) : [];
+        return [.. configured.Append(new PeerAddress("127.0.0.1", HttpPort)).Distinct()];
     }
 
     /// <summary>
     /// Like <see cref="Of"/>, but from the configuration file it takes only this machine's node: for commands about one node, for which no
     /// other node may answer.
     /// </summary>
-    public static IReadOnlyList<PeerAddress> Here(IReadOnlyList<string> given, string? file) =>
-        given.Count == 0 && string.IsNullOrEmpty(Environment.GetEnvironmentVariable(Variable)) && file is not null
-            && KnownNodes.In(file) is [var own, ..]
-            ? [own]
-            : Of(given);
+    public static IReadOnlyList<PeerAddress> Here(IReadOnlyList<string> given, string? file)
+    {
+        var hasVariable = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(Variable));
+        var usesFile = given.Count == 0 && !hasVariable;
+        return usesFile && file is not null && KnownNodes.In(file) is [var own, ..] ? [own] : Of(given);
+    }
 
     /// <summary>
     /// Replaces members that are given by number or name by their addresses, unless a host has that name. The nodes that are asked without
     /// <c>--address</c> know the addresses.
     /// </summary>
     public static async Task<IReadOnlyList<string>> OfMembersAsync(
-        IReadOnlyList<string> given, Func<IReadOnlyList<PeerAddress>, ClusterClient> client, CancellationToken cancellation)
+        IReadOnlyList<string> given,
+        Func<IReadOnlyList<PeerAddress>, ClusterClient> client,
+        CancellationToken cancellation)
     {
         var all = new List<string>();
         foreach (var text in given)
         {
-            all.Add(await IsHostAsync(text, cancellation) ? text : await AddressOfAsync(text, client, cancellation) ?? text);
+            var isHost = await IsHostAsync(text, cancellation);
+            var ofMember = isHost ? null : await AddressOfAsync(text, client, cancellation);
+            all.Add(ofMember ?? text);
         }
 
         return all;
@@ -65,14 +72,20 @@ internal static class NodeAddresses
     private static async Task<bool> IsHostAsync(string text, CancellationToken cancellation)
     {
         var place = NodeLink.PlaceIn(text);
-        if (place.Length == 0 || place.AsSpan().ContainsAny(":.") || place.Equals("localhost", StringComparison.OrdinalIgnoreCase))
+        var isLocal = place.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+        if (place.Length == 0 || place.AsSpan().ContainsAny(":.") || isLocal)
         {
             return true;
         }
 
+        if (place.All(char.IsAsciiDigit))
+        {
+            return false;
+        }
+
         try
         {
-            return !place.All(char.IsAsciiDigit) && (await Dns.GetHostAddressesAsync(place, cancellation)).Length > 0;
+            return (await Dns.GetHostAddressesAsync(place, cancellation)).Length > 0;
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
@@ -81,7 +94,9 @@ internal static class NodeAddresses
     }
 
     private static async Task<string?> AddressOfAsync(
-        string text, Func<IReadOnlyList<PeerAddress>, ClusterClient> client, CancellationToken cancellation)
+        string text,
+        Func<IReadOnlyList<PeerAddress>, ClusterClient> client,
+        CancellationToken cancellation)
     {
         try
         {

@@ -33,8 +33,19 @@ internal static class OperatorCall
                 return ExitCodes.Refused;
             }
 
-            return await PrintAsync(parse, await client.AskAsync(request, cancellation));
+            return await SendAsync(parse, client, request, cancellation);
         });
+    }
+
+    /// <summary>Sends the request, and prints its outcome; returns the exit code.</summary>
+    public static async Task<int> SendAsync(
+        ParseResult parse,
+        ClusterClient client,
+        OperatorRequest request,
+        CancellationToken cancellation)
+    {
+        var answer = await client.AskAsync(request, cancellation);
+        return await PrintAsync(parse, answer);
     }
 
     /// <summary>Prints the outcome, as JSON or text; returns the exit code.</summary>
@@ -43,7 +54,8 @@ internal static class OperatorCall
         var configuration = parse.InvocationConfiguration;
         if (parse.GetValue(ClientOptions.Json))
         {
-            await configuration.Output.WriteLineAsync(JsonSerializer.Serialize(answer, ViewJson.Default.OperatorAnswer));
+            var json = JsonSerializer.Serialize(answer, ViewJson.Default.OperatorAnswer);
+            await configuration.Output.WriteLineAsync(json);
         }
         else if (answer.Outcome == OperatorOutcome.Done)
         {
@@ -53,7 +65,8 @@ internal static class OperatorCall
         {
             await configuration.Error.WriteLineAsync(answer.Outcome == OperatorOutcome.Refused
                 ? $"mysqlha: refused: {answer.Reason.Text} [{answer.Reason.Code}]"
-                : $"mysqlha: outcome unknown: {answer.Reason.Text}; check 'mysqlha status' before trying again");
+                : $"mysqlha: outcome unknown: {answer.Reason.Text}; "
+                    + "check 'mysqlha status' before trying again");
         }
 
         return answer.Outcome switch
@@ -65,6 +78,9 @@ internal static class OperatorCall
     }
 
     /// <summary>The member given with --to or as the argument; null: neither is given.</summary>
-    public static MemberView? Target(ParseResult parse, ClusterView view, Argument<string?> next) =>
-        (parse.GetValue(next) ?? parse.GetValue(ClientOptions.To)) is { } text ? MemberLookup.Find(parse, view, text) : null;
+    public static MemberView? Target(ParseResult parse, ClusterView view, Argument<string?> next)
+    {
+        var text = parse.GetValue(next) ?? parse.GetValue(ClientOptions.To);
+        return text is null ? null : MemberLookup.Find(parse, view, text);
+    }
 }

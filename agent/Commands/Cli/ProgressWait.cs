@@ -22,7 +22,10 @@ internal static class ProgressWait
 
     /// <summary>Prints each new state, and returns the exit code.</summary>
     public static async Task<int> RunAsync(
-        ParseResult parse, ClusterClient client, Func<ClusterView, WorkState> stateOf, CancellationToken cancellation)
+        ParseResult parse,
+        ClusterClient client,
+        Func<ClusterView, WorkState> stateOf,
+        CancellationToken cancellation)
     {
         _ = Times.TryParse(parse.GetValue(Timeout), out var limit);
         var messages = CommandOutput.Messages(parse);
@@ -43,11 +46,14 @@ internal static class ProgressWait
                 shown = state;
             }
 
-            var hasStalled = job.HasStalledAfter([new JobProgress(state.Text) { Busy = state.IsAdvancing }, .. ofMembers]);
+            var own = new JobProgress(state.Text) { Busy = state.IsAdvancing };
+            var hasStalled = job.HasStalledAfter([own, .. ofMembers]);
             if (hasStalled && !state.IsAdvancing) // with a timeout of 0, all work has stalled
             {
-                await parse.InvocationConfiguration.Error.WriteLineAsync(PlainText.OneLine(
-                    $"mysqlha: no progress for {limit.TotalSeconds:0} s: {state.Text}; the cluster keeps trying: see 'mysqlha status'"));
+                await CommandOutput.PrintErrorAsync(
+                    parse,
+                    $"no progress for {limit.TotalSeconds:0} s: {state.Text}; "
+                    + "the cluster keeps trying: see 'mysqlha status'");
                 return ExitCodes.Unknown;
             }
 

@@ -9,9 +9,16 @@ namespace MySqlHa.Cli;
 internal static class SandboxTarget
 {
     /// <summary>The sandbox at <c>--base-ip</c>; null: the command was not typed after <c>./sandbox</c>.</summary>
-    public static SandboxPlace? Of(ParseResult parse) => CommandTree.IsInSandbox(parse.CommandResult.Command)
-        ? SandboxPlace.At(parse.GetRequiredValue(SandboxCommand.BaseIp), SandboxPlace.DefaultHome()).Required()
-        : null;
+    public static SandboxPlace? Of(ParseResult parse)
+    {
+        if (!CommandTree.IsInSandbox(parse.CommandResult.Command))
+        {
+            return null;
+        }
+
+        var baseIp = parse.GetRequiredValue(SandboxCommand.BaseIp);
+        return SandboxPlace.At(baseIp, SandboxPlace.DefaultHome()).Required();
+    }
 
     /// <summary>The nodes that <c>--address</c> names, otherwise all.</summary>
     public static IReadOnlyList<PeerAddress> Addresses(ParseResult parse, SandboxPlace sandbox) =>
@@ -27,9 +34,11 @@ internal static class SandboxTarget
         useVariable: false);
 
     /// <summary>Returns a client that asks dead, frozen and cut-off nodes last.</summary>
-    public static async Task<ClusterClient> ConnectAsync(ParseResult parse, SandboxPlace sandbox, CancellationToken cancellation)
+    public static async Task<ClusterClient> ConnectAsync(
+        ParseResult parse, SandboxPlace sandbox, CancellationToken cancellation)
     {
-        if (parse.CommandResult.Command is { Name: "switchover", Arguments: [Argument<string?> next] }
+        var command = parse.CommandResult.Command;
+        if (command is { Name: "switchover", Arguments: [Argument<string?> next] }
             && parse.GetValue(next) is { } target)
         {
             _ = sandbox.Node(target); // a wrong node is a usage error, also in a stopped sandbox
@@ -42,8 +51,9 @@ internal static class SandboxTarget
             throw new SandboxException(SandboxExit.NoLeader, "no node answers; run './sandbox up'");
         }
 
-        var addresses = SandboxCensus.ByReliability(answers).Select(answer => SandboxCensus.AddressOf(answer.Node));
-        return new ClusterClient([.. addresses], Access(parse, sandbox), SandboxCensus.ConnectSeconds)
+        var nodes = SandboxCensus.ByReliability(answers).Select(answer => answer.Node);
+        var addresses = nodes.Select(SandboxCensus.AddressOf).ToList();
+        return new ClusterClient(addresses, Access(parse, sandbox), SandboxCensus.ConnectSeconds)
         {
             ReadTimeout = SandboxCensus.FirstAnswerTimeout,
         };
@@ -53,8 +63,11 @@ internal static class SandboxTarget
         code == ExitCodes.Unknown && HasSandboxExitCodes(parse) ? ExitCodes.Error : code;
 
     /// <summary>Scripts rely on these two commands to exit with 3 if no node answers, and with 1 if the outcome is unknown.</summary>
-    private static bool HasSandboxExitCodes(ParseResult parse) => parse.CommandResult.Command.Name is "switchover" or "reinit";
+    private static bool HasSandboxExitCodes(ParseResult parse) =>
+        parse.CommandResult.Command.Name is "switchover" or "reinit";
 
     private static IEnumerable<SandboxNode> Nodes(ParseResult parse, SandboxPlace sandbox) =>
-        parse.GetValue(ClientOptions.Address) is { Length: > 0 } named ? named.Select(sandbox.Node) : sandbox.Nodes;
+        parse.GetValue(ClientOptions.Address) is { Length: > 0 } named
+            ? named.Select(sandbox.Node)
+            : sandbox.Nodes;
 }

@@ -17,30 +17,45 @@ internal static class Credentials
 
     /// <summary>Throws <see cref="ClientException"/> if a given file cannot be used.</summary>
     public static ClientAccess Find(
-        string? tokenFile, string? authorityFile, string? keyFile, bool plain, IReadOnlyList<PeerAddress> addresses,
+        string? tokenFile,
+        string? authorityFile,
+        string? keyFile,
+        bool plain,
+        IReadOnlyList<PeerAddress> addresses,
         bool useVariable = true)
     {
         var usualToken = useVariable ? Environment.GetEnvironmentVariable(Variable) : null;
         var token = tokenFile is null ? usualToken : FirstLine(tokenFile);
-        if (token is not null && (token.Length is 0 or > LongestToken || !token.All(c => c is > ' ' and <= '~')))
+        if (token is not null && !IsToken(token))
         {
             var where = tokenFile is null ? Variable : $"--token-file {tokenFile}";
-            throw new ClientException(ExitCodes.Usage, $"{where} holds no token: use the line printed by 'mysqlha token new'");
+            throw new ClientException(
+                ExitCodes.Usage,
+                $"{where} holds no token: use the line printed by 'mysqlha token new'");
         }
 
-        return new ClientAccess(KeyOf(keyFile, addresses), token, authorityFile is null ? null : Authorities(authorityFile), plain);
+        var key = KeyOf(keyFile, addresses);
+        var authorities = authorityFile is null ? null : Authorities(authorityFile);
+        return new ClientAccess(key, token, authorities, plain);
     }
 
     /// <summary>
     /// The first key that this user may read: that of the configuration file, or of the sandbox to which an address belongs. A machine
     /// that is being installed has its key in the usual place before it has a configuration, and already asks the other nodes.
     /// </summary>
-    internal static string? KeyPath(string? configuration, IReadOnlyList<PeerAddress> addresses, string usual)
+    internal static string? KeyPath(
+        string? configuration, IReadOnlyList<PeerAddress> addresses, string usual)
     {
-        var ofSandboxes = addresses.Select(a => SandboxPlace.KeyAt(a.Host, SandboxPlace.DefaultHome()));
-        var paths = configuration is null ? ofSandboxes.Append(usual) : ofSandboxes.Prepend(KnownNodes.RingKeyOf(configuration));
+        var home = SandboxPlace.DefaultHome();
+        var ofSandboxes = addresses.Select(address => SandboxPlace.KeyAt(address.Host, home));
+        var paths = configuration is null
+            ? ofSandboxes.Append(usual)
+            : ofSandboxes.Prepend(KnownNodes.RingKeyOf(configuration));
         return paths.OfType<string>().FirstOrDefault(CanRead);
     }
+
+    private static bool IsToken(string text) =>
+        text.Length is > 0 and <= LongestToken && text.All(c => c is > ' ' and <= '~');
 
     private static RingKeys? KeyOf(string? named, IReadOnlyList<PeerAddress> addresses)
     {
@@ -86,7 +101,8 @@ internal static class Credentials
         {
             throw new ClientException(
                 ExitCodes.Usage,
-                $"--token-file: this is a token, not a path; allowed: a file with a token in its first line, or {Variable}");
+                "--token-file: this is a token, not a path; "
+                + $"allowed: a file with a token in its first line, or {Variable}");
         }
 
         try
@@ -95,7 +111,8 @@ internal static class Credentials
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ClientException(ExitCodes.Usage, $"--token-file: '{path}' cannot be read: {FileTrouble.Of(e)}");
+            throw new ClientException(
+                ExitCodes.Usage, $"--token-file: '{path}' cannot be read: {FileTrouble.Of(e)}");
         }
     }
 
@@ -105,11 +122,18 @@ internal static class Credentials
         {
             var all = new X509Certificate2Collection();
             all.ImportFromPemFile(path);
-            return all.Count > 0 ? all : throw new CryptographicException("it holds no certificate");
+            if (all.Count == 0)
+            {
+                throw new CryptographicException("it holds no certificate");
+            }
+
+            return all;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new ClientException(ExitCodes.Usage, $"--ca: '{path}' cannot be used: {e.Message}");
+            throw new ClientException(
+                ExitCodes.Usage, $"--ca: '{path}' cannot be used: {e.Message}");
         }
     }
 }

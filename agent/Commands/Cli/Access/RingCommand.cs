@@ -13,10 +13,11 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal static class RingCommand
 {
-    public static Command Build() => new("ring", "The ring key, which the nodes share, and its CA certificate")
+    public static Command Build()
     {
-        New(), Authority(), Show(), RingRotateCommand.Build(),
-    };
+        const string Description = "The ring key, which the nodes share, and its CA certificate";
+        return new("ring", Description) { New(), Authority(), Show(), RingRotateCommand.Build() };
+    }
 
     private static Command New()
     {
@@ -27,10 +28,15 @@ internal static class RingCommand
         };
         var path = new Option<string?>("--out")
         {
-            Description = "File to create, readable only by its owner; an existing file is never overwritten. Default: standard output",
+            Description = "File to create, readable only by its owner; "
+                + "an existing file is never overwritten. Default: standard output",
             HelpName = "FILE",
         };
-        var command = new Command("new", "Creates a ring key to copy to every node; anybody who has it can join the ring") { name, path };
+        var command = new Command(
+            "new", "Creates a ring key to copy to every node; anybody who has it can join the ring")
+        {
+            name, path,
+        };
         command.SetAction(parse => Make(parse, parse.GetRequiredValue(name), parse.GetValue(path)));
         return command;
     }
@@ -39,58 +45,74 @@ internal static class RingCommand
     {
         var path = new Option<string?>("--ring-key")
         {
-            Description = "Ring key file. Default: the one in ./agent.yaml or /etc/mysqlha/agent.yaml",
+            Description = "Ring key file. "
+                + "Default: the one in ./agent.yaml or /etc/mysqlha/agent.yaml",
             HelpName = "FILE",
         };
-        const string Description = "Prints the public CA certificate that verifies the nodes' APIs, for --ca and curl --cacert";
+        const string Description = "Prints the public CA certificate that verifies the nodes' "
+            + "APIs, for --ca and curl --cacert";
         var command = new Command("ca", Description) { path };
-        command.SetAction(parse =>
-        {
-            var configuration = parse.InvocationConfiguration;
-            if ((parse.GetValue(path) ?? UsualFile(parse)) is not { } from)
-            {
-                configuration.Error.WriteLine("mysqlha: no ring key is known: give --ring-key FILE");
-                return ExitCodes.Usage;
-            }
-
-            try
-            {
-                configuration.Output.Write(RingKeys.Load(from).AuthorityPem);
-                return ExitCodes.Ok;
-            }
-            catch (RingKeyException e)
-            {
-                configuration.Error.WriteLine($"mysqlha: {e.Message}");
-                return ExitCodes.Error;
-            }
-        });
+        command.SetAction(parse => PrintAuthority(parse, parse.GetValue(path) ?? UsualFile(parse)));
         return command;
+    }
+
+    private static int PrintAuthority(ParseResult parse, string? from)
+    {
+        var configuration = parse.InvocationConfiguration;
+        if (from is null)
+        {
+            configuration.Error.WriteLine("mysqlha: no ring key is known: give --ring-key FILE");
+            return ExitCodes.Usage;
+        }
+
+        try
+        {
+            configuration.Output.Write(RingKeys.Load(from).AuthorityPem);
+            return ExitCodes.Ok;
+        }
+        catch (RingKeyException e)
+        {
+            configuration.Error.WriteLine($"mysqlha: {e.Message}");
+            return ExitCodes.Error;
+        }
     }
 
     private static Command Show()
     {
         var path = new Argument<string>("FILE") { Description = "A ring key's file" };
-        var command = new Command("show", "Shows the fingerprints of the keys in a file, and nothing secret") { path, ClientOptions.Json };
-        command.SetAction(parse =>
+        var command = new Command(
+            "show", "Shows the fingerprints of the keys in a file, and nothing secret")
         {
-            var configuration = parse.InvocationConfiguration;
-            try
-            {
-                PrintKeys(parse, RingKeys.Load(parse.GetRequiredValue(path)));
-                return ExitCodes.Ok;
-            }
-            catch (RingKeyException e)
-            {
-                configuration.Error.WriteLine($"mysqlha: {e.Message}");
-                return ExitCodes.Error;
-            }
-        });
+            path, ClientOptions.Json,
+        };
+        command.SetAction(parse => ShowKeys(parse, parse.GetRequiredValue(path)));
         return command;
     }
 
+    private static int ShowKeys(ParseResult parse, string path)
+    {
+        try
+        {
+            PrintKeys(parse, RingKeys.Load(path));
+            return ExitCodes.Ok;
+        }
+        catch (RingKeyException e)
+        {
+            parse.InvocationConfiguration.Error.WriteLine($"mysqlha: {e.Message}");
+            return ExitCodes.Error;
+        }
+    }
+
     /// <summary>The key file of the sandbox, or of this machine's agent; null: there is none.</summary>
-    internal static string? UsualFile(ParseResult parse) =>
-        SandboxTarget.Of(parse)?.RingKeyFile ?? (NodeAddresses.File is { } file ? KnownNodes.RingKeyOf(file) : null);
+    internal static string? UsualFile(ParseResult parse)
+    {
+        if (SandboxTarget.Of(parse) is { } sandbox)
+        {
+            return sandbox.RingKeyFile;
+        }
+
+        return NodeAddresses.File is { } file ? KnownNodes.RingKeyOf(file) : null;
+    }
 
     internal static void PrintKeys(ParseResult parse, RingKeys keys)
     {
@@ -102,14 +124,16 @@ internal static class RingCommand
                 ["fingerprint"] = key.Fingerprint,
                 ["used"] = index == 0,
             });
-            CommandOutput.PrintIfJson(parse, new JsonObject { ["keys"] = new JsonArray([.. listed]) });
+            var document = new JsonObject { ["keys"] = new JsonArray([.. listed]) };
+            CommandOutput.PrintIfJson(parse, document);
             return;
         }
 
         var table = new TextTable("#", "KEY", "FINGERPRINT", "");
         for (var i = 0; i < keys.All.Length; i++)
         {
-            table.Add($"{i + 1}", keys.All[i].NameAndRevision, keys.All[i].Fingerprint, i == 0 ? "used" : "accepted");
+            var key = keys.All[i];
+            table.Add($"{i + 1}", key.NameAndRevision, key.Fingerprint, i == 0 ? "used" : "accepted");
         }
 
         table.WriteTo(parse.InvocationConfiguration.Output);
@@ -128,17 +152,20 @@ internal static class RingCommand
             }
 
             key.Save(path);
-            configuration.Output.WriteLine($"ring key {key.NameAndRevision} (fingerprint {key.Fingerprint}) is in {path}");
+            configuration.Output.WriteLine(
+                $"ring key {key.NameAndRevision} (fingerprint {key.Fingerprint}) is in {path}");
             return ExitCodes.Ok;
         }
         catch (ArgumentException e)
         {
             configuration.Error.WriteLine(e.ParamName == nameof(name)
-                ? $"mysqlha: --name: '{PlainText.OneLine(name)}' is not a valid ring name: use 1 to 48 letters, digits, '-' or '_'"
+                ? $"mysqlha: --name: '{PlainText.OneLine(name)}' is not a valid ring name: "
+                    + "use 1 to 48 letters, digits, '-' or '_'"
                 : "mysqlha: --out: this is not a path; name a new file");
             return ExitCodes.Usage;
         }
-        catch (Exception e) when (e is RingKeyException or IOException or UnauthorizedAccessException)
+        catch (Exception e)
+            when (e is RingKeyException or IOException or UnauthorizedAccessException)
         {
             configuration.Error.WriteLine($"mysqlha: {e.Message}");
             return ExitCodes.Error;

@@ -19,74 +19,97 @@ internal static class RingRotateCommand
     /// <summary>An agent checks its file every second, and reports a change at once.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
+    private static readonly Option<string?> KeyFile = new("--ring-key", "--key")
+    {
+        Description = "This node's ring key file. "
+            + "Default: the one in ./agent.yaml or /etc/mysqlha/agent.yaml",
+        HelpName = "FILE",
+    };
+
+    private static readonly Option<string> NewFile = new("--new")
+    {
+        Description = "File with the new key, "
+            + "created once with 'mysqlha ring new' and copied to every node",
+        HelpName = "NEWFILE",
+        Required = true,
+    };
+
+    private static readonly Option<string> Step = new("--step")
+    {
+        Description = "accept: also accept the new key; use: use it; finish: drop the old one. "
+            + "Each on all nodes before the next",
+        Required = true,
+    };
+
+    private static readonly Option<bool> Unchecked = new("--unchecked")
+    {
+        Description = "Do not check the members' progress; "
+            + "a member that missed the previous step is then refused",
+    };
+
+    static RingRotateCommand() =>
+        Step.TakeOneOf([.. Enum.GetNames<RotationStep>().Select(n => n.ToLowerInvariant())]);
+
     public static Command Build()
     {
-        var path = new Option<string?>("--ring-key", "--key")
+        const string Description = "Replaces the ring key while the cluster runs, in three steps; "
+            + "do each on all nodes before the next";
+        var command = new Command("rotate", Description)
         {
-            Description = "This node's ring key file. Default: the one in ./agent.yaml or /etc/mysqlha/agent.yaml",
-            HelpName = "FILE",
+            KeyFile, NewFile, Step, Unchecked, ClientOptions.Json, ClientOptions.Address,
         };
-        var next = new Option<string>("--new")
-        {
-            Description = "File with the new key, created once with 'mysqlha ring new' and copied to every node",
-            HelpName = "NEWFILE",
-            Required = true,
-        };
-        var step = new Option<string>("--step")
-        {
-            Description = "accept: also accept the new key; use: use it; finish: drop the old one. Each on all nodes before the next",
-            Required = true,
-        };
-        step.TakeOneOf([.. Enum.GetNames<RotationStep>().Select(n => n.ToLowerInvariant())]);
-        var unchecked_ = new Option<bool>("--unchecked")
-        {
-            Description = "Do not check the members' progress; a member that missed the previous step is then refused",
-        };
-        const string Description = "Replaces the ring key while the cluster runs, in three steps; do each on all nodes before the next";
-        var command = new Command("rotate", Description) { path, next, step, unchecked_, ClientOptions.Json, ClientOptions.Address };
-        command.SetAction(async (parse, cancellation) =>
-        {
-            var configuration = parse.InvocationConfiguration;
-            try
-            {
-                var file = parse.GetValue(path) ?? RingCommand.UsualFile(parse)
-                    ?? throw new ClientException(ExitCodes.Usage, "no ring key is known: give --ring-key FILE");
-                var wanted = Enum.Parse<RotationStep>(parse.GetRequiredValue(step), ignoreCase: true);
-                var addresses = parse.GetValue(unchecked_) ? null : await AddressesAsync(parse, file, cancellation);
-                await RotateAsync(file, parse.GetRequiredValue(next), wanted, addresses, parse, cancellation);
-                return ExitCodes.Ok;
-            }
-            catch (ClientException e)
-            {
-                await configuration.Error.WriteLineAsync($"mysqlha: {PlainText.OneLine(e.Message)}");
-                return e.ExitCode;
-            }
-            catch (RingKeyException e)
-            {
-                await configuration.Error.WriteLineAsync($"mysqlha: {PlainText.OneLine(e.Message)}");
-                return ExitCodes.Error;
-            }
-            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-            {
-                await configuration.Error.WriteLineAsync("mysqlha: interrupted");
-                return ExitCodes.Error;
-            }
-        });
+        command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<IReadOnlyList<PeerAddress>> AddressesAsync(ParseResult parse, string file, CancellationToken cancellation)
+    private static async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
+    {
+        var configuration = parse.InvocationConfiguration;
+        try
+        {
+            var file = parse.GetValue(KeyFile) ?? RingCommand.UsualFile(parse)
+                ?? throw new ClientException(
+                    ExitCodes.Usage, "no ring key is known: give --ring-key FILE");
+            var wanted = Enum.Parse<RotationStep>(parse.GetRequiredValue(Step), ignoreCase: true);
+            var isChecked = !parse.GetValue(Unchecked);
+            var addresses = isChecked ? await AddressesAsync(parse, file, cancellation) : null;
+            var newFile = parse.GetRequiredValue(NewFile);
+            await RotateAsync(file, newFile, wanted, addresses, parse, cancellation);
+            return ExitCodes.Ok;
+        }
+        catch (ClientException e)
+        {
+            await CommandOutput.PrintErrorAsync(parse, e.Message);
+            return e.ExitCode;
+        }
+        catch (RingKeyException e)
+        {
+            await CommandOutput.PrintErrorAsync(parse, e.Message);
+            return ExitCodes.Error;
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            await configuration.Error.WriteLineAsync("mysqlha: interrupted");
+            return ExitCodes.Error;
+        }
+    }
+
+    private static async Task<IReadOnlyList<PeerAddress>> AddressesAsync(
+        ParseResult parse, string file, CancellationToken cancellation)
     {
         if (SandboxTarget.Of(parse) is { } sandbox)
         {
             return SandboxTarget.Addresses(parse, sandbox);
         }
 
-        return NodeAddresses.Of(await NodeAddresses.OfMembersAsync(
-            parse.GetValue(ClientOptions.Address) ?? [],
-            others => new ClusterClient(others, Credentials.Find(null, null, file, false, others)),
-            cancellation));
+        var given = parse.GetValue(ClientOptions.Address) ?? [];
+        var hosts = await NodeAddresses.OfMembersAsync(
+            given, others => ClientOf(others, file), cancellation);
+        return NodeAddresses.Of(hosts);
     }
+
+    private static ClusterClient ClientOf(IReadOnlyList<PeerAddress> addresses, string keyFile) =>
+        new(addresses, Credentials.Find(null, null, keyFile, plain: false, addresses));
 
     private static async Task RotateAsync(
         string file,
@@ -96,7 +119,8 @@ internal static class RingRotateCommand
         ParseResult parse,
         CancellationToken cancellation)
     {
-        var (now, next) = (RingKeys.Load(file), RingKey.Load(newFile));
+        var now = RingKeys.Load(file);
+        var next = RingKey.Load(newFile);
         RingKeys? after;
         try
         {
@@ -121,7 +145,8 @@ internal static class RingRotateCommand
             }
 
             RingKeyFile.Replace(file, after);
-            output.WriteLine($"step {word} is done for {file}; its agent applies it within two seconds");
+            output.WriteLine(
+                $"step {word} is done for {file}; its agent applies it within two seconds");
         }
 
         RingCommand.PrintKeys(parse, after ?? now);
@@ -132,18 +157,21 @@ internal static class RingRotateCommand
 
     /// <summary>Waits a little, because a node that has just done the previous step is about to report it.</summary>
     private static async Task RequireMembersAsync(
-        string file, RingKey next, RotationStep step, IReadOnlyList<PeerAddress> addresses, CancellationToken cancellation)
+        string file,
+        RingKey next,
+        RotationStep step,
+        IReadOnlyList<PeerAddress> addresses,
+        CancellationToken cancellation)
     {
-        using var client = new ClusterClient(addresses, Credentials.Find(null, null, file, plain: false, addresses));
+        using var client = ClientOf(addresses, file);
         var began = Stopwatch.GetTimestamp();
         while (true)
         {
             var view = await client.ViewAsync(cancellation);
-            List<string> missing =
-            [
-                .. Missing(view, next.Fingerprint, step),
-                .. await MissingElsewhereAsync(client, file, view.ServiceGroup, next.Fingerprint, step, cancellation),
-            ];
+            var inOwnGroup = Missing(view, next.Fingerprint, step);
+            var elsewhere = await MissingElsewhereAsync(
+                client, file, view.ServiceGroup, next.Fingerprint, step, cancellation);
+            List<string> missing = [.. inOwnGroup, .. elsewhere];
             if (missing.Count == 0 && view.Members.Any(m => m.IsMember()))
             {
                 return;
@@ -151,10 +179,11 @@ internal static class RingRotateCommand
 
             if (Stopwatch.GetElapsedTime(began) >= Timeout)
             {
+                var why = string.Join("; ", missing.DefaultIfEmpty("no members are known yet"));
+                var previous = step == RotationStep.Use ? "accept" : "use";
                 throw new ClientException(
                     ExitCodes.Refused,
-                    $"{file} was not changed: {string.Join("; ", missing.DefaultIfEmpty("no members are known yet"))}. "
-                    + $"Do --step {(step == RotationStep.Use ? "accept" : "use")} on every node first; "
+                    $"{file} was not changed: {why}. Do --step {previous} on every node first; "
                     + "remove a member that is permanently lost, or pass --unchecked");
             }
 
@@ -163,21 +192,41 @@ internal static class RingRotateCommand
     }
 
     /// <summary>Returns a sentence for each member that would refuse a node after this step, or would be refused by it.</summary>
-    internal static IReadOnlyList<string> Missing(ClusterView view, string fingerprint, RotationStep step) =>
+    internal static IReadOnlyList<string> Missing(
+        ClusterView view, string fingerprint, RotationStep step) =>
     [
         .. from m in view.Members
            where m.IsMember()
-           let problem = m.RingKeys.IsEmpty ? "cannot be reached, or does not report its keys"
-               : step == RotationStep.Use && !m.RingKeys.Contains(fingerprint) ? $"does not accept the new key {fingerprint} yet"
-               : step == RotationStep.Finish && m.RingKeys[0] != fingerprint ? $"does not use the new key {fingerprint} yet"
-               : null
+           let problem = ProblemOf(m, fingerprint, step)
            where problem is not null
            select $"{m.Name} at {m.Address.Host} {problem}",
     ];
 
+    private static string? ProblemOf(MemberView member, string fingerprint, RotationStep step)
+    {
+        if (member.RingKeys.IsEmpty)
+        {
+            return "cannot be reached, or does not report its keys";
+        }
+
+        return step switch
+        {
+            RotationStep.Use when !member.RingKeys.Contains(fingerprint) =>
+                $"does not accept the new key {fingerprint} yet",
+            RotationStep.Finish when member.RingKeys[0] != fingerprint =>
+                $"does not use the new key {fingerprint} yet",
+            _ => null,
+        };
+    }
+
     /// <summary>The same for the other groups of the ring; each is asked through its own members.</summary>
     private static async Task<List<string>> MissingElsewhereAsync(
-        ClusterClient client, string file, ServiceGroup own, string fingerprint, RotationStep step, CancellationToken cancellation)
+        ClusterClient client,
+        string file,
+        ServiceGroup own,
+        string fingerprint,
+        RotationStep step,
+        CancellationToken cancellation)
     {
         var missing = new List<string>();
         ImmutableArray<GroupView> groups;
@@ -192,19 +241,20 @@ internal static class RingRotateCommand
 
         foreach (var group in groups.Where(g => g.Group != own))
         {
-            List<PeerAddress> living =
-            [
-                .. group.Members.Where(m => m.Liveness is MemberLiveness.Alive or MemberLiveness.Suspect)
-                    .Select(m => new PeerAddress(m.Address.Host, m.Address.HttpPort)),
-            ];
+            var living = group.Members
+                .Where(m => m.Liveness is MemberLiveness.Alive or MemberLiveness.Suspect)
+                .Select(m => new PeerAddress(m.Address.Host, m.Address.HttpPort))
+                .ToList();
             try
             {
-                using var its = new ClusterClient(living, Credentials.Find(null, null, file, plain: false, living));
-                missing.AddRange(Missing(await its.ViewAsync(cancellation), fingerprint, step).Select(m => $"{group.Group}: {m}"));
+                using var its = ClientOf(living, file);
+                var view = await its.ViewAsync(cancellation);
+                missing.AddRange(Missing(view, fingerprint, step).Select(m => $"{group.Group}: {m}"));
             }
             catch (ClientException e)
             {
-                missing.Add($"{group.Group}: {(living.Count == 0 ? "no member is alive" : e.Message)}");
+                var why = living.Count == 0 ? "no member is alive" : e.Message;
+                missing.Add($"{group.Group}: {why}");
             }
         }
 

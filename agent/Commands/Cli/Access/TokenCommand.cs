@@ -14,10 +14,14 @@ internal static class TokenCommand
 
     private static Command New()
     {
-        var name = new Option<string>("--name") { Description = $"Owner, as shown in the audit: {TokenText.Names}", Required = true };
+        var name = new Option<string>("--name")
+        {
+            Description = $"Owner, as shown in the audit: {TokenText.Names}", Required = true,
+        };
         var role = new Option<string>("--role")
         {
-            Description = "admin: may change the cluster; read: may read if reading needs a token; proxy: for 'mysqlha proxy'",
+            Description = "admin: may change the cluster; read: may read if reading needs a token; "
+                + "proxy: for 'mysqlha proxy'",
             DefaultValueFactory = _ => Caller.Reader,
         };
         role.TakeOneOf(Caller.Admin, Caller.Reader, Caller.Proxy);
@@ -29,18 +33,23 @@ internal static class TokenCommand
             }
         });
         const string Description =
-            "Creates an API token and prints it once on standard output, and the line for the file api.tokens on standard error";
+            "Creates an API token and prints it once on standard output, "
+            + "and the line for the file api.tokens on standard error";
         var command = new Command("new", Description) { name, role, ClientOptions.Json };
-        command.SetAction(parse =>
-        {
-            var configuration = parse.InvocationConfiguration;
-            var token = TokenText.Of(RandomNumberGenerator.GetBytes(32));
-            var line = TokenText.Line(parse.GetRequiredValue(name), parse.GetRequiredValue(role), token);
-            CommandOutput.Print(parse, token, new JsonObject { ["token"] = token, ["line"] = line });
-            configuration.Error.WriteLine("add this line to the api.tokens file on every node; the token itself is not stored:");
-            configuration.Error.WriteLine(line);
-            return ExitCodes.Ok;
-        });
+        command.SetAction(
+            parse => Make(parse, parse.GetRequiredValue(name), parse.GetRequiredValue(role)));
         return command;
+    }
+
+    private static int Make(ParseResult parse, string name, string role)
+    {
+        var configuration = parse.InvocationConfiguration;
+        var token = TokenText.Of(RandomNumberGenerator.GetBytes(32));
+        var line = TokenText.Line(name, role, token);
+        CommandOutput.Print(parse, token, new JsonObject { ["token"] = token, ["line"] = line });
+        configuration.Error.WriteLine(
+            "add this line to the api.tokens file on every node; the token itself is not stored:");
+        configuration.Error.WriteLine(line);
+        return ExitCodes.Ok;
     }
 }

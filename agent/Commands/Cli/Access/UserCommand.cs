@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
@@ -10,11 +11,15 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal static class UserCommand
 {
-    private static readonly Argument<string> Name = new("NAME") { Description = "User name of the tool" };
+    private static readonly Argument<string> Name = new("NAME")
+    {
+        Description = "User name of the tool",
+    };
 
     private static readonly Option<string> For = new("--for")
     {
-        Description = "exporter: monitoring; cdc: readers of the binary log; schema-change: gh-ost, pt-online-schema-change; backup: dumps;"
+        Description = "exporter: monitoring; cdc: readers of the binary log; "
+            + "schema-change: gh-ost, pt-online-schema-change; backup: dumps;"
             + " operator: a person who administers the databases",
         HelpName = "WHAT",
         Required = true,
@@ -22,7 +27,8 @@ internal static class UserCommand
 
     private static readonly Option<string?> Schema = new("--schema")
     {
-        Description = "Schema that belongs to the tool, with more rights: exporter may run procedures there, cdc may do everything",
+        Description = "Schema that belongs to the tool, with more rights: "
+            + "exporter may run procedures there, cdc may do everything",
         HelpName = "NAME",
     };
 
@@ -35,71 +41,126 @@ internal static class UserCommand
 
     public static Command Build()
     {
-        var add = new Command("add", "Creates an account and prints its password, which is not stored anywhere") { Name, For, Schema };
-        add.Validators.Add(result =>
+        var add = new Command(
+            "add", "Creates an account and prints its password, which is not stored anywhere")
         {
-            if (result.GetValue(Name) is { } name && UserRules.AgainstName(name) is { } wrong)
-            {
-                result.AddError(wrong);
-            }
-
-            if (result.GetResult(For)?.Tokens is [var purpose] && UserRules.Purposes.Contains(purpose.Value)
-                && UserRules.AgainstSchema(result.GetValue(Schema), purpose.Value) is { } odd)
-            {
-                result.AddError(odd);
-            }
-        });
-        return new Command("user", "MySQL accounts for tools: monitoring, change data capture, backups, schema changes, operators")
-        {
-            Asks(add, parse => new AddUserRequest(0, parse.GetRequiredValue(Name), parse.GetRequiredValue(For), parse.GetValue(Schema))),
-            Asks(new Command("list", "Lists the accounts"), _ => new ListUsersRequest(0)),
-            Asks(new Command("remove", "Removes an account, and ends its sessions on the leader") { Name },
-                parse => new RemoveUserRequest(0, parse.GetRequiredValue(Name)),
-                parse => Confirmation.IsAgreed(
-                    parse,
-                    ["This removes the account. Its connections are closed, and its password cannot be recovered."],
-                    "the account's name",
-                    parse.GetRequiredValue(Name))),
-            Asks(new Command("password", "Generates a new password for an account and prints it; the old one stops working") { Name },
-                parse => new UserPasswordRequest(0, parse.GetRequiredValue(Name))),
-            Asks(new Command("repair", "Restores the application account's rights and the password that is in client.cnf"),
-                _ => new RepairUserRequest(0),
-                parse => Confirmation.IsAgreed(
-                    parse,
-                    [
-                        "The password in client.cnf becomes valid, and one that was set with ALTER USER stops working.",
-                        "If others know the password in client.cnf, run 'mysqlha user rotate' first.",
-                    ],
-                    "the command's name",
-                    "repair")),
-            Asks(new Command("rotate", "Gives the application's account a new password; the old one works until --finish") { Finish },
-                parse => parse.GetValue(Finish) ? new FinishRotationRequest(0) : new RotatePasswordRequest(0)),
+            Name, For, Schema,
         };
-
-        Command Asks(Command command, Func<ParseResult, UserRequest> requestOf, Func<ParseResult, bool>? agreed = null)
+        add.Validators.Add(ValidateAdd);
+        var list = new Command("list", "Lists the accounts");
+        var remove = new Command(
+            "remove", "Removes an account, and ends its sessions on the leader")
         {
-            command.Options.Add(ClientOptions.Json);
-            if (agreed is not null)
+            Name,
+        };
+        var password = new Command(
+            "password",
+            "Generates a new password for an account and prints it; the old one stops working")
+        {
+            Name,
+        };
+        var repair = new Command(
+            "repair",
+            "Restores the application account's rights and the password that is in client.cnf");
+        var rotate = new Command(
+            "rotate",
+            "Gives the application's account a new password; the old one works until --finish")
+        {
+            Finish,
+        };
+        return new Command(
+            "user",
+            "MySQL accounts for tools: monitoring, change data capture, backups, schema changes, "
+            + "operators")
+        {
+            Asks(add, AddRequestOf),
+            Asks(list, _ => new ListUsersRequest(0)),
+            Asks(remove, parse => new RemoveUserRequest(0, NameOf(parse)), IsRemovalAgreed),
+            Asks(password, parse => new UserPasswordRequest(0, NameOf(parse))),
+            Asks(repair, _ => new RepairUserRequest(0), IsRepairAgreed),
+            Asks(rotate, RotationRequestOf),
+        };
+    }
+
+    private static void ValidateAdd(CommandResult result)
+    {
+        if (result.GetValue(Name) is { } name && UserRules.AgainstName(name) is { } wrong)
+        {
+            result.AddError(wrong);
+        }
+
+        if (result.GetResult(For)?.Tokens is not [var purpose])
+        {
+            return;
+        }
+
+        if (UserRules.Purposes.Contains(purpose.Value)
+            && UserRules.AgainstSchema(result.GetValue(Schema), purpose.Value) is { } odd)
+        {
+            result.AddError(odd);
+        }
+    }
+
+    private static string NameOf(ParseResult parse) => parse.GetRequiredValue(Name);
+
+    private static UserRequest AddRequestOf(ParseResult parse) =>
+        new AddUserRequest(0, NameOf(parse), parse.GetRequiredValue(For), parse.GetValue(Schema));
+
+    private static UserRequest RotationRequestOf(ParseResult parse) =>
+        parse.GetValue(Finish) ? new FinishRotationRequest(0) : new RotatePasswordRequest(0);
+
+    private static bool IsRemovalAgreed(ParseResult parse)
+    {
+        const string Warning = "This removes the account. "
+            + "Its connections are closed, and its password cannot be recovered.";
+        return Confirmation.IsAgreed(parse, [Warning], "the account's name", NameOf(parse));
+    }
+
+    private static bool IsRepairAgreed(ParseResult parse)
+    {
+        string[] warning =
+        [
+            "The password in client.cnf becomes valid, "
+            + "and one that was set with ALTER USER stops working.",
+            "If others know the password in client.cnf, run 'mysqlha user rotate' first.",
+        ];
+        return Confirmation.IsAgreed(parse, warning, "the command's name", "repair");
+    }
+
+    private static Command Asks(
+        Command command,
+        Func<ParseResult, UserRequest> requestOf,
+        Func<ParseResult, bool>? agreed = null)
+    {
+        command.Options.Add(ClientOptions.Json);
+        if (agreed is not null)
+        {
+            command.Options.Add(Confirmation.Yes);
+        }
+
+        return command.Client(async (parse, client, cancellation) =>
+        {
+            if (agreed?.Invoke(parse) == false)
             {
-                command.Options.Add(Confirmation.Yes);
+                return ExitCodes.Refused;
             }
 
-            return command.Client(async (parse, client, cancellation) =>
-                agreed?.Invoke(parse) == false
-                    ? ExitCodes.Refused
-                    : await PrintAsync(parse, await client.AskAsync(requestOf(parse), cancellation)));
-        }
+            var answer = await client.AskAsync(requestOf(parse), cancellation);
+            return await PrintAsync(parse, answer);
+        });
     }
 
     private static async Task<int> PrintAsync(ParseResult parse, OperatorAnswer answer)
     {
         var output = parse.InvocationConfiguration.Output;
-        if (parse.GetValue(ClientOptions.Json) || answer is not { Outcome: OperatorOutcome.Done, Users: { } users })
+        var isJson = parse.GetValue(ClientOptions.Json);
+        if (isJson || answer is not { Outcome: OperatorOutcome.Done, Users: { } users })
         {
             var code = await OperatorCall.PrintAsync(parse, answer);
-            if (!parse.GetValue(ClientOptions.Json) && answer is { User: { } user, Password: { } password })
+            if (!isJson && answer is { User: { } user, Password: { } password })
             {
-                await output.WriteLineAsync($"user:     {PlainText.OneLine(user)}\npassword: {password}");
+                await output.WriteLineAsync(
+                    $"user:     {PlainText.OneLine(user)}\npassword: {password}");
             }
 
             return code;

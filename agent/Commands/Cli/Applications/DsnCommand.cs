@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
@@ -17,20 +18,26 @@ internal static class DsnCommand
 
     private static readonly Option<string?> Driver = new("--driver")
     {
-        Description = "Print only the string for this driver, the settings for this framework, or the command for this tool",
+        Description = "Print only the string for this driver, the settings for this framework, "
+            + "or the command for this tool",
         HelpName = "NAME",
     };
 
-    private static readonly Option<bool> ReadOnly = new("--read-only") { Description = "Use port 6447, which leads to a follower" };
+    private static readonly Option<bool> ReadOnly = new("--read-only")
+    {
+        Description = "Use port 6447, which leads to a follower",
+    };
 
     private static readonly Option<bool> Sessions = new("--sessions")
     {
-        Description = "Use port 6450 (recommended), which keeps connections open when the leader changes. Default: port 6446",
+        Description = "Use port 6450 (recommended), "
+            + "which keeps connections open when the leader changes. Default: port 6446",
     };
 
     private static readonly Option<bool> Binlog = new("--binlog")
     {
-        Description = "Use port 6451, for readers of the binary log, which never leads to the leader",
+        Description = "Use port 6451, for readers of the binary log, "
+            + "which never leads to the leader",
     };
 
     private static readonly Option<string> User = new("--user")
@@ -45,76 +52,100 @@ internal static class DsnCommand
 
     private static readonly Option<string?> WriteAuthority = new("--write-ca")
     {
-        Description = "Write the public CA certificate that verifies the servers to this file, and name it in the strings",
+        Description = "Write the public CA certificate that verifies the servers to this file, "
+            + "and name it in the strings",
         HelpName = "FILE",
     };
 
-    static DsnCommand() => Driver.MayTakeOneOf([.. Forms.Select(d => d.Name), .. SchemaChangeTool.All.Select(t => t.Name)]);
+    static DsnCommand() => Driver.MayTakeOneOf(
+        [.. Forms.Select(d => d.Name), .. SchemaChangeTool.All.Select(t => t.Name)]);
 
     public static Command Build()
     {
-        const string Description = "Prints connection strings for your application; use --sessions for port 6450\n"
-            + "Replace PASSWORD in them with the one in client.cnf, in a node's data directory or from './sandbox status --json'.";
+        const string Description =
+            "Prints connection strings for your application; use --sessions for port 6450\n"
+            + "Replace PASSWORD in them with the one in client.cnf, "
+            + "in a node's data directory or from './sandbox status --json'.";
         var command = new Command("dsn", Description)
         {
             Sessions, ReadOnly, Binlog, Driver, User, Schema, WriteAuthority, ClientOptions.Json,
         };
-        command.Validators.Add(result =>
-        {
-            if (result.GetValue(Sessions) && result.GetValue(ReadOnly))
-            {
-                result.AddError("--sessions leads to the leader and --read-only to a follower: pass only one of them");
-            }
-
-            if (result.GetValue(Binlog) && (result.GetValue(Sessions) || result.GetValue(ReadOnly)))
-            {
-                result.AddError("--binlog, --sessions and --read-only each choose a port: pass only one of them");
-            }
-
-            foreach (var option in new[] { User, Schema })
-            {
-                if (result.GetValue(option) is { } name && !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '$' or '.'))
-                {
-                    result.AddError($"{option.Name} '{PlainText.OneLine(name)}': letters, digits, _, -, $ and . are allowed");
-                }
-            }
-
-            // Other characters would need quotes, which differ from driver to driver.
-            if (result.GetResult(WriteAuthority)?.Tokens is [{ Value: var path }]
-                && (path.Length == 0 || !path.All(c => char.IsAsciiLetterOrDigit(c) || "/._-+@~".Contains(c))))
-            {
-                result.AddError($"{WriteAuthority.Name} '{PlainText.OneLine(path)}': letters, digits, /, ., _, -, +, @ and ~ are allowed");
-            }
-        });
+        command.Validators.Add(Validate);
         return command.Client(RunAsync);
     }
 
     /// <summary>The port of the answering node's session proxy. Throws <see cref="ClientException"/> if it runs none.</summary>
-    public static int SessionsPort(ClusterView view) => view.Proxy?.Sessions?.Port ?? throw new ClientException(
-        ExitCodes.Error,
-        $"{view.NameOf(view.Self)} runs no session proxy: check 'proxy.sessions' in its agent.yaml and its proxy.log, or upgrade it");
+    public static int SessionsPort(ClusterView view) =>
+        view.Proxy?.Sessions?.Port ?? throw new ClientException(
+            ExitCodes.Error,
+            $"{view.NameOf(view.Self)} runs no session proxy: "
+            + "check 'proxy.sessions' in its agent.yaml and its proxy.log, or upgrade it");
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static void Validate(CommandResult result)
+    {
+        if (result.GetValue(Sessions) && result.GetValue(ReadOnly))
+        {
+            result.AddError(
+                "--sessions leads to the leader and --read-only to a follower: "
+                + "pass only one of them");
+        }
+
+        if (result.GetValue(Binlog) && (result.GetValue(Sessions) || result.GetValue(ReadOnly)))
+        {
+            result.AddError(
+                "--binlog, --sessions and --read-only each choose a port: pass only one of them");
+        }
+
+        foreach (var option in new[] { User, Schema })
+        {
+            if (result.GetValue(option) is { } name && !HasOnlyLettersDigitsAnd("_-$.", name))
+            {
+                result.AddError(
+                    $"{option.Name} '{PlainText.OneLine(name)}': letters, digits, _, -, $ and . "
+                    + "are allowed");
+            }
+        }
+
+        // Other characters would need quotes, which differ from driver to driver.
+        if (result.GetResult(WriteAuthority)?.Tokens is [{ Value: var path }]
+            && (path.Length == 0 || !HasOnlyLettersDigitsAnd("/._-+@~", path)))
+        {
+            result.AddError(
+                $"{WriteAuthority.Name} '{PlainText.OneLine(path)}': letters, digits, /, ., _, -, "
+                + "+, @ and ~ are allowed");
+        }
+    }
+
+    private static bool HasOnlyLettersDigitsAnd(string signs, string text) =>
+        text.All(c => char.IsAsciiLetterOrDigit(c) || signs.Contains(c));
+
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
         if (view.Proxy is not { } proxy)
         {
             var node = view.NameOf(view.Self);
-            throw new ClientException(ExitCodes.Error, $"{node} runs no proxy: remove 'proxy: false', or upgrade its agent");
+            throw new ClientException(
+                ExitCodes.Error,
+                $"{node} runs no proxy: remove 'proxy: false', or upgrade its agent");
         }
 
-        IReadOnlyList<string> hosts =
-            [.. view.Members.Where(m => m.Voter || m.Standing == MemberStanding.Learner).Select(m => m.Address.Host)];
+        var serving = view.Members.Where(m => m.Voter || m.Standing == MemberStanding.Learner);
+        IReadOnlyList<string> hosts = [.. serving.Select(m => m.Address.Host)];
         if (hosts.Count == 0)
         {
             throw new ClientException(ExitCodes.Error, "there is no cluster yet");
         }
 
-        var (only, path) = (parse.GetValue(Driver), parse.GetValue(WriteAuthority));
+        var only = parse.GetValue(Driver);
+        var path = parse.GetValue(WriteAuthority);
         var tool = SchemaChangeTool.All.SingleOrDefault(t => t.Name == only);
-        var port = tool is null ? ChosenPort(parse, view, proxy) : proxy.Sessions?.Port ?? proxy.ReadWrite.Port;
+        var portOfTools = proxy.Sessions?.Port ?? proxy.ReadWrite.Port;
+        var port = tool is null ? ChosenPort(parse, view, proxy) : portOfTools;
         var forms = tool is null ? Forms : [FormOf(tool, parse, view)];
-        var others = view.Members.Where(m => hosts.Contains(m.Address.Host) && m.Certificate != MemberView.OfCluster)
+        var others = view.Members
+            .Where(m => hosts.Contains(m.Address.Host) && m.Certificate != MemberView.OfCluster)
             .Select(m => m.Name).ToList();
         if (path is not null)
         {
@@ -122,12 +153,10 @@ internal static class DsnCommand
         }
 
         // Existing scripts use a single string, and do not have the CA file that a verifying one needs.
-        // The path is used in source code and in shell commands, so avoid backslashes and spaces from parent directories.
-        var full = path is null ? null : Path.GetFullPath(path).Replace('\\', '/');
-        var authority = full is not null ? (full.Contains(' ', StringComparison.Ordinal) ? path : full)
-            : only is null && others.Count == 0 ? UsualFile
-            : null;
-        var wanted = new DriverString.Wanted(hosts, port, parse.GetValue(User)!, parse.GetValue(Schema)!, authority);
+        var usualAuthority = only is null && others.Count == 0 ? UsualFile : null;
+        var authority = path is null ? usualAuthority : PathInStrings(path);
+        var user = parse.GetValue(User)!;
+        var wanted = new DriverString.Wanted(hosts, port, user, parse.GetValue(Schema)!, authority);
         var output = parse.InvocationConfiguration.Output;
         if (parse.GetValue(ClientOptions.Json))
         {
@@ -156,20 +185,50 @@ internal static class DsnCommand
         }
 
         table.WriteTo(output);
+        PrintAdvice(parse, wanted, proxy, others);
+        return ExitCodes.Ok;
+    }
+
+    // The path is used in source code and in shell commands, so avoid backslashes and spaces from parent directories.
+    private static string PathInStrings(string path)
+    {
+        var full = Path.GetFullPath(path).Replace('\\', '/');
+        return full.Contains(' ', StringComparison.Ordinal) ? path : full;
+    }
+
+    private static void PrintAdvice(
+        ParseResult parse, DriverString.Wanted wanted, ProxyView proxy, List<string> others)
+    {
+        var error = parse.InvocationConfiguration.Error;
         var dsn = CommandTree.PathOf(parse.CommandResult.Command);
-        await parse.InvocationConfiguration.Error.WriteLineAsync(
-            authority is null ? $"These strings encrypt, but do not verify the servers: {DescribeUnverifiable(others)}"
-            : path is null ? $"These strings verify the servers with {UsualFile}: '{dsn} {WriteAuthority.Name} {UsualFile}' writes it"
-            : $"These strings verify the servers with {authority}: copy this file to the clients");
-        var further = FrameworkSettings.All.Select(f => f.Name).Concat(SchemaChangeTool.All.Select(t => t.Name));
-        await parse.InvocationConfiguration.Error.WriteLineAsync($"{Driver.Name} also takes: {string.Join(", ", further)}");
-        if (port == proxy.ReadWrite.Port && proxy.Sessions is { } sessions)
+        if (wanted.Authority is not { } authority)
         {
-            await parse.InvocationConfiguration.Error.WriteLineAsync(
-                $"Prefer '{dsn} --sessions': port {sessions.Port} keeps connections open when the leader changes");
+            error.WriteLine(
+                "These strings encrypt, but do not verify the servers: "
+                + $"{DescribeUnverifiable(others)}");
+        }
+        else if (parse.GetValue(WriteAuthority) is null)
+        {
+            error.WriteLine(
+                $"These strings verify the servers with {UsualFile}: "
+                + $"'{dsn} {WriteAuthority.Name} {UsualFile}' writes it");
+        }
+        else
+        {
+            error.WriteLine(
+                $"These strings verify the servers with {authority}: "
+                + "copy this file to the clients");
         }
 
-        return ExitCodes.Ok;
+        var frameworks = FrameworkSettings.All.Select(framework => framework.Name);
+        var further = frameworks.Concat(SchemaChangeTool.All.Select(tool => tool.Name));
+        error.WriteLine($"{Driver.Name} also takes: {string.Join(", ", further)}");
+        if (wanted.Port == proxy.ReadWrite.Port && proxy.Sessions is { } sessions)
+        {
+            error.WriteLine(
+                $"Prefer '{dsn} --sessions': "
+                + $"port {sessions.Port} keeps connections open when the leader changes");
+        }
     }
 
     private static int ChosenPort(ParseResult parse, ClusterView view, ProxyView proxy) =>
@@ -183,12 +242,15 @@ internal static class DsnCommand
         if (IsSingleNode(view))
         {
             throw new ClientException(
-                ExitCodes.Error, "this cluster has no followers, so no failover undoes its commits: read the binary log without --binlog");
+                ExitCodes.Error,
+                "this cluster has no followers, so no failover undoes its commits: "
+                + "read the binary log without --binlog");
         }
 
         return view.Proxy?.Binlog?.Port ?? throw new ClientException(
             ExitCodes.Error,
-            $"{view.NameOf(view.Self)} has no port for the binary log: check 'proxy.binlog' in its agent.yaml and its log, or upgrade it");
+            $"{view.NameOf(view.Self)} has no port for the binary log: "
+            + "check 'proxy.binlog' in its agent.yaml and its log, or upgrade it");
     }
 
     private static bool IsSingleNode(ClusterView view) => view.VotersExpected == 1;
@@ -198,13 +260,16 @@ internal static class DsnCommand
     {
         if (parse.GetValue(ReadOnly) || parse.GetValue(Binlog))
         {
-            throw new ClientException(ExitCodes.Usage, $"{tool.Name} needs ports of its own choice: leave out --read-only and --binlog");
+            throw new ClientException(
+                ExitCodes.Usage,
+                $"{tool.Name} needs ports of its own choice: leave out --read-only and --binlog");
         }
 
         var user = parse.GetResult(User) is { Implicit: false } ? parse.GetValue(User)! : "ACCOUNT";
         var schema = parse.GetValue(Schema) is { Length: > 0 } given ? given : "SCHEMA";
         int? binlogPort = IsSingleNode(view) ? null : BinlogPort(view);
-        return new DriverString(tool.Name, wanted => tool.Of(wanted with { User = user, Schema = schema }, binlogPort));
+        return new DriverString(
+            tool.Name, wanted => tool.Of(wanted with { User = user, Schema = schema }, binlogPort));
     }
 
     private static void Write(string path, string? authority, List<string> others)
@@ -218,7 +283,8 @@ internal static class DsnCommand
         {
             throw new ClientException(
                 ExitCodes.Usage,
-                $"{WriteAuthority.Name}: no ring key was found: pass --ring-key FILE, or run 'mysqlha ring ca' on a node");
+                $"{WriteAuthority.Name}: no ring key was found: pass --ring-key FILE, "
+                + "or run 'mysqlha ring ca' on a node");
         }
 
         try
@@ -227,11 +293,16 @@ internal static class DsnCommand
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ClientException(ExitCodes.Error, $"{WriteAuthority.Name}: '{path}' cannot be written: {FileTrouble.Of(e)}");
+            throw new ClientException(
+                ExitCodes.Error,
+                $"{WriteAuthority.Name}: '{path}' cannot be written: {FileTrouble.Of(e)}");
         }
     }
 
-    private static string DescribeUnverifiable(List<string> members) =>
-        $"{string.Join(", ", members)} {(members.Count == 1 ? "does" : "do")} not present the cluster's certificate:"
-        + " the server uses your own certificate, has not run yet, or its agent is older";
+    private static string DescribeUnverifiable(List<string> members)
+    {
+        var verb = members.Count == 1 ? "does" : "do";
+        return $"{string.Join(", ", members)} {verb} not present the cluster's certificate:"
+            + " the server uses your own certificate, has not run yet, or its agent is older";
+    }
 }

@@ -9,10 +9,10 @@ internal static class FrameworkSettings
 {
     public static IReadOnlyList<DriverString> All { get; } =
     [
-        new("url", w => Url(w, "mysql", w.Authority is null ? "ssl-mode=REQUIRED" : $"ssl-mode=VERIFY_IDENTITY&ssl-ca={Ca(w)}")),
-        new("sqlalchemy", w => Url(w, "mysql+pymysql", w.Authority is null ? "ssl_check_hostname=false" : $"ssl_ca={Ca(w)}")),
-        new("rails", w => Url(w, "mysql2", w.Authority is null ? "ssl_mode=required" : $"ssl_mode=verify_identity&sslca={Ca(w)}")),
-        new("prisma", w => Url(w, "mysql", w.Authority is null ? "sslaccept=accept_invalid_certs" : $"sslaccept=strict&sslcert={Ca(w)}")),
+        Url("url", "mysql", "ssl-mode=REQUIRED", "ssl-mode=VERIFY_IDENTITY&ssl-ca="),
+        Url("sqlalchemy", "mysql+pymysql", "ssl_check_hostname=false", "ssl_ca="),
+        Url("rails", "mysql2", "ssl_mode=required", "ssl_mode=verify_identity&sslca="),
+        Url("prisma", "mysql", "sslaccept=accept_invalid_certs", "sslaccept=strict&sslcert="),
         new("django", w => $$$"""
             # For "test --parallel", add to ~/.my.cnf below [mysqldump]: set-gtid-purged=OFF
             DATABASES = {"default": {
@@ -28,11 +28,10 @@ internal static class FrameworkSettings
                 'options' => [PDO::MYSQL_ATTR_SSL_CA => '{w.Authority}', PDO::MYSQL_ATTR_SSL_VERIFY_SERVER_CERT => {Verifies(w)}],
             ],
             """),
-        new("spring", w => $"spring.datasource.url={DriverString.All.Single(d => d.Name == "jdbc").Of(w)}"),
-        new("knex", w => $"knex({{ client: \"mysql2\", connection: {{ {Script(w, "user")}, {DriverString.NodeTls(w)} }} }})"),
-        new("sequelize", w =>
-            $"new Sequelize({{ dialect: \"mysql\", {Script(w, "username")}, dialectOptions: {{ {DriverString.NodeTls(w)} }} }})"),
-        new("typeorm", w => $"new DataSource({{ type: \"mysql\", {Script(w, "username")}, {DriverString.NodeTls(w)} }})"),
+        new("spring", Spring),
+        new("knex", Knex),
+        new("sequelize", Sequelize),
+        new("typeorm", TypeOrm),
         new("wordpress", w => $"""
             define('DB_HOST', '{Host(w)}:{w.Port}');
             define('DB_USER', '{w.User}');
@@ -56,8 +55,7 @@ internal static class FrameworkSettings
             NAME = {w.Schema}
             SSL_MODE = {(w.Authority is { } ca ? $"true\n; Start Gitea with SSL_CERT_FILE={ca}" : "skip-verify")}
             """),
-        new("mycli", w => ($"mycli --host={w.Hosts[0]} --port={w.Port} --user={w.User} "
-            + (w.Authority is { } ca ? $"--ssl-ca={ca} --ssl-verify-server-cert " : "--ssl ") + w.Schema).TrimEnd()),
+        new("mycli", Mycli),
         new("my.cnf", w => $"""
             [client]
             host={w.Hosts[0]}
@@ -74,10 +72,49 @@ internal static class FrameworkSettings
 
     private static string Verifies(Wanted wanted) => wanted.Authority is null ? "false" : "true";
 
-    private static string Script(Wanted wanted, string user) => DriverString.Named(wanted, ": ", user);
+    private static string Script(Wanted wanted, string user) =>
+        DriverString.Named(wanted, ": ", user);
 
-    private static string Ca(Wanted wanted) => string.Join('/', wanted.Authority!.Split('/').Select(Uri.EscapeDataString));
+    private static string Spring(Wanted wanted)
+    {
+        var jdbc = DriverString.All.Single(driver => driver.Name == "jdbc");
+        return $"spring.datasource.url={jdbc.Of(wanted)}";
+    }
 
-    private static string Url(Wanted wanted, string scheme, string query) =>
-        $"{scheme}://{wanted.User}:PASSWORD@{Host(wanted)}:{wanted.Port}/{wanted.Schema}?{query}";
+    private static string Knex(Wanted wanted)
+    {
+        var connection = $"{Script(wanted, "user")}, {DriverString.NodeTls(wanted)}";
+        return $"knex({{ client: \"mysql2\", connection: {{ {connection} }} }})";
+    }
+
+    private static string Sequelize(Wanted wanted)
+    {
+        var options = $"dialectOptions: {{ {DriverString.NodeTls(wanted)} }}";
+        return $"new Sequelize({{ dialect: \"mysql\", {Script(wanted, "username")}, {options} }})";
+    }
+
+    private static string TypeOrm(Wanted wanted)
+    {
+        var tls = DriverString.NodeTls(wanted);
+        return $"new DataSource({{ type: \"mysql\", {Script(wanted, "username")}, {tls} }})";
+    }
+
+    private static string Mycli(Wanted wanted)
+    {
+        var login = $"--host={wanted.Hosts[0]} --port={wanted.Port} --user={wanted.User}";
+        var tls = wanted.Authority is { } ca ? $"--ssl-ca={ca} --ssl-verify-server-cert" : "--ssl";
+        return $"mycli {login} {tls} {wanted.Schema}".TrimEnd();
+    }
+
+    /// <param name="encrypting">The query if there is no CA.</param>
+    /// <param name="verifying">The query up to the path of the CA.</param>
+    private static DriverString Url(string name, string scheme, string encrypting, string verifying)
+    {
+        return new(name, w => $"{scheme}://{w.User}:PASSWORD@{Host(w)}:{w.Port}/{w.Schema}?{Query(w)}");
+
+        string Query(Wanted w) => w.Authority is { } ca ? verifying + Escaped(ca) : encrypting;
+    }
+
+    private static string Escaped(string path) =>
+        string.Join('/', path.Split('/').Select(Uri.EscapeDataString));
 }

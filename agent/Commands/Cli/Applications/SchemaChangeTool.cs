@@ -8,13 +8,16 @@ namespace MySqlHa.Cli;
 /// <param name="Of">Gets the port to the leader, and the port for the binary log; null: the cluster has no followers.</param>
 internal sealed record SchemaChangeTool(string Name, Func<DriverString.Wanted, int?, string> Of)
 {
-    public static IReadOnlyList<SchemaChangeTool> All { get; } = [new("pt-online-schema-change", Percona), new("gh-ost", GhOst)];
+    public static IReadOnlyList<SchemaChangeTool> All { get; } =
+        [new("pt-online-schema-change", Percona), new("gh-ost", GhOst)];
 
     /// <summary>Its DSN has no key for a CA, so it needs an option file. Its own search for followers would fix their addresses.</summary>
     private static string Percona(DriverString.Wanted wanted, int? binlogPort)
     {
         var host = wanted.Hosts[0];
-        var throttle = binlogPort is { } port ? $" --max-lag=1 --check-replica-lag=h={host},P={port},s=1" : "";
+        var throttle = binlogPort is { } port
+            ? $" --max-lag=1 --check-replica-lag=h={host},P={port},s=1"
+            : "";
         return $"""
             (umask 077; cat >schema-change.cnf) <<'END'
             [client]
@@ -37,8 +40,9 @@ internal sealed record SchemaChangeTool(string Name, Func<DriverString.Wanted, i
         var servers = binlogPort is { } port
             ? $"--port={port} --assume-master-host={leader} --max-lag-millis=1500"
             : $"--port={wanted.Port} --assume-master-host={leader} --allow-on-master";
+        var verification = wanted.Authority is { } ca ? $"--ssl-ca={ca}" : "--ssl-allow-insecure";
         return $"""
-            gh-ost --user={wanted.User} --ask-pass --ssl {(wanted.Authority is { } ca ? $"--ssl-ca={ca}" : "--ssl-allow-insecure")} \
+            gh-ost --user={wanted.User} --ask-pass --ssl {verification} \
               --host={host} {servers} \
               --assume-rbr --skip-port-validation --gtid --checkpoint \
               --execute --database={wanted.Schema} --table=TABLE --alter='CHANGE'

@@ -4,7 +4,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Cli;
 
 /// <summary>Asks a node for a base copy or a proof, and waits until the backups have it or the node has given up.</summary>
-internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextWriter progress, CancellationToken cancellation)
+internal sealed class AwaitedBackup(
+    ClusterClient client, MemberView node, TextWriter progress, CancellationToken cancellation)
 {
     /// <summary>For this many pauses the node may not show the work yet, or may not answer.</summary>
     private const int Patience = 10;
@@ -14,25 +15,40 @@ internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextW
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    public Task<OperatorAnswer> CopyAsync() => RunAsync(new BackupRequest(0, node.Id), "base copy", NewCopy, (_, now) => now.CopyError);
+    public Task<OperatorAnswer> CopyAsync() =>
+        RunAsync(new BackupRequest(0, node.Id), "base copy", NewCopy, (_, now) => now.CopyError);
 
     /// <summary>The answer's backups have the new proof, which may have failed.</summary>
-    public Task<OperatorAnswer> ProveAsync() => RunAsync(new VerifyBackupsRequest(0, node.Id), "proof", NewProof, NewFailure);
+    public Task<OperatorAnswer> ProveAsync() =>
+        RunAsync(new VerifyBackupsRequest(0, node.Id), "proof", NewProof, NewFailure);
 
     private OperatorAnswer? NewCopy(OperatorAnswer begun, BackupsView before, BackupsView now)
     {
-        var copy = now.Copies.ExceptBy(before.Copies.Select(c => c.Id), c => c.Id).FirstOrDefault(c => c.Node == node.Name);
-        return copy is null ? null : WithText(begun, $"the base copy {copy.Id} of {node.Name} is complete");
+        var added = now.Copies.ExceptBy(before.Copies.Select(c => c.Id), c => c.Id);
+        if (added.FirstOrDefault(c => c.Node == node.Name) is not { } copy)
+        {
+            return null;
+        }
+
+        return WithText(begun, $"the base copy {copy.Id} of {node.Name} is complete");
     }
 
     private OperatorAnswer? NewProof(OperatorAnswer begun, BackupsView before, BackupsView now)
     {
-        var isNew = now.Proof is { } proof && proof.Node == node.Name && proof.Begun != before.Proof?.Begun;
-        return isNew ? WithText(begun, $"the proof on {node.Name} has ended") with { Backups = now } : null;
+        if (now.Proof is not { } proof || proof.Node != node.Name || proof.Begun == before.Proof?.Begun)
+        {
+            return null;
+        }
+
+        return WithText(begun, $"the proof on {node.Name} has ended") with { Backups = now };
     }
 
-    private string? NewFailure(BackupsView before, BackupsView now) =>
-        now.FailedProof is { } failed && failed.Node == node.Name && failed != before.FailedProof ? failed.Why : null;
+    private string? NewFailure(BackupsView before, BackupsView now)
+    {
+        var failed = now.FailedProof;
+        var isNew = failed != before.FailedProof;
+        return isNew && failed?.Node == node.Name ? failed.Why : null;
+    }
 
     private static OperatorAnswer WithText(OperatorAnswer answer, string text) =>
         answer with { Reason = answer.Reason with { Text = text } };
@@ -76,8 +92,14 @@ internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextW
                 continue;
             }
 
-            var reason = new Reason("backups", $"no {what} was made: {error ?? $"see the log of {node.Name}"}");
-            return now is null ? listed with { Outcome = OperatorOutcome.Unknown } : new OperatorAnswer(OperatorOutcome.Refused, reason);
+            if (now is null)
+            {
+                return listed with { Outcome = OperatorOutcome.Unknown };
+            }
+
+            var why = error ?? $"see the log of {node.Name}";
+            var reason = new Reason("backups", $"no {what} was made: {why}");
+            return new OperatorAnswer(OperatorOutcome.Refused, reason);
         }
     }
 
@@ -88,7 +110,8 @@ internal sealed class AwaitedBackup(ClusterClient client, MemberView node, TextW
         {
             await Task.Delay(Pause, cancellation);
             var member = (await client.ViewAsync(cancellation)).Member(node.Id);
-            if (member is not { Activity.Length: > 0, Liveness: MemberLiveness.Alive or MemberLiveness.Suspect })
+            var isAlive = member?.Liveness is MemberLiveness.Alive or MemberLiveness.Suspect;
+            if (!isAlive || member is not { Activity.Length: > 0 })
             {
                 return false;
             }

@@ -11,33 +11,51 @@ internal static class BackupCommand
 {
     private static readonly Option<string?> Node = new("--node")
     {
-        Description = "Member whose data is copied, or compared; default: a follower", HelpName = "NODE",
+        Description = "Member whose data is copied, or compared; default: a follower",
+        HelpName = "NODE",
     };
 
     private static readonly WaitOptions ForCopy = new("the copy is complete", byDefault: true);
-    private static readonly WaitOptions ForProof = new("the proof has ended; exit code 1 if it fails", byDefault: false);
+    private static readonly WaitOptions ForProof = new(
+        "the proof has ended; exit code 1 if it fails", byDefault: false);
 
     private static readonly Option<bool> Queue = new("--queue")
     {
-        Description = "If the member is making a base copy or a proof, wait for its end instead of exiting with 4",
+        Description = "If the member is making a base copy or a proof, "
+            + "wait for its end instead of exiting with 4",
     };
 
-    public static Command Build(bool inSandbox) => new("backup", "Makes, lists and verifies backups, and finds a transaction to undo")
+    public static Command Build(bool inSandbox)
     {
-        new Command("list", "Lists the base copies, and the moments that can be restored") { ClientOptions.Json }.Client(ListAsync),
-        inSandbox ? FindCommand.BuildForSandbox() : FindCommand.Build(),
-        ForCopy.AddTo(OnMember("now", "Makes a base copy now")).Client(CopyAsync),
-        ForProof.AddTo(OnMember("verify", "Restores the newest backup beside a follower and compares all tables")).Client(VerifyAsync),
-        RetireCommand.Build(),
-        Key(),
-    };
+        var list = new Command(
+            "list", "Lists the base copies, and the moments that can be restored")
+        {
+            ClientOptions.Json,
+        };
+        var now = OnMember("now", "Makes a base copy now");
+        var verify = OnMember(
+            "verify", "Restores the newest backup beside a follower and compares all tables");
+        return new Command(
+            "backup", "Makes, lists and verifies backups, and finds a transaction to undo")
+        {
+            list.Client(ListAsync),
+            inSandbox ? FindCommand.BuildForSandbox() : FindCommand.Build(),
+            ForCopy.AddTo(now).Client(CopyAsync),
+            ForProof.AddTo(verify).Client(VerifyAsync),
+            RetireCommand.Build(),
+            Key(),
+        };
+    }
 
-    private static Command OnMember(string name, string description) => new(name, description) { Node, Queue, ClientOptions.Json };
+    private static Command OnMember(string name, string description) =>
+        new(name, description) { Node, Queue, ClientOptions.Json };
 
-    private static async Task<int> ListAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> ListAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
-        var answer = await client.AskAsync(new ListBackupsRequest(0, view.Leader ?? view.Self), cancellation);
+        var request = new ListBackupsRequest(0, view.Leader ?? view.Self);
+        var answer = await client.AskAsync(request, cancellation);
         if (parse.GetValue(ClientOptions.Json) || answer.Backups is not { } backups)
         {
             return await OperatorCall.PrintAsync(parse, answer);
@@ -47,17 +65,22 @@ internal static class BackupCommand
         return ExitCodes.Ok;
     }
 
-    private static async Task<int> CopyAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> CopyAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
-        return await OperatorCall.PrintAsync(parse, await RunOnMemberAsync(parse, client, AskAsync, cancellation));
+        var progress = parse.InvocationConfiguration.Error;
+        var answer = await RunOnMemberAsync(parse, client, AskAsync, cancellation);
+        return await OperatorCall.PrintAsync(parse, answer);
 
         Task<OperatorAnswer> AskAsync(MemberView member) => ForCopy.Waits(parse)
-            ? new AwaitedBackup(client, member, parse.InvocationConfiguration.Error, cancellation).CopyAsync()
+            ? new AwaitedBackup(client, member, progress, cancellation).CopyAsync()
             : client.AskAsync(new BackupRequest(0, member.Id), cancellation);
     }
 
-    private static async Task<int> VerifyAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> VerifyAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
+        var progress = parse.InvocationConfiguration.Error;
         var answer = await RunOnMemberAsync(parse, client, AskAsync, cancellation);
         var code = await OperatorCall.PrintAsync(parse, answer);
         if (answer.Backups?.Proof is not { } proof)
@@ -69,28 +92,45 @@ internal static class BackupCommand
         return proof.Holds ? ExitCodes.Ok : ExitCodes.Error;
 
         Task<OperatorAnswer> AskAsync(MemberView member) => ForProof.Waits(parse)
-            ? new AwaitedBackup(client, member, parse.InvocationConfiguration.Error, cancellation).ProveAsync()
+            ? new AwaitedBackup(client, member, progress, cancellation).ProveAsync()
             : client.AskAsync(new VerifyBackupsRequest(0, member.Id), cancellation);
     }
 
     private static async Task<OperatorAnswer> RunOnMemberAsync(
-        ParseResult parse, ClusterClient client, Func<MemberView, Task<OperatorAnswer>> work, CancellationToken cancellation)
+        ParseResult parse,
+        ClusterClient client,
+        Func<MemberView, Task<OperatorAnswer>> work,
+        CancellationToken cancellation)
     {
         var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
-        return parse.GetValue(Queue)
-            ? await QueuedWork.RunAsync(client, member, () => work(member), parse.InvocationConfiguration.Error, cancellation)
-            : await work(member);
+        if (!parse.GetValue(Queue))
+        {
+            return await work(member);
+        }
+
+        var progress = parse.InvocationConfiguration.Error;
+        return await QueuedWork.RunAsync(client, member, () => work(member), progress, cancellation);
     }
 
     /// <summary>
     /// Chooses the healthy follower with the highest number, because the first ones are more likely to lead next. Without a healthy
     /// follower, chooses the leader.
     /// </summary>
-    private static MemberView ChooseSource(ClusterView view, string? named) =>
-        named is not null ? MemberLookup.Find(view, named)
-        : view.Members.Where(m => m.Id != view.Leader && m is { Health: MemberHealth.Ok, Role: MemberRole.Follower }).MaxBy(m => m.Number)
+    private static MemberView ChooseSource(ClusterView view, string? named)
+    {
+        if (named is not null)
+        {
+            return MemberLookup.Find(view, named);
+        }
+
+        var others = view.Members.Where(m => m.Id != view.Leader);
+        var healthy = others.Where(m => m is { Health: MemberHealth.Ok, Role: MemberRole.Follower });
+        return healthy.MaxBy(m => m.Number)
             ?? view.Members.FirstOrDefault(m => m.Id == view.Leader)
-            ?? throw new ClientException(ExitCodes.Refused, "no member is healthy enough to be copied; name one with --node");
+            ?? throw new ClientException(
+                ExitCodes.Refused,
+                "no member is healthy enough to be copied; name one with --node");
+    }
 
     private static void Print(TextWriter output, BackupsView backups)
     {
@@ -98,15 +138,17 @@ internal static class BackupCommand
         output.WriteLine($"key:    {backups.Key}");
         if (backups.Question is not null)
         {
-            output.WriteLine("        Keep a copy of this key outside the cluster. Without it no backup can be restored. Check yours:");
+            output.WriteLine(
+                "        Keep a copy of this key outside the cluster. "
+                + "Without it no backup can be restored. Check yours:");
             output.WriteLine("        mysqlha backup key check FILE");
         }
 
-        var periods = backups.Periods
-            ?? (backups.Until > backups.From ? [new RestorablePeriod(backups.From.Value, backups.Until.Value)] : []);
+        var periods = backups.Periods ?? OnlyPeriodOf(backups);
         foreach (var (begins, until) in periods)
         {
-            var from = begins.AddTicks(TimeSpan.TicksPerSecond - 1); // whole seconds within the period
+            // Whole seconds within the period.
+            var from = begins.AddTicks(TimeSpan.TicksPerSecond - 1);
             output.WriteLine(from.ToUnixTimeSeconds() <= until.ToUnixTimeSeconds()
                 ? $"every moment from {Time(from)} to {Time(until)} can be restored"
                 : $"the moment {RestorePoint.TextOf(until)} can be restored");
@@ -114,8 +156,10 @@ internal static class BackupCommand
 
         if (periods.Count == 0)
         {
-            output.WriteLine(backups.Copies is [var newest, ..] ? $"the base copy {newest.Id} can be restored"
-                : "there is no base copy yet, so nothing can be restored: 'mysqlha backup now' makes one");
+            output.WriteLine(backups.Copies is [var newest, ..]
+                ? $"the base copy {newest.Id} can be restored"
+                : "there is no base copy yet, so nothing can be restored: "
+                    + "'mysqlha backup now' makes one");
         }
 
         foreach (var note in backups.Notes ?? [])
@@ -130,7 +174,9 @@ internal static class BackupCommand
 
         if (backups.FailedProof is { } failed)
         {
-            output.WriteLine($"NO PROOF could be made on {failed.Node} at {Time(failed.At)}: {PlainText.OneLine(failed.Why)}");
+            output.WriteLine(
+                $"NO PROOF could be made on {failed.Node} at {Time(failed.At)}: "
+                + $"{PlainText.OneLine(failed.Why)}");
         }
 
         if (backups.Copies.IsEmpty)
@@ -141,23 +187,42 @@ internal static class BackupCommand
         var table = new TextTable("COPY", "OF", "COMPLETE", "TOOK", "DATA");
         foreach (var copy in backups.Copies)
         {
-            table.Add(
-                copy.Id, copy.Node, Time(copy.Ended), FormattableString.Invariant($"{(copy.Ended - copy.Begun).TotalSeconds:0} s"),
-                FormattableString.Invariant($"{copy.Bytes / 1048576.0:N0} MiB"));
+            var seconds = (copy.Ended - copy.Begun).TotalSeconds;
+            var took = FormattableString.Invariant($"{seconds:0} s");
+            var size = FormattableString.Invariant($"{copy.Bytes / 1048576.0:N0} MiB");
+            table.Add(copy.Id, copy.Node, Time(copy.Ended), took, size);
         }
 
         table.WriteTo(output);
     }
 
+    private static IReadOnlyList<RestorablePeriod> OnlyPeriodOf(BackupsView backups) =>
+        backups.Until > backups.From ? [new(backups.From.Value, backups.Until.Value)] : [];
+
+    private static string HeadlineOf(ProofView proof)
+    {
+        var place = $"{proof.Node} as of {Time(proof.Moment)}";
+        if (proof is { Compared: 0, Differences: [] })
+        {
+            var why = proof.Holds ? " restored, but there was no table to compare" : "";
+            return $"NOT PROVED on {place}:{why}";
+        }
+
+        if (!proof.Holds)
+        {
+            return $"RESTORED BACKUPS DIFFER from {place}:";
+        }
+
+        var share = proof.Bytes > 0
+            ? FormattableString.Invariant($" ({proof.BytesCompared * 100 / proof.Bytes} % of the data)")
+            : "";
+        return FormattableString.Invariant(
+            $"restored and compared on {place}: {proof.Compared} tables are equal{share}");
+    }
+
     private static void Print(TextWriter output, ProofView proof)
     {
-        output.WriteLine(proof is { Compared: 0, Differences: [] }
-            ? $"NOT PROVED on {proof.Node} as of {Time(proof.Moment)}:{(proof.Holds ? " restored, but there was no table to compare" : "")}"
-            : proof.Holds
-            ? FormattableString.Invariant(
-                $"restored and compared on {proof.Node} as of {Time(proof.Moment)}: {proof.Compared} tables are equal")
-                + (proof.Bytes > 0 ? FormattableString.Invariant($" ({proof.BytesCompared * 100 / proof.Bytes} % of the data)") : "")
-            : $"RESTORED BACKUPS DIFFER from {proof.Node} as of {Time(proof.Moment)}:");
+        output.WriteLine(HeadlineOf(proof));
         var details = proof.Differences.Add(proof.Problem).Where(p => p.Length > 0)
             .Concat(proof.NotCompared.Select(t => $"not compared: {t}"));
         foreach (var line in details)
@@ -166,43 +231,55 @@ internal static class BackupCommand
         }
     }
 
-    private static string Time(DateTimeOffset at) => FormattableString.Invariant($"{at.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z");
+    private static string Time(DateTimeOffset at) =>
+        FormattableString.Invariant($"{at.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z");
 
-    private static Command Key() => new("key", "The key that encrypts and decrypts backups") { NewKey(), BackupKeyCheck.Build() };
+    private static Command Key() =>
+        new(
+            "key",
+            "The key that encrypts and decrypts backups") { NewKey(),
+            BackupKeyCheck.Build() };
 
     private static Command NewKey()
     {
         var path = new Option<string?>("--out")
         {
-            Description = "File to create, readable only by its owner; an existing file is never overwritten. Default: standard output",
+            Description = "File to create, readable only by its owner; "
+                + "an existing file is never overwritten. Default: standard output",
             HelpName = "FILE",
         };
-        var command = new Command("new", "Creates a backup key. Copy it to every node and keep a copy elsewhere: every restore needs it")
+        var command = new Command(
+            "new",
+            "Creates a backup key. "
+            + "Copy it to every node and keep a copy elsewhere: every restore needs it")
         {
             path,
         };
-        command.SetAction(parse =>
-        {
-            var configuration = parse.InvocationConfiguration;
-            var keys = new BackupKeys([BackupKey.Make()]);
-            if (parse.GetValue(path) is not { } file)
-            {
-                configuration.Output.Write(BackupKeyText.Of(keys));
-                return ExitCodes.Ok;
-            }
-
-            try
-            {
-                BackupKeyFile.Create(file, keys);
-                configuration.Output.WriteLine($"backup key {keys.First.Id} is in {file}; keep a copy outside of the cluster");
-                return ExitCodes.Ok;
-            }
-            catch (BackupKeyException e)
-            {
-                configuration.Error.WriteLine($"mysqlha: {e.Message}");
-                return ExitCodes.Error;
-            }
-        });
+        command.SetAction(parse => MakeKey(parse, parse.GetValue(path)));
         return command;
+    }
+
+    private static int MakeKey(ParseResult parse, string? file)
+    {
+        var configuration = parse.InvocationConfiguration;
+        var keys = new BackupKeys([BackupKey.Make()]);
+        if (file is null)
+        {
+            configuration.Output.Write(BackupKeyText.Of(keys));
+            return ExitCodes.Ok;
+        }
+
+        try
+        {
+            BackupKeyFile.Create(file, keys);
+            configuration.Output.WriteLine(
+                $"backup key {keys.First.Id} is in {file}; keep a copy outside of the cluster");
+            return ExitCodes.Ok;
+        }
+        catch (BackupKeyException e)
+        {
+            configuration.Error.WriteLine($"mysqlha: {e.Message}");
+            return ExitCodes.Error;
+        }
     }
 }

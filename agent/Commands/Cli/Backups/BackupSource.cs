@@ -19,12 +19,15 @@ internal sealed class BackupSource : IAsyncDisposable
 
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "File with the backup key. Default: that of this machine's agent, with its backups", HelpName = "FILE",
+        Description = "File with the backup key. "
+            + "Default: that of this machine's agent, with its backups",
+        HelpName = "FILE",
     };
 
     private static readonly Option<string?> Cluster = new("--cluster")
     {
-        Description = "Cluster id, if several share the backup location. Default among standbys: the primary, at the time of --to",
+        Description = "Cluster id, if several share the backup location. "
+            + "Default among standbys: the primary, at the time of --to",
         HelpName = "ID",
     };
 
@@ -35,17 +38,23 @@ internal sealed class BackupSource : IAsyncDisposable
 
     private static readonly Option<string?> Region = new("--region")
     {
-        Description = "Region of the bucket. Default: the same as for the AWS tools", HelpName = "NAME",
+        Description = "Region of the bucket. Default: the same as for the AWS tools",
+        HelpName = "NAME",
     };
 
     private static readonly Option<string?> Credentials = new("--credentials")
     {
-        Description = "AWS credentials file. Default: the same as for the AWS tools", HelpName = "FILE",
+        Description = "AWS credentials file. Default: the same as for the AWS tools",
+        HelpName = "FILE",
     };
 
     private readonly IBackupStorage _storage;
 
-    private BackupSource(IBackupStorage storage, BackupVault vault) => (_storage, Vault) = (storage, vault);
+    private BackupSource(IBackupStorage storage, BackupVault vault)
+    {
+        _storage = storage;
+        Vault = vault;
+    }
 
     public BackupVault Vault { get; }
 
@@ -63,21 +72,33 @@ internal sealed class BackupSource : IAsyncDisposable
             command.Options.Add(option);
         }
 
-        command.Validators.Add(result =>
+        command.Validators.Add(result => Validate(result, place));
+    }
+
+    private static void Validate(CommandResult result, Option<string?> place)
+    {
+        Check(result, place, text =>
+            WrongAddress(text) is { } wrong ? $"{wrong}; allowed: {BackupAddress.Allowed}" : null);
+        if (result.GetResult(Key) is null)
         {
-            Check(result, place, text => WrongAddress(text) is { } wrong ? $"{wrong}; allowed: {BackupAddress.Allowed}" : null);
-            Check(result, place, _ => result.GetResult(Key) is null ? "needs --key; pass the file with the backup key" : null);
-            Check(result, Endpoint, text =>
-                BackupSection.TryEndpoint(text, out _) ? null : $"is not allowed; allowed: {BackupSection.Endpoints}");
-            Check(result, Region, text =>
-                BackupSection.TryRegion(text, out _) ? null : $"is not allowed; allowed: {BackupSection.Regions}");
-            Check(result, Credentials, text => File.Exists(text) ? null : "does not exist");
-            var isFolder = result.GetValue(place) is { } from && !BackupAddress.MeansBucket(from);
-            foreach (var only in isFolder ? (Option<string?>[])[Endpoint, Region, Credentials] : [])
-            {
-                Check(result, only, _ => $"applies only to a bucket, but {result.TypedName(place)} is a folder");
-            }
-        });
+            Check(result, place, _ => "needs --key; pass the file with the backup key");
+        }
+
+        Check(result, Endpoint, text =>
+            BackupSection.TryEndpoint(text, out _) ? null : NotAllowed(BackupSection.Endpoints));
+        Check(result, Region, text =>
+            BackupSection.TryRegion(text, out _) ? null : NotAllowed(BackupSection.Regions));
+        Check(result, Credentials, text => File.Exists(text) ? null : "does not exist");
+        var isFolder = result.GetValue(place) is { } from && !BackupAddress.MeansBucket(from);
+        if (isFolder)
+        {
+            var why = $"applies only to a bucket, but {result.TypedName(place)} is a folder";
+            Check(result, Endpoint, _ => why);
+            Check(result, Region, _ => why);
+            Check(result, Credentials, _ => why);
+        }
+
+        static string NotAllowed(string allowed) => $"is not allowed; allowed: {allowed}";
     }
 
     /// <summary>Whether the command reads backups itself.</summary>
@@ -92,33 +113,41 @@ internal sealed class BackupSource : IAsyncDisposable
 
     /// <summary>Throws <see cref="ClientException"/>, and the exceptions for backups that cannot be read.</summary>
     /// <param name="view">The running cluster, whose backups are preferred; null: there is none.</param>
-    public static async Task<BackupSource> OpenAsync(ParseResult parse, ClusterView? view, CancellationToken cancellation)
+    public static async Task<BackupSource> OpenAsync(
+        ParseResult parse, ClusterView? view, CancellationToken cancellation)
     {
         var given = parse.GetValue(From) ?? parse.GetValue(Backups);
         var own = given is null ? Own(parse, view) : new BackupSettings(AddressOf(given), "");
         var keys = BackupKeyFile.Read(parse.GetValue(Key) ?? own.Key);
         var s3 = new S3Options(
-            parse.GetValue(Endpoint) is { } url ? new Uri(url) : own.S3.Endpoint, parse.GetValue(Region) ?? own.S3.Region,
+            parse.GetValue(Endpoint) is { } url ? new Uri(url) : own.S3.Endpoint,
+            parse.GetValue(Region) ?? own.S3.Region,
             parse.GetValue(Credentials) ?? own.S3.Credentials);
         await using var searched = own.To.Open(s3);
-        var places = (await BackedUpClusters.ListAsync(searched, cancellation)).Select(below => $"{own.To}/{below}".TrimEnd('/')).ToList();
+        var clusters = await BackedUpClusters.ListAsync(searched, cancellation);
+        var places = clusters.Select(below => $"{own.To}/{below}".TrimEnd('/')).ToList();
         var preferred = view?.ClusterId;
-        var isAmbiguous = places.Count > 1 && parse.GetValue(Cluster) is null && !places.Exists(one => Path.GetFileName(one) == preferred);
+        var hasPreferred = places.Exists(one => Path.GetFileName(one) == preferred);
+        var isAmbiguous = places.Count > 1 && parse.GetValue(Cluster) is null && !hasPreferred;
         if (isAmbiguous && await CommonPrimaryAsync(places, s3, keys, cancellation) is { } primary)
         {
             preferred = primary;
             await parse.InvocationConfiguration.Error.WriteLineAsync(
-                $"note: the default is the current primary, {StandbyView.NameOf(primary)}; --cluster chooses another cluster");
+                $"note: the default is the current primary, {StandbyView.NameOf(primary)}; "
+                + "--cluster chooses another cluster");
         }
 
         var place = Choose(own.To, places, parse.GetValue(Cluster), preferred);
-        if (WrongAddress(place[..place.LastIndexOf('/')]) is not null)
+        var parent = place[..place.LastIndexOf('/')];
+        if (WrongAddress(parent) is not null)
         {
             throw new ClientException(
-                ExitCodes.Refused, $"{place} is not below a bucket or folder of backups; pass the value of 'backup.to'");
+                ExitCodes.Refused,
+                $"{place} is not below a bucket or folder of backups; "
+                + "pass the value of 'backup.to'");
         }
 
-        var storage = AddressOf(place[..place.LastIndexOf('/')]).Open(s3);
+        var storage = AddressOf(parent).Open(s3);
         return new BackupSource(storage, new BackupVault(storage, keys, Path.GetFileName(place)))
         {
             IsNamed = parse.GetValue(Cluster) is not null || place == $"{own.To}".TrimEnd('/'),
@@ -127,12 +156,17 @@ internal sealed class BackupSource : IAsyncDisposable
     }
 
     /// <summary>The backups and the moment for --to.</summary>
-    public Task<RestoreOrigin> OriginAsync(ParseResult parse, CancellationToken cancellation) =>
-        RestoreOrigin.ChooseAsync(Vault, IsNamed, RestoreOptions.PointOf(parse), parse.InvocationConfiguration.Error, cancellation);
+    public Task<RestoreOrigin> OriginAsync(ParseResult parse, CancellationToken cancellation)
+    {
+        var point = RestoreOptions.PointOf(parse);
+        var notes = parse.InvocationConfiguration.Error;
+        return RestoreOrigin.ChooseAsync(Vault, IsNamed, point, notes, cancellation);
+    }
 
     /// <summary>Runs a command that reads backups, prints its error as one sentence, and returns the exit code.</summary>
     /// <param name="result">What holds after an error: "nothing was restored".</param>
-    public static async Task<int> RunAsync(ParseResult parse, string result, Func<Task> work, CancellationToken cancellation)
+    public static async Task<int> RunAsync(
+        ParseResult parse, string result, Func<Task> work, CancellationToken cancellation)
     {
         var ending = $". {char.ToUpperInvariant(result[0])}{result[1..]}";
         try
@@ -142,7 +176,7 @@ internal sealed class BackupSource : IAsyncDisposable
         }
         catch (Exception e) when (Failure(e) is var (code, message))
         {
-            await parse.InvocationConfiguration.Error.WriteLineAsync($"mysqlha: {PlainText.OneLine(message)}");
+            await CommandOutput.PrintErrorAsync(parse, message);
             return code;
         }
 
@@ -151,18 +185,22 @@ internal sealed class BackupSource : IAsyncDisposable
             ClientException client => (client.ExitCode, e.Message),
             RestoreRefusedException => (ExitCodes.Refused, e.Message + ending),
             RestoreFailedException { LeftSomething: true } => (ExitCodes.Error, e.Message),
-            RestoreFailedException or BackupStorageException or BackupDamagedException or BackupKeyException or IOException
-                or UnauthorizedAccessException or DbException => (ExitCodes.Error, e.Message + ending),
-            OperationCanceledException when cancellation.IsCancellationRequested => (ExitCodes.Error, $"interrupted; {result}"),
+            RestoreFailedException or BackupStorageException or BackupDamagedException
+                or BackupKeyException or IOException or UnauthorizedAccessException
+                or DbException => (ExitCodes.Error, e.Message + ending),
+            OperationCanceledException when cancellation.IsCancellationRequested =>
+                (ExitCodes.Error, $"interrupted; {result}"),
             _ => null,
         };
     }
 
     public ValueTask DisposeAsync() => _storage.DisposeAsync();
 
-    public static void Check(CommandResult result, Option<string?> option, Func<string, string?> wrong)
+    public static void Check(
+        CommandResult result, Option<string?> option, Func<string, string?> wrong)
     {
-        if (result.GetResult(option) is not null && result.GetValue(option) is { } text && wrong(text) is { } why)
+        var text = result.GetResult(option) is null ? null : result.GetValue(option);
+        if (text is not null && wrong(text) is { } why)
         {
             result.AddError($"{result.TypedName(option)}: '{PlainText.OneLine(text)}' {why}");
         }
@@ -181,12 +219,16 @@ internal sealed class BackupSource : IAsyncDisposable
         }
     }
 
-    private static BackupAddress AddressOf(string text) =>
-        BackupAddress.Parse(text.Contains("://", StringComparison.Ordinal) || text.Length == 0 ? text : Path.GetFullPath(text));
+    private static BackupAddress AddressOf(string text)
+    {
+        var isPath = text.Length > 0 && !text.Contains("://", StringComparison.Ordinal);
+        return BackupAddress.Parse(isPath ? Path.GetFullPath(text) : text);
+    }
 
     private static Option<string?> Place(params string[] olderNames) => new("--backups", olderNames)
     {
-        Description = "Where the backups are: s3://BUCKET/PREFIX, or a folder. Default: 'backup.to' of this machine's agent",
+        Description = "Where the backups are: s3://BUCKET/PREFIX, or a folder. "
+            + "Default: 'backup.to' of this machine's agent",
         HelpName = "ADDRESS",
     };
 
@@ -202,13 +244,18 @@ internal sealed class BackupSource : IAsyncDisposable
         if (sandbox is not null)
         {
             var folder = sandbox.Settings?.Backup ?? throw new ClientException(
-                ExitCodes.Refused, $"the sandbox at {sandbox.BaseIp} has no backups: enable them with 'up --backup FOLDER'");
-            return new BackupSettings(AddressOf(folder), sandbox.BackupKeyFile) { S3 = sandbox.Settings?.Access?.ToS3() ?? new() };
+                ExitCodes.Refused,
+                $"the sandbox at {sandbox.BaseIp} has no backups: "
+                + "enable them with 'up --backup FOLDER'");
+            var s3 = sandbox.Settings?.Access?.ToS3() ?? new();
+            return new BackupSettings(AddressOf(folder), sandbox.BackupKeyFile) { S3 = s3 };
         }
 
         var ofAgent = NodeAddresses.File is { } file ? KnownNodes.BackupOf(file) : null;
         return ofAgent ?? throw new ClientException(
-            ExitCodes.Usage, "no agent with backups is configured on this machine; pass --backups ADDRESS and --key FILE");
+            ExitCodes.Usage,
+            "no agent with backups is configured on this machine; "
+            + "pass --backups ADDRESS and --key FILE");
     }
 
     /// <summary>Null: the places are not those of one primary and its standbys.</summary>
@@ -240,17 +287,28 @@ internal sealed class BackupSource : IAsyncDisposable
     }
 
     /// <summary>Returns the place of the named cluster, of the preferred one, or of the only one that has backups there.</summary>
-    private static string Choose(BackupAddress address, List<string> places, string? named, string? preferred)
+    private static string Choose(
+        BackupAddress address, List<string> places, string? named, string? preferred)
     {
-        var all = string.Join(", ", places.Take(20).Select(Path.GetFileName)) + (places.Count > 20 ? " and more" : "");
-        return places.Find(place => Path.GetFileName(place) == (named ?? preferred)) ?? (places, named) switch
+        if (places.Find(place => Path.GetFileName(place) == (named ?? preferred)) is { } found)
         {
-            ([], _) => throw new ClientException(ExitCodes.Refused, $"there are no backups in {address}"),
-            (_, { } one) => throw new ClientException(
-                ExitCodes.Refused, $"--cluster: '{PlainText.OneLine(one)}' has no backups in {address}; there are: {all}"),
-            ([var only], null) => only,
-            _ => throw new ClientException(
-                ExitCodes.Refused, $"several clusters have backups in {address}; name one with --cluster: {all}"),
+            return found;
+        }
+
+        if (places is [var only] && named is null)
+        {
+            return only;
+        }
+
+        var more = places.Count > 20 ? " and more" : "";
+        var all = string.Join(", ", places.Take(20).Select(Path.GetFileName)) + more;
+        var why = (places, named) switch
+        {
+            ([], _) => $"there are no backups in {address}",
+            (_, { } one) => $"--cluster: '{PlainText.OneLine(one)}' has no backups in {address}; "
+                + $"there are: {all}",
+            _ => $"several clusters have backups in {address}; name one with --cluster: {all}",
         };
+        throw new ClientException(ExitCodes.Refused, why);
     }
 }

@@ -14,7 +14,9 @@ internal static class FindCommand
 {
     private static readonly Option<string?> Since = new("--since", "--from")
     {
-        Description = "First moment, like '2026-03-01 14:15 UTC' or '10m ago'. Default: an hour before --until", HelpName = "TIME",
+        Description = "First moment, like '2026-03-01 14:15 UTC' or '10m ago'. "
+            + "Default: an hour before --until",
+        HelpName = "TIME",
     };
 
     private static readonly Option<string?> Until = new("--until", "--to")
@@ -35,58 +37,104 @@ internal static class FindCommand
         return command;
     }
 
-    public static Command BuildForSandbox() => Bare().Client(
-        async (parse, client, cancellation) => await RunAsync(parse, await client.ViewAsync(cancellation), cancellation));
+    public static Command BuildForSandbox() => Bare().Client(async (parse, client, cancellation) =>
+    {
+        var view = await client.ViewAsync(cancellation);
+        return await RunAsync(parse, view, cancellation);
+    });
 
     private static Command Bare()
     {
-        var command = new Command("find", "Lists archived transactions with their tables and rows, and the GTID for 'undo'")
+        var command = new Command(
+            "find",
+            "Lists archived transactions with their tables and rows, and the GTID for 'undo'")
         {
             Since, Until, Table, ClientOptions.Json,
         };
-        command.Validators.Add(result => Array.ForEach([Since, Until], option => BackupSource.Check(result, option, text =>
-            TimeOf(text) is not null ? null
-            : $"{(TypedTime.LacksOffset(text) ? "lacks its offset from UTC" : "is not a time")}; allowed: {TypedTime.Allowed}")));
+        command.Validators.Add(result => BackupSource.Check(result, Since, WrongTime));
+        command.Validators.Add(result => BackupSource.Check(result, Until, WrongTime));
         return command;
     }
 
-    private static DateTimeOffset? TimeOf(string? text) => text is null ? null : TypedTime.Parse(text, DateTimeOffset.UtcNow);
-
-    private static Task<int> RunAsync(ParseResult parse, ClusterView? view, CancellationToken cancellation) =>
-        BackupSource.RunAsync(parse, "the list is incomplete", () => ListAsync(parse, view, cancellation), cancellation);
-
-    private static async Task ListAsync(ParseResult parse, ClusterView? view, CancellationToken cancellation)
+    private static string? WrongTime(string text)
     {
-        var (output, error, isJson) =
-            (parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error, parse.GetValue(ClientOptions.Json));
-        var (first, to) = (TimeOf(parse.GetValue(Since)), TimeOf(parse.GetValue(Until)) ?? DateTimeOffset.UtcNow);
-        var from = first ?? to.ToUniversalTime().AddTicks(-Math.Min(to.UtcTicks, TimeSpan.TicksPerHour));
+        if (TimeOf(text) is not null)
+        {
+            return null;
+        }
+
+        var why = TypedTime.LacksOffset(text) ? "lacks its offset from UTC" : "is not a time";
+        return $"{why}; allowed: {TypedTime.Allowed}";
+    }
+
+    private static DateTimeOffset? TimeOf(string? text) =>
+        text is null ? null : TypedTime.Parse(text, DateTimeOffset.UtcNow);
+
+    private static Task<int> RunAsync(
+        ParseResult parse, ClusterView? view, CancellationToken cancellation)
+    {
+        return BackupSource.RunAsync(parse, "the list is incomplete", Work, cancellation);
+
+        Task Work() => ListAsync(parse, view, cancellation);
+    }
+
+    private static async Task ListAsync(
+        ParseResult parse, ClusterView? view, CancellationToken cancellation)
+    {
+        var output = parse.InvocationConfiguration.Output;
+        var error = parse.InvocationConfiguration.Error;
+        var isJson = parse.GetValue(ClientOptions.Json);
+        var first = TimeOf(parse.GetValue(Since));
+        var to = TimeOf(parse.GetValue(Until)) ?? DateTimeOffset.UtcNow;
+        var usualTicks = Math.Min(to.UtcTicks, TimeSpan.TicksPerHour);
+        var from = first ?? to.ToUniversalTime().AddTicks(-usualTicks);
         if (from > to)
         {
             var name = parse.CommandResult.TypedName(Since);
             throw new ClientException(
-                ExitCodes.Usage, $"{name}: '{parse.GetValue(Since)}' is after {RestorePoint.TextOf(to)}; pass an earlier time");
+                ExitCodes.Usage,
+                $"{name}: '{parse.GetValue(Since)}' is after {RestorePoint.TextOf(to)}; "
+                + "pass an earlier time");
         }
 
         await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
 
         // A transaction is archived within a second.
-        await Task.Delay(TimeSpan.FromSeconds(Math.Clamp(1.5 - (DateTimeOffset.UtcNow - to).TotalSeconds, 0, 1.5)), cancellation);
-        var archive =
-            new ArchivedTransactions(new ArchiveReader(source.Vault), note => error.WriteLine($"note: {PlainText.OneLine(note)}"));
+        var age = (DateTimeOffset.UtcNow - to).TotalSeconds;
+        await Task.Delay(TimeSpan.FromSeconds(Math.Clamp(1.5 - age, 0, 1.5)), cancellation);
+        var archive = new ArchivedTransactions(
+            new ArchiveReader(source.Vault), note => error.WriteLine($"note: {PlainText.OneLine(note)}"));
+        var wanted = archive.BetweenAsync(from, to, cancellation)
+            .Where(t => IsWanted(t.Content, parse.GetValue(Table)));
         var count = 0;
-        await foreach (var (one, content) in archive.BetweenAsync(from, to, cancellation).Where(
-            t => IsWanted(t.Content, parse.GetValue(Table))))
+        await foreach (var (one, content) in wanted)
         {
             var found = FoundTransaction.Of(one, content);
-            await output.WriteAsync(
-                isJson ? (count == 0 ? "[" : ",\n") + JsonSerializer.Serialize(found, RestoreJson.Default.FoundTransaction)
-                : $"{RestorePoint.TextOf(one.Committed),-27}  {one.Gtid}  {PlainText.OneLine(found.Summary())}\n");
+            if (isJson)
+            {
+                var json = JsonSerializer.Serialize(found, RestoreJson.Default.FoundTransaction);
+                await output.WriteAsync((count == 0 ? "[" : ",\n") + json);
+            }
+            else
+            {
+                var committed = RestorePoint.TextOf(one.Committed);
+                var summary = PlainText.OneLine(found.Summary());
+                await output.WriteAsync($"{committed,-27}  {one.Gtid}  {summary}\n");
+            }
+
             count++;
         }
 
-        await output.WriteAsync(isJson ? $"{(count == 0 ? "[" : "")}]\n"
-            : count == 0 ? $"no such transaction from {RestorePoint.TextOf(from)} to {RestorePoint.TextOf(to)}\n" : "");
+        if (isJson)
+        {
+            await output.WriteAsync(count == 0 ? "[]\n" : "]\n");
+        }
+        else if (count == 0)
+        {
+            await output.WriteAsync(
+                $"no such transaction from {RestorePoint.TextOf(from)} to "
+                + $"{RestorePoint.TextOf(to)}\n");
+        }
     }
 
     /// <summary>Without a table, the cluster's own transactions are left out.</summary>
@@ -99,9 +147,16 @@ internal static class FindCommand
         }
 
         var bare = table.Replace("`", "", StringComparison.Ordinal);
-        return touched.Exists(
-            t => new[] { t.Name, $"{t.Schema}.{t.Name}" }.Intersect([table, bare], StringComparer.OrdinalIgnoreCase).Any())
-            || content.Statements.Exists(statement => statement.Alters(bare.Split('.', 2) is [var schema, var name]
-                ? new TableName(schema, name) : statement.Target with { Name = bare }));
+        return touched.Exists(IsNamed) || content.Statements.Exists(s => s.Alters(MeantIn(s.Target)));
+
+        bool IsNamed(TableName one)
+        {
+            string[] names = [one.Name, $"{one.Schema}.{one.Name}"];
+            return names.Intersect([table, bare], StringComparer.OrdinalIgnoreCase).Any();
+        }
+
+        TableName MeantIn(TableName target) => bare.Split('.', 2) is [var schema, var name]
+            ? new TableName(schema, name)
+            : target with { Name = bare };
     }
 }

@@ -10,7 +10,11 @@ internal static class QueuedWork
     private const int LongestPauseSeconds = 15;
 
     public static async Task<OperatorAnswer> RunAsync(
-        ClusterClient client, MemberView node, Func<Task<OperatorAnswer>> work, TextWriter progress, CancellationToken cancellation)
+        ClusterClient client,
+        MemberView node,
+        Func<Task<OperatorAnswer>> work,
+        TextWriter progress,
+        CancellationToken cancellation)
     {
         for (var round = 1; ; round++)
         {
@@ -29,7 +33,8 @@ internal static class QueuedWork
             }
 
             await progress.WriteLineAsync($"waiting: {PlainText.OneLine(obstacle)}");
-            await Task.Delay(TimeSpan.FromSeconds(Math.Min(round, LongestPauseSeconds)), cancellation);
+            var pause = TimeSpan.FromSeconds(Math.Min(round, LongestPauseSeconds));
+            await Task.Delay(pause, cancellation);
         }
     }
 }

@@ -10,11 +10,13 @@ namespace MySqlHa.Cli;
 internal static class RestoreCommand
 {
     private const string Description =
-        "Restores a cluster's backups to a point in time, into an empty data directory for a new cluster ('adopt: true')";
+        "Restores a cluster's backups to a point in time, "
+        + "into an empty data directory for a new cluster ('adopt: true')";
 
     private static readonly Option<string?> Data = new("--data")
     {
-        Description = "Directory for the data: empty, or new. Needed, except with --dry-run", HelpName = "DIR",
+        Description = "Directory for the data: empty, or new. Needed, except with --dry-run",
+        HelpName = "DIR",
     };
 
     private static readonly Option<bool> DryRun = new("--dry-run")
@@ -33,14 +35,15 @@ internal static class RestoreCommand
                 result.AddError("--data: is missing; pass an empty or new directory");
             }
         });
-        command.SetAction((parse, cancellation) =>
-            BackupSource.RunAsync(parse, "nothing was restored", () => RestoreAsync(parse, cancellation), cancellation));
+        command.SetAction((parse, cancellation) => BackupSource.RunAsync(
+            parse, "nothing was restored", () => RestoreAsync(parse, cancellation), cancellation));
         return command;
     }
 
     private static async Task RestoreAsync(ParseResult parse, CancellationToken cancellation)
     {
-        var (output, isJson) = (parse.InvocationConfiguration.Output, parse.GetValue(ClientOptions.Json));
+        var output = parse.InvocationConfiguration.Output;
+        var isJson = parse.GetValue(ClientOptions.Json);
         var messages = isJson ? parse.InvocationConfiguration.Error : output;
         var isDry = parse.GetValue(DryRun);
         var given = parse.GetValue(Data);
@@ -54,43 +57,39 @@ internal static class RestoreCommand
 
         await using var source = await BackupSource.OpenAsync(parse, null, cancellation);
         var origin = await source.OriginAsync(parse, cancellation);
-        var archive = new ArchiveReader(origin.Vault) { RequestLimit = isDry ? ArchiveReader.Quick : int.MaxValue };
-        var (clock, time, notes) = (Stopwatch.StartNew(), TimeSpan.Zero, ImmutableArray<string>.Empty);
+        var requestLimit = isDry ? ArchiveReader.Quick : int.MaxValue;
+        var archive = new ArchiveReader(origin.Vault) { RequestLimit = requestLimit };
+        var clock = Stopwatch.StartNew();
+        var time = TimeSpan.Zero;
+        var notes = ImmutableArray<string>.Empty;
         var plan = await archive.RestoreAsync(origin.Point, async planned =>
         {
-            time = isDry ? clock.Elapsed + await RestoreEstimate.OfAsync(origin.Vault, planned, sampled, cancellation) : time;
-            RestorePlanText.Write(planned, origin.Vault, isJson ? TextWriter.Null : messages);
-            var progress = new RestoreProgressText(messages, TimeProvider.System);
-            try
+            if (isDry)
             {
-                notes = isDry ? notes : await new RestoreRun(archive, mysqld, directory).RunAsync(planned, progress, cancellation);
+                var planning = clock.Elapsed;
+                var restoring = await RestoreEstimate.OfAsync(origin.Vault, planned, sampled, cancellation);
+                time = planning + restoring;
             }
-            catch (Exception e) when (e is BackupStorageException or RestoreFailedException && RestoreRun.CanResume(directory))
+
+            RestorePlanText.Write(planned, origin.Vault, isJson ? TextWriter.Null : messages);
+            if (!isDry)
             {
-                await messages.WriteLineAsync($"note: what was fetched stays in '{directory}'; repeat the command to go on, or empty it");
-                throw;
+                var run = new RestoreRun(archive, mysqld, directory);
+                notes = await CarryOutAsync(run, planned, directory, messages, cancellation);
             }
 
             return planned;
         }, cancellation);
         if (isDry)
         {
-            var clone = RestoreEstimate.OfFirstClone(plan);
-            var report = RestoreReport.Of("possible", origin.Vault.Cluster, plan, plan.Notes) with
-            {
-                EstimatedSeconds = (long)time.TotalSeconds,
-                EstimatedCloneSeconds = (long)clone.TotalSeconds,
-            };
-            await output.WriteAsync(isJson ? $"{report.ToJson()}\n"
-                : $"time:     about {RestoreProgressText.Rounded(time)}\n"
-                    + $"writes:   about {RestoreProgressText.Rounded(clone)} later, when the first follower is cloned\n"
-                    + "Nothing was restored: --dry-run\n");
+            await PrintEstimateAsync(parse, origin.Vault.Cluster, plan, time);
             return;
         }
 
         if (isJson)
         {
-            await output.WriteLineAsync(RestoreReport.Of("done", origin.Vault.Cluster, plan, plan.Notes.Concat(notes)).ToJson());
+            var report = RestoreReport.Of("done", origin.Vault.Cluster, plan, plan.Notes.Concat(notes));
+            await output.WriteLineAsync(report.ToJson());
             return;
         }
 
@@ -100,6 +99,53 @@ internal static class RestoreCommand
         }
 
         await output.WriteLineAsync(
-            $"Restored to '{directory}'. To create a cluster from it, set 'adopt: true' in one node's agent.yaml.");
+            $"Restored to '{directory}'. "
+            + "To create a cluster from it, set 'adopt: true' in one node's agent.yaml.");
+    }
+
+    /// <summary>Returns the notes for the user.</summary>
+    private static async Task<ImmutableArray<string>> CarryOutAsync(
+        RestoreRun run,
+        RestorePlan plan,
+        string directory,
+        TextWriter messages,
+        CancellationToken cancellation)
+    {
+        var progress = new RestoreProgressText(messages, TimeProvider.System);
+        try
+        {
+            return await run.RunAsync(plan, progress, cancellation);
+        }
+        catch (Exception e) when (e is BackupStorageException or RestoreFailedException
+            && RestoreRun.CanResume(directory))
+        {
+            await messages.WriteLineAsync(
+                $"note: what was fetched stays in '{directory}'; "
+                + "repeat the command to go on, or empty it");
+            throw;
+        }
+    }
+
+    private static async Task PrintEstimateAsync(
+        ParseResult parse, string cluster, RestorePlan plan, TimeSpan time)
+    {
+        var output = parse.InvocationConfiguration.Output;
+        var clone = RestoreEstimate.OfFirstClone(plan);
+        var report = RestoreReport.Of("possible", cluster, plan, plan.Notes) with
+        {
+            EstimatedSeconds = (long)time.TotalSeconds,
+            EstimatedCloneSeconds = (long)clone.TotalSeconds,
+        };
+        if (parse.GetValue(ClientOptions.Json))
+        {
+            await output.WriteAsync($"{report.ToJson()}\n");
+            return;
+        }
+
+        await output.WriteAsync(
+            $"time:     about {RestoreProgressText.Rounded(time)}\n"
+            + $"writes:   about {RestoreProgressText.Rounded(clone)} later, "
+            + "when the first follower is cloned\n"
+            + "Nothing was restored: --dry-run\n");
     }
 }

@@ -11,12 +11,16 @@ internal static class RestoreOptions
     private static readonly Option<string?> Moment = new("--to")
     {
         Description =
-            "Moment to restore: latest, a base copy, a time (2026-12-31T23:59:00Z), a GTID set, or the last transaction (UUID:NUMBER)",
+            "Moment to restore: latest, a base copy, a time (2026-12-31T23:59:00Z), a GTID set, "
+            + "or the last transaction (UUID:NUMBER)",
         HelpName = "WHEN",
         DefaultValueFactory = _ => "latest",
     };
 
-    private static readonly Option<bool> Before = new("--before") { Description = "Stop just before the --to transaction" };
+    private static readonly Option<bool> Before = new("--before")
+    {
+        Description = "Stop just before the --to transaction",
+    };
 
     private static readonly Option<string?> Mysqld = new("--mysqld")
     {
@@ -32,7 +36,8 @@ internal static class RestoreOptions
             BackupSource.Check(result, Mysqld, text => File.Exists(text) ? null : "does not exist");
 
             // If the option is not given, it has no value at this point.
-            if (RestorePoint.Parse(result.GetValue(Moment) ?? "latest", result.GetValue(Before), out var why) is null)
+            var moment = result.GetValue(Moment) ?? "latest";
+            if (RestorePoint.Parse(moment, result.GetValue(Before), out var why) is null)
             {
                 result.AddError($"--to: {why}");
             }
@@ -43,9 +48,17 @@ internal static class RestoreOptions
         RestorePoint.Parse(parse.GetValue(Moment) ?? "latest", parse.GetValue(Before), out _)!;
 
     /// <summary>The mysqld that restores the data. Throws <see cref="ClientException"/> if there is none.</summary>
-    public static string MysqldOf(ParseResult parse) => Path.GetFullPath(parse.GetValue(Mysqld) ?? UsualMysqld(parse)
-        ?? throw new ClientException(ExitCodes.Usage, "--mysqld: is not given, and there is no mysqld in PATH, /usr/sbin or /usr/libexec"));
+    public static string MysqldOf(ParseResult parse)
+    {
+        var mysqld = parse.GetValue(Mysqld) ?? UsualMysqld(parse)
+            ?? throw new ClientException(
+                ExitCodes.Usage,
+                "--mysqld: is not given, and there is no mysqld in PATH, "
+                + "/usr/sbin or /usr/libexec");
+        return Path.GetFullPath(mysqld);
+    }
 
-    private static string? UsualMysqld(ParseResult parse) =>
-        SandboxTarget.Of(parse) is { } sandbox ? Sandbox.Mysqld.Choose(null, sandbox.Settings) : StartChecks.FindMysqld();
+    private static string? UsualMysqld(ParseResult parse) => SandboxTarget.Of(parse) is { } sandbox
+        ? Sandbox.Mysqld.Choose(null, sandbox.Settings)
+        : StartChecks.FindMysqld();
 }

@@ -9,7 +9,11 @@ internal sealed record RestoreOrigin(BackupVault Vault, RestorePoint Point)
 {
     /// <param name="isNamed">The operator has named this cluster, so no other one is chosen.</param>
     public static async Task<RestoreOrigin> ChooseAsync(
-        BackupVault vault, bool isNamed, RestorePoint point, TextWriter notes, CancellationToken cancellation)
+        BackupVault vault,
+        bool isNamed,
+        RestorePoint point,
+        TextWriter notes,
+        CancellationToken cancellation)
     {
         var asked = new RestoreOrigin(vault, point);
         if (point is not RestorePoint.AtTime { Time: var time })
@@ -29,8 +33,12 @@ internal sealed record RestoreOrigin(BackupVault Vault, RestorePoint Point)
             var hasBackups = await former.HasBaseCopyAsync(cancellation);
             if (isNamed || !hasBackups)
             {
-                var exact = hasBackups ? $"--cluster {theirs.Cluster} has them all" : "that cluster has no backups here";
-                await notes.WriteLineAsync($"warning: {then}, so the result may lack commits from before that time; {exact}");
+                var exact = hasBackups
+                    ? $"--cluster {theirs.Cluster} has them all"
+                    : "that cluster has no backups here";
+                await notes.WriteLineAsync(
+                    $"warning: {then}, "
+                    + $"so the result may lack commits from before that time; {exact}");
                 return asked;
             }
 
@@ -42,7 +50,9 @@ internal sealed record RestoreOrigin(BackupVault Vault, RestorePoint Point)
             return new RestoreOrigin(theirs, point);
         }
 
-        await notes.WriteLineAsync("note: that primary was lost before that time, and not replaced yet, so all of its archive is restored");
+        await notes.WriteLineAsync(
+            "note: that primary was lost before that time, and not replaced yet, "
+            + "so all of its archive is restored");
         return new RestoreOrigin(theirs, new RestorePoint.Latest());
     }
 
@@ -56,7 +66,8 @@ internal sealed record RestoreOrigin(BackupVault Vault, RestorePoint Point)
         }
         catch (BackupDamagedException e)
         {
-            var why = $"it is not known which cluster was the primary at that time: {e.Message}; name it with --cluster";
+            var why = $"it is not known which cluster was the primary at that time: {e.Message}; "
+                + "name it with --cluster";
             return isNamed ? null : throw new ClientException(ExitCodes.Refused, why);
         }
     }

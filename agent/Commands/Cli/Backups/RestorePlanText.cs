@@ -9,18 +9,22 @@ internal static class RestorePlanText
     {
         var copy = plan.Copy;
         output.WriteLine($"from:     {vault.Place}");
-        output.WriteLine($"copy:     {copy.Id} of {copy.Copy.Node}, MySQL {copy.Copy.Server}, {Size(plan.CopyBytes)}");
+        output.WriteLine(
+            $"copy:     {copy.Id} of {copy.Copy.Node}, MySQL {copy.Copy.Server}, "
+            + $"{Size(plan.CopyBytes)}");
         output.WriteLine(FormattableString.Invariant(
             $"log:      {plan.Replayed.Count:N0} transactions in {plan.LogObjects:N0} objects, {Size(plan.LogBytes)}"));
         output.WriteLine($"up to:    {plan.Last?.ToString() ?? "the end of the base copy"}");
         var later = plan.ArchiveEnds is null ? "all after the base copy" : "nothing";
-        output.WriteLine($"left out: {(plan.Next is { } next ? $"{next}, and all after it" : later)}");
+        var leftOut = plan.Next is { } next ? $"{next}, and all after it" : later;
+        output.WriteLine($"left out: {leftOut}");
         if (plan.ArchiveEnds is { } ends)
         {
             output.WriteLine($"archive:  complete up to {RestorePoint.TextOf(ends)}");
         }
 
-        output.WriteLine($"room:     {Size(plan.NeededBytes)}{(plan.Log.IsEmpty ? "" : ", and what the log adds to the data")}");
+        var growth = plan.Log.IsEmpty ? "" : ", and what the log adds to the data";
+        output.WriteLine($"room:     {Size(plan.NeededBytes)}{growth}");
         foreach (var note in plan.Notes)
         {
             output.WriteLine($"note:     {note}");

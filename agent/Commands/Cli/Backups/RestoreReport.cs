@@ -15,8 +15,9 @@ namespace MySqlHa.Cli;
 /// <param name="ArchiveEnds">The archive contains everything that was committed until then.</param>
 /// <param name="Notes">Remarks for the user, one sentence each.</param>
 internal sealed record RestoreReport(
-    string Outcome, string Cluster, string Copy, string Transactions, long Replayed, ReportedTransaction? Last, ReportedTransaction? Next,
-    DateTimeOffset? ArchiveEnds, long CopyBytes, long LogBytes, long NeededBytes, IReadOnlyList<string> Notes)
+    string Outcome, string Cluster, string Copy, string Transactions, long Replayed,
+    ReportedTransaction? Last, ReportedTransaction? Next, DateTimeOffset? ArchiveEnds,
+    long CopyBytes, long LogBytes, long NeededBytes, IReadOnlyList<string> Notes)
 {
     /// <summary>Estimated duration of the restore; set only in a dry run.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -26,17 +27,23 @@ internal sealed record RestoreReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EstimatedCloneSeconds { get; init; }
 
-    public static RestoreReport Of(string outcome, string cluster, RestorePlan plan, IEnumerable<string> notes) => new(
-        outcome, cluster, plan.Copy.Id, plan.Transactions.ToString(), plan.Replayed.Count, ReportedTransaction.Of(plan.Last),
-        ReportedTransaction.Of(plan.Next),
-        plan.ArchiveEnds, plan.CopyBytes, plan.LogBytes, plan.NeededBytes, [.. notes]);
+    public static RestoreReport Of(
+        string outcome, string cluster, RestorePlan plan, IEnumerable<string> notes)
+    {
+        var last = ReportedTransaction.Of(plan.Last);
+        var next = ReportedTransaction.Of(plan.Next);
+        return new(
+            outcome, cluster, plan.Copy.Id, plan.Transactions.ToString(), plan.Replayed.Count, last, next,
+            plan.ArchiveEnds, plan.CopyBytes, plan.LogBytes, plan.NeededBytes, [.. notes]);
+    }
 
     public string ToJson() => JsonSerializer.Serialize(this, RestoreJson.Default.RestoreReport);
 }
 
 internal sealed record ReportedTransaction(string Gtid, DateTimeOffset Committed)
 {
-    public static ReportedTransaction? Of(LoggedTransaction? one) => one is null ? null : new ReportedTransaction(one.Gtid, one.Committed);
+    public static ReportedTransaction? Of(LoggedTransaction? one) =>
+        one is null ? null : new ReportedTransaction(one.Gtid, one.Committed);
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
@@ -11,11 +12,16 @@ namespace MySqlHa.Cli;
 internal static class RestoreSchemaCommand
 {
     private const string Description =
-        "Restores one schema, or some of its tables, into a running cluster, as a new schema; existing data is not changed";
+        "Restores one schema, or some of its tables, into a running cluster, as a new schema; "
+        + "existing data is not changed";
 
-    private static readonly string[] SystemSchemas = ["mysql", "sys", "information_schema", "performance_schema"];
+    private static readonly string[] SystemSchemas =
+        ["mysql", "sys", "information_schema", "performance_schema"];
 
-    private static readonly Argument<string> Schema = new("SCHEMA") { Description = "Name of the schema in the backup" };
+    private static readonly Argument<string> Schema = new("SCHEMA")
+    {
+        Description = "Name of the schema in the backup",
+    };
 
     private static readonly Option<string[]> Tables = new("--table")
     {
@@ -29,12 +35,15 @@ internal static class RestoreSchemaCommand
 
     private static readonly Option<bool> KeepForeignKeys = new("--keep-foreign-keys")
     {
-        Description = "Also restore foreign keys to other schemas. Restored rows then block changes of live rows, or change with them",
+        Description = "Also restore foreign keys to other schemas. "
+            + "Restored rows then block changes of live rows, or change with them",
     };
 
     private static readonly Option<string?> Work = new("--temp")
     {
-        Description = "Directory for a temporary server with all data of the backup: empty, or new", HelpName = "DIR", Required = true,
+        Description = "Directory for a temporary server with all data of the backup: empty, or new",
+        HelpName = "DIR",
+        Required = true,
     };
 
     private static readonly Option<string?> SandboxWork = new(Work.Name)
@@ -46,60 +55,73 @@ internal static class RestoreSchemaCommand
     {
         var command = new Command("restore-schema", Description)
         {
-            Schema, Tables, As, KeepForeignKeys, ElectionAccount.User, ElectionAccount.PasswordFile, ClientOptions.Json,
+            Schema, Tables, As, KeepForeignKeys,
+            ElectionAccount.User, ElectionAccount.PasswordFile, ClientOptions.Json,
         };
         command.Options.Add(inSandbox ? SandboxWork : Work);
         RestoreOptions.AddTo(command);
-        command.Validators.Add(result =>
-        {
-            ElectionAccount.RequireBoth(result);
-            if (result.GetValue(Schema) is { } schema)
-            {
-                if (SystemSchemas.Contains(schema, StringComparer.OrdinalIgnoreCase))
-                {
-                    result.AddError($"SCHEMA: '{schema}' is a system schema; allowed: one of your schemas");
-                }
+        command.Validators.Add(Validate);
+        return command.Client((parse, client, cancellation) => BackupSource.RunAsync(
+            parse, "nothing was restored", () => RestoreAsync(parse, client, cancellation), cancellation));
+    }
 
-                if (result.GetValue(As) is var name && NewName(schema, name) is { Length: 0 or > 64 } wrong)
-                {
-                    result.AddError($"--as: '{PlainText.OneLine(wrong)}' is not allowed; allowed: a name of 1 to 64 characters");
-                }
-            }
-        });
-        return command.Client((parse, client, cancellation) =>
-            BackupSource.RunAsync(parse, "nothing was restored", () => RestoreAsync(parse, client, cancellation), cancellation));
+    private static void Validate(CommandResult result)
+    {
+        ElectionAccount.RequireBoth(result);
+        if (result.GetValue(Schema) is not { } schema)
+        {
+            return;
+        }
+
+        if (SystemSchemas.Contains(schema, StringComparer.OrdinalIgnoreCase))
+        {
+            result.AddError($"SCHEMA: '{schema}' is a system schema; allowed: one of your schemas");
+        }
+
+        if (NewName(schema, result.GetValue(As)) is { Length: 0 or > 64 } wrong)
+        {
+            result.AddError(
+                $"--as: '{PlainText.OneLine(wrong)}' is not allowed; "
+                + "allowed: a name of 1 to 64 characters");
+        }
     }
 
     private static string NewName(string schema, string? given) => given ?? $"{schema}_restored";
 
-    private static async Task RestoreAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task RestoreAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var output = CommandOutput.Messages(parse);
         var mysqld = RestoreOptions.MysqldOf(parse);
-        var directory = SandboxTarget.Of(parse) is { } sandbox
-            ? Path.GetFullPath(parse.GetValue(SandboxWork) ?? Path.Combine(sandbox.Directory, "restore"))
-            : Path.GetFullPath(parse.GetValue(Work)!);
+        var work = SandboxTarget.Of(parse) is { } sandbox
+            ? parse.GetValue(SandboxWork) ?? Path.Combine(sandbox.Directory, "restore")
+            : parse.GetValue(Work)!;
+        var directory = Path.GetFullPath(work);
         RestoreRun.RequireEmpty(directory);
         var schema = parse.GetRequiredValue(Schema);
-        var order = new SchemaOrder(schema, [.. (parse.GetValue(Tables) ?? []).Distinct()], NewName(schema, parse.GetValue(As)))
+        var named = (parse.GetValue(Tables) ?? []).Distinct();
+        var order = new SchemaOrder(schema, [.. named], NewName(schema, parse.GetValue(As)))
         {
             KeepsForeignKeys = parse.GetValue(KeepForeignKeys),
         };
         var view = await client.ViewAsync(cancellation);
         PrimaryOnly.Require(view, "restore-schema");
-        var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
+        var leader = ViewText.RequiredLeader(view);
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
-        var cluster = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, new MysqlAccount(account.User, account.Password));
+        var login = new MysqlAccount(account.User, account.Password);
+        var cluster = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, login);
         var progress = new RestoreProgressText(output, TimeProvider.System);
         var restore = new SchemaRestore(order, cluster, progress);
         await restore.RequireFreeAsync(cancellation);
         await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
         var origin = await source.OriginAsync(parse, cancellation);
-        var (archive, tables) = (new ArchiveReader(origin.Vault), 0);
+        var archive = new ArchiveReader(origin.Vault);
+        var tables = 0;
         _ = await archive.RestoreAsync(origin.Point, async plan =>
         {
             RestorePlanText.Write(plan, origin.Vault, output);
-            await new RestoreRun(archive, mysqld, directory).VisitAsync(plan, CopyAsync, progress, cancellation);
+            var run = new RestoreRun(archive, mysqld, directory);
+            await run.VisitAsync(plan, CopyAsync, progress, cancellation);
             return plan;
         }, cancellation);
         await output.WriteLineAsync(FormattableString.Invariant(
@@ -113,6 +135,7 @@ internal static class RestoreSchemaCommand
             ["notes"] = CommandOutput.ArrayOf(restore.Notes),
         });
 
-        async Task CopyAsync(ServerAccess server) => tables = await restore.RunAsync(server, cancellation);
+        async Task CopyAsync(ServerAccess server) =>
+            tables = await restore.RunAsync(server, cancellation);
     }
 }

@@ -76,7 +76,8 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
         if (undo.Rows.Count == 0)
         {
             throw new RestoreRefusedException(
-                $"{undo.Transaction.Gtid} has no rows that are still as it left them; it may be undone already");
+                $"{undo.Transaction.Gtid} has no rows that are still as it left them; "
+                + "it may be undone already");
         }
 
         var summary = PlainText.OneLine($"{undo.Transaction}: {_report.Transaction.Summary()}");
@@ -94,7 +95,9 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
     {
         foreach (var table in undo.ComputedByZone)
         {
-            Warn($"this SQL computes the generated columns of {table} in UTC; use --apply, which checks their values");
+            Warn(
+                $"this SQL computes the generated columns of {table} in UTC; "
+                + "use --apply, which checks their values");
         }
 
         string[] opening = [Undo.Settings, "START TRANSACTION"];
@@ -119,7 +122,8 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
         if (undo.Changed.Count > 0 && !parse.GetValue(UndoCommand.SkipChanged))
         {
             throw new RestoreRefusedException(
-                $"{undo.Changed.Count} rows have changed since; pass --skip-changed to reverse the others");
+                $"{undo.Changed.Count} rows have changed since; "
+                + "pass --skip-changed to reverse the others");
         }
 
         var number = $"{undo.Transaction.Number}";
@@ -167,8 +171,9 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
             var tables = schema
                 .Where(table => table.Name.Length > 0)
                 .SelectMany(table => new[] { "--table", table.Name });
+            string[] moment = ["--to", $"{gtid}", "--before"];
             var command = ShellWords.Of(
-                [program, "restore-schema", schema.Key, .. tables, "--to", $"{gtid}", "--before", .. where]);
+                [program, "restore-schema", schema.Key, .. tables, .. moment, .. where]);
             _report.RestoreCommands.Add(command);
             _error.WriteLine("Restore the data from before it into a new schema:");
             _error.WriteLine("  " + PlainText.OneLine(command));

@@ -11,7 +11,8 @@ namespace MySqlHa.Cli;
 /// The clients of a drill. Each has one ordinary connection and inserts one row after the other into the drill's own table. After an error,
 /// or a second without an answer, it tries the next node. No id is ever sent twice.
 /// </summary>
-public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string user, string password) : IAsyncDisposable
+public class DrillClients(
+    IReadOnlyList<(string Host, int Port)> nodes, string user, string password) : IAsyncDisposable
 {
     public const string Schema = "mysqlha_drill";
 
@@ -50,11 +51,14 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
         {
             await using var connection = await ConnectAsync(leader, LongTimeout);
             var foreign = await AskAsync(
-                connection, $"SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = '{Schema}' AND table_name <> 'probe'");
+                connection,
+                $"SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = '{Schema}' "
+                + "AND table_name <> 'probe'");
             if (foreign[0] > 0)
             {
                 throw new DrillClientsException(
-                    $"the schema {Schema} exists already and contains more than a drill's table, so it is left alone; "
+                    $"the schema {Schema} exists already and contains more than a drill's table, "
+                    + "so it is left alone; "
                     + "move the other tables to another schema");
             }
 
@@ -74,7 +78,11 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
     }
 
     /// <summary>Starts the clients, which write until they are stopped.</summary>
-    public void Start() => _clients = [.. Enumerable.Range(0, Count).Select(client => Task.Run(() => WriteAsync(client)))];
+    public void Start()
+    {
+        var numbers = Enumerable.Range(0, Count);
+        _clients = [.. numbers.Select(client => Task.Run(() => WriteAsync(client)))];
+    }
 
     public virtual async Task StopAsync()
     {
@@ -91,8 +99,13 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
     public TimeSpan LongestGap(long after) => Gap(_acknowledged.Select(a => a.At), after);
 
     /// <summary>The same for the client that waited longest.</summary>
-    public TimeSpan LongestWait(long after) => Enumerable.Range(0, Count)
-        .Select(client => Gap(_acknowledged.Where(a => a.Client == client).Select(a => a.At), after)).Max();
+    public TimeSpan LongestWait(long after)
+    {
+        return Enumerable.Range(0, Count).Max(client => Gap(InstantsOf(client), after));
+
+        IEnumerable<long> InstantsOf(int client) =>
+            _acknowledged.Where(a => a.Client == client).Select(a => a.At);
+    }
 
     /// <summary>
     /// How many acknowledged rows this node lacks, and how many it has twice. Throws <see cref="DrillClientsException"/> if it does not
@@ -139,7 +152,8 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
 
     private protected long NextId() => Interlocked.Increment(ref _lastId);
 
-    private protected void Acknowledge(long id, int client) => _acknowledged.Enqueue((id, Stopwatch.GetTimestamp(), client));
+    private protected void Acknowledge(long id, int client) =>
+        _acknowledged.Enqueue((id, Stopwatch.GetTimestamp(), client));
 
     private protected async Task<List<long>> ReadIdsAsync((string Host, int Port) node)
     {
@@ -150,15 +164,17 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
         }
         catch (Exception e) when (IsDriverError(e))
         {
-            throw new DrillClientsException($"the rows cannot be read back on {node.Host}: {Describe(e)}");
+            throw new DrillClientsException(
+                $"the rows cannot be read back on {node.Host}: {Describe(e)}");
         }
     }
 
     private static TimeSpan Gap(IEnumerable<long> instants, long after)
     {
         var times = instants.Order().ToList();
-        return times.Zip(times.Skip(1)).Where(pair => pair.Second >= after)
-            .Select(pair => Stopwatch.GetElapsedTime(pair.First, pair.Second)).DefaultIfEmpty().Max();
+        var pairs = times.Zip(times.Skip(1)).Where(pair => pair.Second >= after);
+        var gaps = pairs.Select(pair => Stopwatch.GetElapsedTime(pair.First, pair.Second));
+        return gaps.DefaultIfEmpty().Max();
     }
 
     private protected virtual async Task WriteAsync(int client)
@@ -171,7 +187,8 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
             {
                 connection ??= await ConnectAsync(nodes[node], Timeout);
                 var id = NextId();
-                var insert = string.Create(CultureInfo.InvariantCulture, $"INSERT INTO {Schema}.probe (id) VALUES ({id})");
+                var insert = string.Create(
+                    CultureInfo.InvariantCulture, $"INSERT INTO {Schema}.probe (id) VALUES ({id})");
                 await DoAsync(connection, insert, Timeout);
                 Acknowledge(id, client);
             }
@@ -189,7 +206,8 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
         Abandon(connection);
     }
 
-    private protected async Task<DbConnection> ConnectAsync((string Host, int Port) node, TimeSpan timeout)
+    private protected async Task<DbConnection> ConnectAsync(
+        (string Host, int Port) node, TimeSpan timeout)
     {
         var connection = MysqlDriver.Remote(node.Host, node.Port, user, password);
         var opening = MysqlDriver.OpenAsync(connection);
@@ -228,11 +246,17 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
     }
 
     /// <summary>Closes the connection as soon as possible, without waiting.</summary>
-    private protected static void Abandon(DbConnection? connection, Task? busy = null) => _ = Task.Run(async () =>
+    private protected static void Abandon(DbConnection? connection, Task? busy = null) =>
+        _ = Task.Run(() => CloseAfterAsync(connection, busy));
+
+    private static async Task CloseAfterAsync(DbConnection? connection, Task? busy)
     {
         try
         {
-            await (busy ?? Task.CompletedTask);
+            if (busy is not null)
+            {
+                await busy;
+            }
         }
         catch (Exception e) when (IsDriverError(e))
         {
@@ -247,19 +271,28 @@ public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string u
         {
             // No caller is left to report this to.
         }
-    });
+    }
 
     // Drivers throw these when the server dies; one driver throws NullReferenceException.
     private protected static bool IsDriverError(Exception e) =>
-        e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException or SocketException;
+        e is DbException or TimeoutException or IOException or InvalidOperationException
+            or NullReferenceException or SocketException;
 
-    private string Describe(Exception e) => e is DbException error && MysqlDriver.ErrorNumber(error) is var number
-        ? number switch
+    private string Describe(Exception e)
+    {
+        if (e is not DbException error)
         {
-            1044 or 1142 or 1227 => $"the account '{user}' lacks privileges for a drill ({number}: {error.Message}): "
+            return $"mysqld does not answer: {e.Message}";
+        }
+
+        var number = MysqlDriver.ErrorNumber(error);
+        return number switch
+        {
+            1044 or 1142 or 1227 =>
+                $"the account '{user}' lacks privileges for a drill ({number}: {error.Message}): "
                 + $"GRANT CREATE, DROP, INSERT, SELECT ON {Schema}.* TO '{user}'@'%'",
             1045 => $"the account '{user}' cannot log in: {error.Message}",
             _ => $"mysqld refuses a statement on the drill's table: {error.Message}",
-        }
-        : $"mysqld does not answer: {e.Message}";
+        };
+    }
 }

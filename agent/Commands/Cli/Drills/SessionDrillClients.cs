@@ -12,7 +12,11 @@ namespace MySqlHa.Cli;
 /// <param name="nodes">The servers. The table is created and read without a proxy.</param>
 /// <param name="port">The port of the session proxy on each of these hosts.</param>
 public sealed class SessionDrillClients(
-    IReadOnlyList<(string Host, int Port)> nodes, int port, string user, string password, int count = 64)
+    IReadOnlyList<(string Host, int Port)> nodes,
+    int port,
+    string user,
+    string password,
+    int count = 64)
     : DrillClients(nodes, user, password)
 {
     // Twice the time for which a proxy waits for a leader by default.
@@ -41,8 +45,10 @@ public sealed class SessionDrillClients(
             catch (Exception e) when (IsDriverError(e))
             {
                 throw new DrillClientsException(
-                    $"a login at {HostOf(client)}:{port} failed ({e.Message}): check that the session proxy runs there, that its port is "
-                    + $"open to this machine, and that mysqld has room for {Count} more connections");
+                    $"a login at {HostOf(client)}:{port} failed ({e.Message}): "
+                    + "check that the session proxy runs there, that its port is "
+                    + "open to this machine, "
+                    + $"and that mysqld has room for {Count} more connections");
             }
         });
     }
@@ -63,7 +69,8 @@ public sealed class SessionDrillClients(
 
     private protected override async Task WriteAsync(int client)
     {
-        for (var (turn, node) = (client, client); !IsStopped; turn++)
+        var node = client;
+        for (var turn = client; !IsStopped; turn++)
         {
             // The pause comes first, so that each connection is used once more after the stop was asked for.
             await Task.Delay(Interval * 2 * Random.Shared.NextDouble());
@@ -86,7 +93,8 @@ public sealed class SessionDrillClients(
     private async Task WriteOnceAsync(int client, bool inTransaction, bool prepared)
     {
         var connection = _connections[client]!;
-        var write = new SessionWrite(NextId(), inTransaction, CommitSent: !inTransaction, WriteAnswer.Ok);
+        var id = NextId();
+        var write = new SessionWrite(id, inTransaction, CommitSent: !inTransaction, WriteAnswer.Ok);
         try
         {
             if (inTransaction)
@@ -123,13 +131,22 @@ public sealed class SessionDrillClients(
         _writes.Enqueue(write);
     }
 
-    private static async Task<WriteAnswer> AnswerOfAsync(Exception error, DbConnection connection) =>
-        (error is DbException refusal ? MysqlDriver.ErrorNumber(refusal) : 0) switch
+    private static async Task<WriteAnswer> AnswerOfAsync(Exception error, DbConnection connection)
+    {
+        var number = error is DbException refusal ? MysqlDriver.ErrorNumber(refusal) : 0;
+        if (number == 1213)
         {
-            1213 => WriteAnswer.RolledBack,
-            1180 when error.Message.Contains("was committed", StringComparison.Ordinal) => WriteAnswer.Committed,
-            _ => error is not TimeoutException && await IsClosedAsync(connection) ? WriteAnswer.Closed : WriteAnswer.OtherError,
-        };
+            return WriteAnswer.RolledBack;
+        }
+
+        if (number == 1180 && error.Message.Contains("was committed", StringComparison.Ordinal))
+        {
+            return WriteAnswer.Committed;
+        }
+
+        var isClosed = error is not TimeoutException && await IsClosedAsync(connection);
+        return isClosed ? WriteAnswer.Closed : WriteAnswer.OtherError;
+    }
 
     // An error may be the last packet of a connection, and the driver does not know that yet.
     private static async Task<bool> IsClosedAsync(DbConnection connection) =>
@@ -152,7 +169,8 @@ public sealed class SessionDrillClients(
     private static async Task InsertAsync(DbConnection connection, long id, bool prepared)
     {
         await using var command = connection.CreateCommand();
-        command.CommandText = $"INSERT INTO {Schema}.probe (id) VALUES ({(prepared ? "?" : id.ToString(CultureInfo.InvariantCulture))})";
+        var value = prepared ? "?" : id.ToString(CultureInfo.InvariantCulture);
+        command.CommandText = $"INSERT INTO {Schema}.probe (id) VALUES ({value})";
         if (prepared)
         {
             var parameter = command.CreateParameter();

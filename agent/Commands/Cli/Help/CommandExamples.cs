@@ -82,14 +82,23 @@ internal static class CommandExamples
         ["restart-mysqld"] = ["--rolling", "2 --grace 1m"],
         ["restart"] = ["--rolling"],
         ["reboot"] = ["--rolling --dry-run", "--rolling --no-wait"],
-        ["upgrade"] = ["--mysqld /opt/mysql-new/bin/mysqld --check", "--mysqld /opt/mysql-new/bin/mysqld", "--finish"],
+        ["upgrade"] =
+        [
+            "--mysqld /opt/mysql-new/bin/mysqld --check",
+            "--mysqld /opt/mysql-new/bin/mysqld",
+            "--finish",
+        ],
         ["user add"] = ["prometheus --for exporter"],
         ["user list"] = [""],
         ["user remove"] = ["prometheus"],
         ["user password"] = ["prometheus"],
         ["user repair"] = [""],
         ["user rotate"] = ["", "--finish"],
-        ["proxy"] = ["--listen 127.0.0.1:6450 -a 10.0.0.11 -a 10.0.0.12 --ca mysqlha-ca.pem --token-file proxy.token"],
+        ["proxy"] =
+        [
+            "--listen 127.0.0.1:6450 -a 10.0.0.11 -a 10.0.0.12 --ca mysqlha-ca.pem --token-file "
+            + "proxy.token",
+        ],
         ["election install"] = [""],
         ["election uninstall"] = ["--yes"],
         ["election status"] = ["billing"],
@@ -103,7 +112,8 @@ internal static class CommandExamples
         ["ring rotate"] = ["--new new-ring.key --step accept"],
         ["install"] = ["db1 db2 db3 --package mysqlha.deb --ssh-user admin"],
         ["adopt-check"] = ["--socket /run/mysqld/mysqld.sock --password-file password.txt"],
-        ["agent"] = ["--config /etc/mysqlha/agent.yaml --check", "--config /etc/mysqlha/agent.yaml"],
+        ["agent"] =
+            ["--config /etc/mysqlha/agent.yaml --check", "--config /etc/mysqlha/agent.yaml"],
         ["stop"] = [""],
         ["completion"] = ["bash"],
         ["version"] = [""],
@@ -121,7 +131,15 @@ internal static class CommandExamples
     /// <summary>The sandbox's own commands, and those that need fewer options there.</summary>
     private static readonly Dictionary<string, string[]> OfSandbox = new()
     {
-        [""] = ["up", "dsn --sessions", "import shop.sql.gz", "config set max_connections=500", "kill-node leader", "down"],
+        [""] =
+        [
+            "up",
+            "dsn --sessions",
+            "import shop.sql.gz",
+            "config set max_connections=500",
+            "kill-node leader",
+            "down",
+        ],
         ["up"] = ["", "--backup backups", "--nodes 5 --base-ip 127.0.0.21"],
         ["status"] = ["", "--json"],
         ["mysql"] = ["", "follower -- -e 'SHOW DATABASES'"],
@@ -145,7 +163,8 @@ internal static class CommandExamples
     public static IReadOnlyList<string> Of(Command command)
     {
         var words = CommandTree.WordsOf(command);
-        var table = CommandTree.IsInSandbox(command) && OfSandbox.ContainsKey(words) ? OfSandbox : OfProgram;
+        var isSandboxOwn = CommandTree.IsInSandbox(command) && OfSandbox.ContainsKey(words);
+        var table = isSandboxOwn ? OfSandbox : OfProgram;
         return table.TryGetValue(words, out var endings)
             ? [.. endings.Select(ending => $"{CommandTree.PathOf(command)} {ending}".TrimEnd())]
             : [.. command.Subcommands.SelectMany(below => Of(below).Take(1))];

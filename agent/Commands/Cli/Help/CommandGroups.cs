@@ -11,10 +11,14 @@ internal static class CommandGroups
     private static readonly Heading[] OfCluster =
     [
         new("Data and backups", ["import", "link", "backup", "undo", "restore-schema", "restore"]),
-        new("Diagnosis", ["explain", "explain-code", "history", "compare", "census", "services", "role", "wait"]),
+        new(
+            "Diagnosis",
+            ["explain", "explain-code", "history", "compare", "census", "services", "role", "wait"]),
         new("Leader and failover", ["step-down", "failover", "pause", "resume", "drill"]),
         new("Standby in another region", ["standby", "promote"]),
-        new("Members and maintenance", ["add", "remove", "voters", "reinit", "maintenance", "restart-mysqld", "reboot", "upgrade"]),
+        new(
+            "Members and maintenance",
+            ["add", "remove", "voters", "reinit", "maintenance", "restart-mysqld", "reboot", "upgrade"]),
         new("Applications and access", ["user", "proxy", "election", "token", "ring"]),
     ];
 
@@ -45,7 +49,10 @@ internal static class CommandGroups
 
         var headings = parent is RootCommand ? OfProgram : OfSandbox;
         var byName = listed.ToDictionary(command => command.Name);
-        return [.. headings.Select(heading => new CommandGroup(heading.Title, [.. heading.Names.Select(name => byName[name])]))];
+        return [.. headings.Select(GroupOf)];
+
+        CommandGroup GroupOf(Heading heading) =>
+            new(heading.Title, [.. heading.Names.Select(name => byName[name])]);
     }
 
     private sealed record Heading(string Title, string[] Names);

@@ -14,7 +14,8 @@ internal static class CommandHelp
     /// <summary>The option as it is typed: <c>-a, --address &lt;HOST[:9631]&gt;</c>.</summary>
     public static string LabelOf(Option option)
     {
-        var shortNames = option.Aliases.Where(alias => alias is ['-', var letter] && char.IsAsciiLetter(letter));
+        var shortNames = option.Aliases
+            .Where(alias => alias is ['-', var letter] && char.IsAsciiLetter(letter));
         var names = string.Join(", ", shortNames.Append(option.Name));
         var value = option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant();
         return NeedsValue(option) ? $"{names} <{value}>" : names;
@@ -24,7 +25,8 @@ internal static class CommandHelp
     public static string DescriptionOf(Option option)
     {
         List<string> sentences = [(option.Description ?? "").TrimEnd('.')];
-        var choices = option.GetCompletions(CompletionContext.Empty).Select(choice => choice.Label).ToList();
+        var completions = option.GetCompletions(CompletionContext.Empty);
+        var choices = completions.Select(choice => choice.Label).ToList();
         if (NeedsValue(option) && choices.Count > 0)
         {
             sentences.Add($"One of: {string.Join(", ", choices)}");
@@ -35,12 +37,14 @@ internal static class CommandHelp
             sentences.Add("Required");
         }
 
-        if (option.HasDefaultValue && option.GetDefaultValue() is (string { Length: > 0 } or int) and var value)
+        var value = option.HasDefaultValue ? option.GetDefaultValue() : null;
+        if (value is string { Length: > 0 } or int)
         {
             sentences.Add($"Default: {value}");
         }
 
-        sentences.AddRange(option.Aliases.Where(alias => alias is ['-', '-', ..]).Select(alias => $"Older name: {alias}"));
+        var olderNames = option.Aliases.Where(alias => alias is ['-', '-', ..]);
+        sentences.AddRange(olderNames.Select(alias => $"Older name: {alias}"));
         return string.Join(". ", sentences);
     }
 
@@ -56,23 +60,31 @@ internal static class CommandHelp
         foreach (var (title, commands) in CommandGroups.Of(command))
         {
             var labelWidth = command.Subcommands.Max(below => below.Name.Length);
-            WriteSection(output, title, Columns(commands.Select(below => (below.Name.PadRight(labelWidth), LinesOf(below)[0])), width));
+            var rows = commands.Select(below => (below.Name.PadRight(labelWidth), LinesOf(below)[0]));
+            WriteSection(output, title, Columns(rows, width));
         }
 
-        var inherited = CommandTree.SelfAndParents(command).Skip(1).SelectMany(parent => parent.Options).Where(o => o.Recursive);
-        var options = command.Options.Concat(inherited).Where(o => !o.Hidden).OrderBy(o => o is HelpOption).ToList();
+        var parents = CommandTree.SelfAndParents(command).Skip(1);
+        var inherited = parents.SelectMany(parent => parent.Options).Where(o => o.Recursive);
+        var shown = command.Options.Concat(inherited).Where(o => !o.Hidden);
+        var options = shown.OrderBy(o => o is HelpOption).ToList();
         var own = options.Where(option => !CommandTree.IsConnection(option));
-        WriteSection(output, "Arguments", Columns(command.Arguments.Select(a => ($"<{a.Name}>", a.Description ?? "")), width));
+        var arguments = command.Arguments.Select(a => ($"<{a.Name}>", a.Description ?? ""));
+        var connection = ConnectionRows(command, options);
+        WriteSection(output, "Arguments", Columns(arguments, width));
         WriteSection(output, "Options", Columns(own.Select(Row), width));
-        WriteSection(output, "Connection options", Columns(ConnectionRows(command, options), width));
+        WriteSection(output, "Connection options", Columns(connection, width));
         WriteSection(output, "Examples", CommandExamples.Of(command));
         if (command.Subcommands.Count > 0)
         {
-            output.WriteLine($"\nRun '{CommandTree.PathOf(command)} COMMAND --help' for the options and examples of a command.");
+            output.WriteLine(
+                $"\nRun '{CommandTree.PathOf(command)} COMMAND --help' for the options and "
+                + "examples of a command.");
         }
     }
 
-    private static IEnumerable<(string, string)> ConnectionRows(Command command, List<Option> options)
+    private static IEnumerable<(string, string)> ConnectionRows(
+        Command command, List<Option> options)
     {
         foreach (var option in options.Where(CommandTree.IsConnection))
         {
@@ -97,12 +109,14 @@ internal static class CommandHelp
     private static string Usage(Command command)
     {
         var subcommand = command.Subcommands.Count > 0 ? " [command]" : "";
-        return $"{CommandTree.PathOf(command)}{subcommand}{string.Concat(command.Arguments.Select(Usage))} [options]";
+        var arguments = string.Concat(command.Arguments.Select(Usage));
+        return $"{CommandTree.PathOf(command)}{subcommand}{arguments} [options]";
     }
 
     private static string Usage(Argument argument)
     {
-        var name = argument.Arity.MaximumNumberOfValues > 1 ? $"<{argument.Name}>..." : $"<{argument.Name}>";
+        var repetition = argument.Arity.MaximumNumberOfValues > 1 ? "..." : "";
+        var name = $"<{argument.Name}>{repetition}";
         return argument.Arity.MinimumNumberOfValues == 0 ? $" [{name}]" : $" {name}";
     }
 

@@ -11,13 +11,16 @@ internal static class UsageErrors
     /// <summary>Shorter words get no suggestions, because they resemble too many others.</summary>
     private const int ShortestTypo = 4;
 
-    public static string Hint(string program) => $"Run '{program} --help' for usage, or add --help to a command.";
+    public static string Hint(string program) =>
+        $"Run '{program} --help' for usage, or add --help to a command.";
 
     /// <summary>The word that stands in the place of a subcommand and is none; null: there is no such word.</summary>
-    public static string? UnknownCommand(ParseResult parse) =>
-        parse.CommandResult.Command.Subcommands.Count > 0 && parse.UnmatchedTokens is [var word, ..] && !word.StartsWith('-')
-            ? word
-            : null;
+    public static string? UnknownCommand(ParseResult parse)
+    {
+        var hasSubcommands = parse.CommandResult.Command.Subcommands.Count > 0;
+        var word = parse.UnmatchedTokens is [var first, ..] ? first : null;
+        return hasSubcommands && word is not ['-', ..] ? word : null;
+    }
 
     /// <summary>The parser gives an unknown option to an argument. Returns the error for that; null: there is none.</summary>
     public static string? UnknownOption(ParseResult parse)
@@ -27,7 +30,8 @@ internal static class UsageErrors
         var option = beforeDashes.Intersect(values).FirstOrDefault(token => LooksLikeOption(token.Value));
         return option is null
             ? null
-            : $"'{option.Value}' is not an option of this command; leave it out\n{Hint(CommandTree.ProgramOf(parse))}";
+            : $"'{option.Value}' is not an option of this command; "
+                + $"leave it out\n{Hint(CommandTree.ProgramOf(parse))}";
 
         // A word with other signs may hold a password, and is not shown.
         static bool LooksLikeOption(string word) =>
@@ -36,7 +40,8 @@ internal static class UsageErrors
 
     public static string Describe(ParseResult parse)
     {
-        var text = UnknownCommand(parse) is { } word ? DescribeUnknown(parse, word) : ParserReport(parse);
+        var word = UnknownCommand(parse);
+        var text = word is null ? ParserReport(parse) : DescribeUnknown(parse, word);
         return $"{text.Trim()}\n{Hint(CommandTree.ProgramOf(parse))}";
     }
 
@@ -46,7 +51,8 @@ internal static class UsageErrors
         var root = parse.RootCommandResult.Command;
         if (CommandTree.IsSandbox(command) && root.Subcommands.Any(other => other.Name == word))
         {
-            return $"'{word}' does not apply to a sandbox; on a machine of your own, run 'mysqlha {word}'.";
+            return $"'{word}' does not apply to a sandbox; "
+                + $"on a machine of your own, run 'mysqlha {word}'.";
         }
 
         // The word is parsed alone, so that the words after it get no suggestions.
@@ -58,7 +64,8 @@ internal static class UsageErrors
             suggestions = suggestions.Replace(error.Message, "", StringComparison.Ordinal);
         }
 
-        return $"'{PlainText.OneLine(word)}' is not a command of '{CommandTree.PathOf(command)}'.\n{suggestions.Trim()}";
+        return $"'{PlainText.OneLine(word)}' is not a command of "
+            + $"'{CommandTree.PathOf(command)}'.\n{suggestions.Trim()}";
     }
 
     /// <summary>The parser's errors, and its suggestions for mistyped words.</summary>
@@ -68,7 +75,8 @@ internal static class UsageErrors
         if (parse.Action is ParseErrorAction action)
         {
             action.ShowHelp = false;
-            action.ShowTypoCorrections = parse.UnmatchedTokens.All(token => token.Length >= ShortestTypo);
+            var areLong = parse.UnmatchedTokens.All(token => token.Length >= ShortestTypo);
+            action.ShowTypoCorrections = areLong;
             _ = parse.Invoke(new InvocationConfiguration { Output = report, Error = report });
         }
 

@@ -89,7 +89,8 @@ internal sealed class ImportRun(
         {
             var problem = counts is null
                 ? "the dump is loaded, but its rows were not counted; see 'mysqlha status'"
-                : "the marked tables do not have the dump's number of rows; stop other writers, and import again with --yes";
+                : "the marked tables do not have the dump's number of rows; "
+                    + "stop other writers, and import again with --yes";
             Fail(ChangeOutcome.Failed, problem);
             return ExitCodes.Error;
         }

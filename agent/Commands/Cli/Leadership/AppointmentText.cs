@@ -11,7 +11,8 @@ namespace MySqlHa.Cli;
 /// <param name="In">Milliseconds from now; null: it is a time.</param>
 internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
 {
-    public const string Allowed = "allowed: +15m, +1h30m, +90s; 14:00 or 14:00:30 (the next one, local time); "
+    public const string Allowed = "allowed: +15m, +1h30m, +90s; "
+        + "14:00 or 14:00:30 (the next one, local time); "
         + "2026-03-01T14:00Z or 2026-03-01T14:00:00+01:00";
 
     private static readonly TimeSpan Longest = TimeSpan.FromDays(31);
@@ -26,35 +27,60 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
     ];
 
     /// <summary>Null: the text is not a valid time, or the time has passed; <paramref name="why"/> tells which.</summary>
-    public static AppointmentText? Parse(string text, DateTimeOffset now, TimeZoneInfo zone, out string why)
+    public static AppointmentText? Parse(
+        string text, DateTimeOffset now, TimeZoneInfo zone, out string why)
     {
-        (why, var given) = ("", text.Trim());
+        why = "";
+        var given = text.Trim();
         if (Span().Match(given) is { Success: true } span)
         {
-            var time = Units.Aggregate(TimeSpan.Zero, (sum, unit) => sum + Part(span, unit));
-            why = time <= TimeSpan.Zero ? $"'{text}' is not a valid time: it must be in the future; {Allowed}"
-                : time > Longest ? $"'{text}' is more than {Longest.TotalDays:0} days away; choose an earlier time"
-                : "";
-            return why.Length > 0 ? null : new AppointmentText(null, (long)time.TotalMilliseconds);
+            return After(span, text, out why);
         }
 
-        if (TimeOnly.TryParseExact(given, Clocks, CultureInfo.InvariantCulture, DateTimeStyles.None, out var clock))
+        var culture = CultureInfo.InvariantCulture;
+        if (TimeOnly.TryParseExact(given, Clocks, culture, DateTimeStyles.None, out var clock))
         {
             return Next(clock, now, zone, text, out why);
         }
 
         var written = given.EndsWith('Z') || given.EndsWith('z') ? $"{given[..^1]}+00:00" : given;
-        if (!DateTimeOffset.TryParseExact(written, Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var at))
+        if (!DateTimeOffset.TryParseExact(written, Formats, culture, DateTimeStyles.None, out var at))
         {
-            why = $"'{text}' is not a valid time{(WithoutOffset().IsMatch(given) ? " without its offset from UTC, or Z" : "")}; {Allowed}";
+            var lack = WithoutOffset().IsMatch(given) ? " without its offset from UTC, or Z" : "";
+            why = $"'{text}' is not a valid time{lack}; {Allowed}";
             return null;
         }
 
-        why = at <= now ? $"'{text}' is in the past: it is {now.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z now" : "";
-        return why.Length > 0 ? null : new AppointmentText(at, null);
+        if (at <= now)
+        {
+            why = $"'{text}' is in the past: it is {now.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z now";
+            return null;
+        }
+
+        return new AppointmentText(at, null);
     }
 
-    private static AppointmentText? Next(TimeOnly clock, DateTimeOffset now, TimeZoneInfo zone, string text, out string why)
+    private static AppointmentText? After(Match span, string text, out string why)
+    {
+        var time = Units.Aggregate(TimeSpan.Zero, (sum, unit) => sum + Part(span, unit));
+        if (time <= TimeSpan.Zero)
+        {
+            why = $"'{text}' is not a valid time: it must be in the future; {Allowed}";
+            return null;
+        }
+
+        if (time > Longest)
+        {
+            why = $"'{text}' is more than {Longest.TotalDays:0} days away; choose an earlier time";
+            return null;
+        }
+
+        why = "";
+        return new AppointmentText(null, (long)time.TotalMilliseconds);
+    }
+
+    private static AppointmentText? Next(
+        TimeOnly clock, DateTimeOffset now, TimeZoneInfo zone, string text, out string why)
     {
         var here = TimeZoneInfo.ConvertTime(now, zone).DateTime;
         var today = DateTime.SpecifyKind(here.Date + clock.ToTimeSpan(), DateTimeKind.Unspecified);
@@ -62,12 +88,15 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
         {
             if (zone.IsInvalidTime(day))
             {
-                why = $"'{text}' does not exist on {day:yyyy-MM-dd}, when local clocks go forward; {Allowed}";
+                why = $"'{text}' does not exist on {day:yyyy-MM-dd}, when local clocks go forward; "
+                    + $"{Allowed}";
                 return null;
             }
 
             // If the time occurs twice on that day, this takes the first one, which has the larger offset.
-            var offset = zone.IsAmbiguousTime(day) ? zone.GetAmbiguousTimeOffsets(day).Max() : zone.GetUtcOffset(day);
+            var offset = zone.IsAmbiguousTime(day)
+                ? zone.GetAmbiguousTimeOffsets(day).Max()
+                : zone.GetUtcOffset(day);
             var at = new DateTimeOffset(day, offset);
             if (at > now)
             {

@@ -36,9 +36,14 @@ internal sealed record DrillReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SessionAnswers? Sessions { get; init; }
 
-    public bool Good => Lost == 0 && Twice == 0 && OldLeaderBack is not null && Rounds?.Done == Rounds?.Wanted && SessionsAreGood;
+    public bool Good => RowsAreGood && OldLeaderBack is not null && AllRoundsRan && SessionsAreGood;
 
-    private bool SessionsAreGood => Sessions is null || (Kind == DrillCommand.Mysqld ? Sessions.Truthful : Sessions.NoErrors);
+    private bool RowsAreGood => Lost == 0 && Twice == 0;
+
+    private bool AllRoundsRan => Rounds?.Done == Rounds?.Wanted;
+
+    private bool SessionsAreGood =>
+        Sessions is null || (Kind == DrillCommand.Mysqld ? Sessions.Truthful : Sessions.NoErrors);
 
     public IEnumerable<string> Lines()
     {
@@ -47,11 +52,15 @@ internal sealed record DrillReport(
             : $"drill: mysqld of {OldLeader}, which led epoch {Epoch - 1}, was killed";
         if (Rounds is not null)
         {
-            yield return $"  this was round {Rounds.Done} of {Rounds.Wanted}; the longest waits and the counts cover all rounds";
+            yield return $"  this was round {Rounds.Done} of {Rounds.Wanted}; "
+                + "the longest waits and the counts cover all rounds";
         }
 
-        yield return $"  clients could not write for {Seconds(Outage)} ({Clients} clients; the slowest waited {Seconds(LongestWait)})";
-        yield return Phases is null ? "  phases: not known, the controller changed meanwhile" : $"  phases: {Phases}";
+        yield return $"  clients could not write for {Seconds(Outage)} ({Clients} clients; "
+            + $"the slowest waited {Seconds(LongestWait)})";
+        yield return Phases is null
+            ? "  phases: not known, the controller changed meanwhile"
+            : $"  phases: {Phases}";
         yield return $"  {NewLeader} leads epoch {Epoch}";
         yield return OldLeaderBack is { } back
             ? $"  {OldLeader} is a healthy follower again after {Seconds(back)}"
@@ -59,16 +68,21 @@ internal sealed record DrillReport(
         yield return Lost switch
         {
             null => "  data loss is unknown: the rows could not be read back",
-            0 when Twice == 0 => $"  nothing lost: all {Acknowledged} acknowledged rows are on {NewLeader}",
-            _ => $"  LOST: of {Acknowledged} acknowledged rows {NewLeader} lacks {Lost} and has {Twice} twice",
+            0 when Twice == 0 => "  nothing lost: "
+                + $"all {Acknowledged} acknowledged rows are on {NewLeader}",
+            _ => $"  LOST: of {Acknowledged} acknowledged rows {NewLeader} lacks {Lost} and has "
+                + $"{Twice} twice",
         };
         if (Sessions is { } got)
         {
-            yield return $"  answers: {got.Ok} OK, {got.Committed} committed (1180), {got.RolledBack} rolled back (1213), "
-                + $"{got.Closed} closed, {got.OtherErrors} other errors, {got.FailedLogins} failed logins";
+            yield return $"  answers: {got.Ok} OK, {got.Committed} committed (1180), "
+                + $"{got.RolledBack} rolled back (1213), "
+                + $"{got.Closed} closed, {got.OtherErrors} other errors, "
+                + $"{got.FailedLogins} failed logins";
             yield return got.Wrong > 0 ? $"  WRONG: {got.Wrong} answers contradict the rows"
                 : SessionsAreGood ? "  every answer agrees with the rows"
-                : "  FAILED: clients got errors that the proxy should prevent; check proxy.log on the nodes";
+                : "  FAILED: clients got errors that the proxy should prevent; "
+                    + "check proxy.log on the nodes";
             if (got.FirstProblem is { } problem)
             {
                 yield return $"  first problem: {problem}";
@@ -76,12 +90,15 @@ internal sealed record DrillReport(
         }
     }
 
-    private static string Seconds(double milliseconds) => string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0.000} s");
+    private static string Seconds(double milliseconds) =>
+        string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0.000} s");
 }
 
 internal sealed record DrillRounds(int Wanted, int Done);
 
 [JsonSourceGenerationOptions(
-    System.Text.Json.JsonSerializerDefaults.Web, WriteIndented = true, Converters = [typeof(CamelCaseEnum<PhaseZero>)])]
+    System.Text.Json.JsonSerializerDefaults.Web,
+    WriteIndented = true,
+    Converters = [typeof(CamelCaseEnum<PhaseZero>)])]
 [JsonSerializable(typeof(DrillReport))]
 internal sealed partial class DrillJson : JsonSerializerContext;

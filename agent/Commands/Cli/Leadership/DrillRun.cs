@@ -7,7 +7,8 @@ namespace MySqlHa.Cli;
 /// <summary>
 /// Runs a drill: clients write while the leader is killed or hands over, and the cluster is watched until it is healthy again.
 /// </summary>
-internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients clients, TextWriter progress)
+internal sealed class DrillRun(
+    ClusterClient cluster, string kind, DrillClients clients, TextWriter progress)
 {
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ServiceTimeout = TimeSpan.FromSeconds(30);
@@ -15,12 +16,16 @@ internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Returns the report; null: the cluster did not carry out the request, and its answer says why.</summary>
-    public async Task<(DrillReport? Report, OperatorAnswer Answer)> RunAsync(ClusterView view, int rounds, CancellationToken cancellation)
+    public async Task<(DrillReport? Report, OperatorAnswer Answer)> RunAsync(
+        ClusterView view, int rounds, CancellationToken cancellation)
     {
         var started = Stopwatch.GetTimestamp();
+        bool IsWarm() =>
+            clients.AcknowledgedSince(started) >= 50 && Stopwatch.GetElapsedTime(started) >= WarmUp;
+
         clients.Start();
         await UntilAsync(
-            () => clients.AcknowledgedSince(started) >= 50 && Stopwatch.GetElapsedTime(started) >= WarmUp,
+            IsWarm,
             ServiceTimeout,
             "the clients cannot write even before the drill begins",
             cancellation);
@@ -35,11 +40,14 @@ internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients 
         var done = 1;
         for (; done < rounds && last.Back is not null; done++)
         {
-            await progress.WriteLineAsync($"round {done} of {rounds}: {Name(LeaderOf(last.After))} leads epoch {last.After.Epoch}");
+            await progress.WriteLineAsync(
+                $"round {done} of {rounds}: "
+                + $"{Name(LeaderOf(last.After))} leads epoch {last.After.Epoch}");
             (var change, answer) = await ChangeAsync(await ReadyAsync(cancellation), cancellation);
             if (change is null)
             {
-                await progress.WriteLineAsync($"mysqlha: round {done + 1} failed: {answer.Reason.Text}");
+                await progress.WriteLineAsync(
+                    $"mysqlha: round {done + 1} failed: {answer.Reason.Text}");
                 last = last with { After = await cluster.ViewAsync(cancellation) };
                 break;
             }
@@ -50,6 +58,10 @@ internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients 
         await clients.StopAsync();
         var next = LeaderOf(last.After);
         var (lost, twice) = await ReadBackAsync(next);
+        var isComparable = lost is not null;
+        var answers = isComparable && clients is SessionDrillClients sessions
+            ? await sessions.CompareAsync(EndpointOf(next))
+            : null;
         var report = new DrillReport(
             kind,
             Name(LeaderOf(last.Before)),
@@ -65,7 +77,7 @@ internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients 
             last.After.History.FirstOrDefault(e => e.Number > last.Before.Epoch)?.Phases)
         {
             Rounds = rounds > 1 ? new DrillRounds(rounds, done) : null,
-            Sessions = lost is not null && clients is SessionDrillClients sessions ? await sessions.CompareAsync(EndpointOf(next)) : null,
+            Sessions = answers,
         };
         return (report, answer);
     }
@@ -75,15 +87,19 @@ internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients 
         : dryRun ? new SwitchoverCheckRequest(view.Epoch, null)
         : new SwitchoverRequest(view.Epoch, null);
 
-    public static (string Host, int Port) EndpointOf(MemberView member) => (member.Address.Host, member.Address.MysqlPort);
+    public static (string Host, int Port) EndpointOf(MemberView member) =>
+        (member.Address.Host, member.Address.MysqlPort);
 
     public static string Name(MemberView member) => $"{member.Name} ({member.Address.Host})";
 
     private static MemberView LeaderOf(ClusterView view) =>
-        ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, $"after the drill: {ViewText.Headline(view)}");
+        ViewText.Leader(view)
+        ?? throw new ClientException(
+            ExitCodes.NoLeader, $"after the drill: {ViewText.Headline(view)}");
 
     /// <summary>One change of leader; null: the cluster did not carry it out.</summary>
-    private async Task<(Change? Change, OperatorAnswer Answer)> ChangeAsync(ClusterView before, CancellationToken cancellation)
+    private async Task<(Change? Change, OperatorAnswer Answer)> ChangeAsync(
+        ClusterView before, CancellationToken cancellation)
     {
         var began = Stopwatch.GetTimestamp();
         var answer = await cluster.AskAsync(Request(kind, before, dryRun: false), cancellation);
@@ -111,7 +127,8 @@ internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients 
             await Task.Delay(WarmUp, cancellation);
             var view = await cluster.ViewAsync(cancellation);
             var check = await cluster.AskAsync(Request(kind, view, dryRun: true), cancellation);
-            if (check.Outcome == OperatorOutcome.Done || Stopwatch.GetElapsedTime(since) > BackTimeout)
+            var isLate = Stopwatch.GetElapsedTime(since) > BackTimeout;
+            if (check.Outcome == OperatorOutcome.Done || isLate)
             {
                 return view;
             }
@@ -129,10 +146,12 @@ internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients 
         {
             var view = await cluster.ViewAsync(cancellation);
             var took = Stopwatch.GetElapsedTime(began);
-            var back = view.Epoch > before.Epoch && view.Member(leader.Id) is { Role: MemberRole.Follower, Health: MemberHealth.Ok } old
-                && old.Epoch == view.Epoch;
+            var old = view.Member(leader.Id);
+            var isHealthyFollower = old is { Role: MemberRole.Follower, Health: MemberHealth.Ok };
+            var isBack = view.Epoch > before.Epoch && isHealthyFollower && old?.Epoch == view.Epoch;
             // The phases are recorded shortly after clients are let in.
-            if (back && (view.History.Any(e => e.Number > before.Epoch && e.Phases is not null) || took > ServiceTimeout))
+            var hasPhases = view.History.Any(e => e.Number > before.Epoch && e.Phases is not null);
+            if (isBack && (hasPhases || took > ServiceTimeout))
             {
                 return (view, took);
             }
@@ -158,7 +177,8 @@ internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients 
         }
     }
 
-    private static async Task UntilAsync(Func<bool> condition, TimeSpan timeout, string otherwise, CancellationToken cancellation)
+    private static async Task UntilAsync(
+        Func<bool> condition, TimeSpan timeout, string otherwise, CancellationToken cancellation)
     {
         var since = Stopwatch.GetTimestamp();
         while (!condition())

@@ -7,5 +7,6 @@ namespace MySqlHa.Cli;
 internal static class ResumeCommand
 {
     public static Command Build() =>
-        new Command("resume", "Switches automatic failover on again").SendsRequest((_, _) => new PauseRequest(0, Paused: false));
+        new Command("resume", "Switches automatic failover on again")
+            .SendsRequest((_, _) => new PauseRequest(0, Paused: false));
 }

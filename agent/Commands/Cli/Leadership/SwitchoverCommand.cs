@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
@@ -6,62 +7,89 @@ namespace MySqlHa.Cli;
 /// <summary><c>mysqlha switchover</c>: a planned change of leader without loss of data, now or at a given time.</summary>
 internal static class SwitchoverCommand
 {
+    private static readonly Argument<string?> Next = ClientOptions.Next();
+
+    private static readonly Option<bool> DryRun = new("--dry-run")
+    {
+        Description = "Only report whether it is possible now, and what prevents it",
+    };
+
+    private static readonly Option<string?> At = new("--at")
+    {
+        Description = "Start at this time: +15m, 14:00 (local), 2026-03-01T14:00Z. "
+            + "If it is not possible within a minute, it is dropped, with all reasons",
+        HelpName = "TIME",
+    };
+
+    private static readonly Option<bool> Cancel = new("--cancel")
+    {
+        Description = "Cancel the switchover in progress, "
+            + "unless the leader has already handed over; else the planned one",
+    };
+
     public static Command Build()
     {
-        var next = ClientOptions.Next();
-        const string Description = "Makes another node leader without losing an acknowledged commit; clients of port 6450 stay connected";
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only report whether it is possible now, and what prevents it" };
-        var at = new Option<string?>("--at")
-        {
-            Description = "Start at this time: +15m, 14:00 (local), 2026-03-01T14:00Z. "
-                + "If it is not possible within a minute, it is dropped, with all reasons",
-            HelpName = "TIME",
-        };
-        var cancel = new Option<bool>("--cancel")
-        {
-            Description = "Cancel the switchover in progress, unless the leader has already handed over; else the planned one",
-        };
+        const string Description = "Makes another node leader without losing an acknowledged "
+            + "commit; clients of port 6450 stay connected";
         var command = BusyClientOptions.WithLeaderChange(
-            new Command("switchover", Description) { next, ClientOptions.To, at, cancel, dryRun });
-        command.NextOrTo(next);
-        command.Validators.Add(result =>
+            new Command("switchover", Description) { Next, ClientOptions.To, At, Cancel, DryRun });
+        command.NextOrTo(Next);
+        command.Validators.Add(Validate);
+        return command.SendsRequest(RequestOf);
+    }
+
+    private static void Validate(CommandResult result)
+    {
+        var cancels = result.GetValue(Cancel);
+        if (cancels && NamesTimeOrTarget(result))
         {
-            if (result.GetValue(cancel) && (result.GetValue(at) ?? result.GetValue(ClientOptions.To) ?? result.GetValue(next)) is not null)
-            {
-                result.AddError("--cancel cannot be used with --at or --to: there is one switchover at most");
-            }
+            result.AddError(
+                "--cancel cannot be used with --at or --to: there is one switchover at most");
+        }
 
-            if (result.GetValue(cancel) && result.GetValue(dryRun))
-            {
-                result.AddError("--cancel has no --dry-run");
-            }
-
-            if ((result.GetValue(cancel) || result.GetValue(dryRun) || result.GetValue(at) is not null)
-                && BusyClientOptions.AreGiven(result))
-            {
-                result.AddError("--grace and --force are for a switchover that begins now");
-            }
-
-            if (result.GetValue(at) is { } text && Appointment(text, out var why) is null)
-            {
-                result.AddError($"--at: {why}");
-            }
-        });
-        return command.SendsRequest((parse, view) =>
+        if (cancels && result.GetValue(DryRun))
         {
-            if (parse.GetValue(cancel))
-            {
-                return new CancelSwitchoverRequest(view.Epoch);
-            }
+            result.AddError("--cancel has no --dry-run");
+        }
 
-            var (to, only) = (OperatorCall.Target(parse, view, next)?.Id, parse.GetValue(dryRun));
-            return parse.GetValue(at) is { } text && Appointment(text, out _) is { } when
-                ? new PlanSwitchoverRequest(view.Epoch, to, when.At, when.In, only)
-                : only ? new SwitchoverCheckRequest(view.Epoch, to)
-                : new SwitchoverRequest(
-                    view.Epoch, to, BusyClientOptions.Milliseconds(parse),
-                    parse.GetValue(BusyClientOptions.Force), parse.GetValue(BusyClientOptions.WritersOnly));
-        });
+        var beginsNow = !cancels && !result.GetValue(DryRun) && result.GetValue(At) is null;
+        if (!beginsNow && BusyClientOptions.AreGiven(result))
+        {
+            result.AddError("--grace and --force are for a switchover that begins now");
+        }
+
+        if (result.GetValue(At) is { } text && Appointment(text, out var why) is null)
+        {
+            result.AddError($"--at: {why}");
+        }
+    }
+
+    private static bool NamesTimeOrTarget(CommandResult result) =>
+        (result.GetValue(At) ?? result.GetValue(ClientOptions.To) ?? result.GetValue(Next)) is not null;
+
+    private static OperatorRequest RequestOf(ParseResult parse, ClusterView view)
+    {
+        if (parse.GetValue(Cancel))
+        {
+            return new CancelSwitchoverRequest(view.Epoch);
+        }
+
+        var to = OperatorCall.Target(parse, view, Next)?.Id;
+        var isDry = parse.GetValue(DryRun);
+        if (parse.GetValue(At) is { } text && Appointment(text, out _) is { } when)
+        {
+            return new PlanSwitchoverRequest(view.Epoch, to, when.At, when.In, isDry);
+        }
+
+        if (isDry)
+        {
+            return new SwitchoverCheckRequest(view.Epoch, to);
+        }
+
+        var grace = BusyClientOptions.Milliseconds(parse);
+        var force = parse.GetValue(BusyClientOptions.Force);
+        var writersOnly = parse.GetValue(BusyClientOptions.WritersOnly);
+        return new SwitchoverRequest(view.Epoch, to, grace, force, writersOnly);
     }
 
     private static AppointmentText? Appointment(string text, out string why) =>

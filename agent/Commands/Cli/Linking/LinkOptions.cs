@@ -11,12 +11,15 @@ internal static class LinkOptions
 {
     public static readonly Option<string?> PasswordFile = new("--password-file")
     {
-        Description = "File whose first line is the password for the source; - reads standard input", HelpName = "FILE",
+        Description = "File whose first line is the password for the source; "
+            + "- reads standard input",
+        HelpName = "FILE",
     };
 
     public static readonly Option<string?> Ca = new("--source-ca")
     {
-        Description = "Certificates that verify the source, such as the bundle of its RDS region", HelpName = "FILE",
+        Description = "Certificates that verify the source, such as the bundle of its RDS region",
+        HelpName = "FILE",
     };
 
     /// <summary>Throws <see cref="ClientException"/>.</summary>
@@ -26,11 +29,13 @@ internal static class LinkOptions
         {
             // What precedes the last @ may be a password.
             var shown = from?.LastIndexOf('@') is >= 0 and var at ? $"…{from[at..]}" : from;
-            throw new ClientException(ExitCodes.Usage, $"'{shown}' names no source; use {LinkLogin.Allowed}");
+            throw new ClientException(
+                ExitCodes.Usage, $"'{shown}' names no source; use {LinkLogin.Allowed}");
         }
 
         var password = Read(parse, PasswordFile, text => text.ReadLine() ?? "")
-            ?? throw new ClientException(ExitCodes.Usage, "the source's password is missing; pass --password-file FILE");
+            ?? throw new ClientException(
+                ExitCodes.Usage, "the source's password is missing; pass --password-file FILE");
         return new LinkRequest(0, action, from, password, Read(parse, Ca, Certificates));
     }
 
@@ -38,21 +43,39 @@ internal static class LinkOptions
     {
         var all = new X509Certificate2Collection();
         all.ImportFromPem(text.ReadToEnd());
-        return all.ExportCertificatePems() is { Length: > 0 and <= LinkRequest.LongestCa } pem ? pem : throw new ClientException(
-            ExitCodes.Usage, $"--source-ca: the file has {all.Count} certificates; use a PEM file with those of the source's region alone");
+        var pem = all.ExportCertificatePems();
+        if (pem.Length is 0 or > LinkRequest.LongestCa)
+        {
+            throw new ClientException(
+                ExitCodes.Usage,
+                $"--source-ca: the file has {all.Count} certificates; "
+                + "use a PEM file with those of the source's region alone");
+        }
+
+        return pem;
     }
 
-    private static string? Read(ParseResult parse, Option<string?> option, Func<TextReader, string> read)
+    private static string? Read(
+        ParseResult parse, Option<string?> option, Func<TextReader, string> read)
     {
-        var file = parse.GetValue(option);
+        if (parse.GetValue(option) is not { } file)
+        {
+            return null;
+        }
+
         try
         {
-            using var text = file is null ? null : file == "-" ? new StreamReader(Console.OpenStandardInput()) : File.OpenText(file);
-            return text is null ? null : read(text);
+            using var text = file == "-"
+                ? new StreamReader(Console.OpenStandardInput())
+                : File.OpenText(file);
+            return read(text);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or CryptographicException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or ArgumentException or CryptographicException)
         {
-            throw new ClientException(ExitCodes.Usage, $"{option.Name}: '{file}' cannot be read: {FileTrouble.Of(e)}; name another file");
+            throw new ClientException(
+                ExitCodes.Usage,
+                $"{option.Name}: '{file}' cannot be read: {FileTrouble.Of(e)}; name another file");
         }
     }
 }

@@ -15,19 +15,27 @@ internal static class AddCommand
 {
     private static readonly Option<bool> Voter = new("--voter")
     {
-        Description = "The node votes. If there are enough voters, it takes the vote of one that was not requested as voter",
+        Description = "The node votes. If there are enough voters, "
+            + "it takes the vote of one that was not requested as voter",
     };
 
-    private static readonly Option<bool> Follower = new("--follower") { Description = "The node replicates but does not vote" };
-    private static readonly WaitOptions Waiting = new("the node follows, and votes as requested", byDefault: true);
+    private static readonly Option<bool> Follower = new("--follower")
+    {
+        Description = "The node replicates but does not vote",
+    };
+
+    private static readonly WaitOptions Waiting = new(
+        "the node follows, and votes as requested", byDefault: true);
 
     public static Command Build()
     {
         var node = new Argument<string>("ADDRESS[:PORT]|N")
         {
-            Description = "IP address or name of the new node, with its ring port if not 9638; or a member, to change whether it votes",
+            Description = "IP address or name of the new node, with its ring port if not 9638; "
+                + "or a member, to change whether it votes",
         };
-        var command = new Command("add", "Adds a node to the cluster, or changes whether a member votes")
+        var command = new Command(
+            "add", "Adds a node to the cluster, or changes whether a member votes")
         {
             node, Voter, Follower, ProgressWait.Timeout,
         };
@@ -39,42 +47,66 @@ internal static class AddCommand
             }
         });
         command.Options.Add(ClientOptions.Json);
-        return Waiting.AddTo(command).Client(async (parse, client, cancellation) =>
+        return Waiting.AddTo(command).Client((parse, client, cancellation) =>
+            RunAsync(parse, client, parse.GetRequiredValue(node), cancellation));
+    }
+
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, string node, CancellationToken cancellation)
+    {
+        var before = await client.ViewAsync(cancellation);
+        var request = await RequestAsync(parse, before, node, cancellation);
+        var code = await OperatorCall.SendAsync(parse, client, request, cancellation);
+        if (code != ExitCodes.Ok || !Waiting.Waits(parse))
         {
-            var request = await RequestAsync(parse, await client.ViewAsync(cancellation), parse.GetRequiredValue(node), cancellation);
-            var answer = await client.AskAsync(request, cancellation);
-            var code = await OperatorCall.PrintAsync(parse, answer);
-            return code == ExitCodes.Ok && Waiting.Waits(parse)
-                ? await ProgressWait.RunAsync(parse, client, view => StateOf(view, request), cancellation)
-                : code;
-        });
+            return code;
+        }
+
+        return await ProgressWait.RunAsync(parse, client, view => StateOf(view, request), cancellation);
     }
 
     private static async Task<OperatorRequest> RequestAsync(
         ParseResult parse, ClusterView view, string text, CancellationToken cancellation)
     {
         bool? votes = parse.GetValue(Voter) ? true : parse.GetValue(Follower) ? false : null;
-        if (MemberWords.Find(view, text).Member is { } member
-            && (member.Voter || member.Standing is MemberStanding.Learner or MemberStanding.Leaving))
+        var member = MemberWords.Find(view, text).Member;
+        if (member is { Voter: true } or { Standing: MemberStanding.Learner or MemberStanding.Leaving })
         {
             return votes is { } wish
                 ? new VotingRequest(0, member.Id, wish)
                 : throw new ClientException(
                     ExitCodes.Refused,
-                    $"{member.Name} ({member.Address.Host}) is a member already; --voter or --follower changes whether it votes");
+                    $"{member.Name} ({member.Address.Host}) is a member already; "
+                    + "--voter or --follower changes whether it votes");
         }
 
-        var link = NodeLink.PlaceIn(text);
-        // A link contains the port of the API, which is not the port of the ring.
-        if (!PeerAddress.TryParse(link, new NodeAddress("").RingPort, out var place)
-            || (link != text.Trim() && !PeerAddress.TryParse(place!.Host, new NodeAddress("").RingPort, out place)))
+        if (RingAddressIn(text) is not { } place)
         {
             throw new ClientException(
                 ExitCodes.Usage,
-                $"'{text}' is neither an address nor a member; allowed: host or host:port of a new node, or one of the members");
+                $"'{text}' is neither an address nor a member; "
+                + "allowed: host or host:port of a new node, or one of the members");
         }
 
-        return new AddRequest(0, await IpOfAsync(place!, cancellation), place!.Port, votes);
+        return new AddRequest(0, await IpOfAsync(place, cancellation), place.Port, votes);
+    }
+
+    private static PeerAddress? RingAddressIn(string text)
+    {
+        var usualPort = new NodeAddress("").RingPort;
+        var link = NodeLink.PlaceIn(text);
+        if (!PeerAddress.TryParse(link, usualPort, out var place))
+        {
+            return null;
+        }
+
+        if (link == text.Trim())
+        {
+            return place;
+        }
+
+        // A link contains the port of the API, which is not the port of the ring.
+        return PeerAddress.TryParse(place!.Host, usualPort, out var ofLink) ? ofLink : null;
     }
 
     private static async Task<string> IpOfAsync(PeerAddress place, CancellationToken cancellation)
@@ -90,7 +122,9 @@ internal static class AddCommand
         }
         catch (Exception e) when (e is SocketException or InvalidOperationException)
         {
-            throw new ClientException(ExitCodes.Usage, $"'{place.Host}' is neither a member nor a known host name: {e.Message}");
+            throw new ClientException(
+                ExitCodes.Usage,
+                $"'{place.Host}' is neither a member nor a known host name: {e.Message}");
         }
     }
 
@@ -98,30 +132,50 @@ internal static class AddCommand
     {
         var member = view.Members.FirstOrDefault(m => request switch
         {
-            AddRequest add => m.Address.Host == add.Host && m.Address.RingPort == add.Port && m.Standing != MemberStanding.Removed,
+            AddRequest add => m.Address.Host == add.Host
+                && m.Address.RingPort == add.Port
+                && m.Standing != MemberStanding.Removed,
             VotingRequest vote => m.Id == vote.Node,
             _ => false,
         });
-        return member is null ? new WorkState("the node is not listed yet") : StateOf(view, member, request);
+        return member is null
+            ? new WorkState("the node is not listed yet")
+            : StateOf(view, member, request);
     }
 
-    internal static WorkState StateOf(ClusterView view, MemberView member, OperatorRequest request) =>
-        WaitReason(view, member, request) is { } reason ? new WorkState(reason) : new WorkState($"{member.Name} is ready", IsDone: true);
+    internal static WorkState StateOf(
+        ClusterView view, MemberView member, OperatorRequest request) =>
+        WaitReason(view, member, request) is { } reason
+            ? new WorkState(reason)
+            : new WorkState($"{member.Name} is ready", IsDone: true);
 
     /// <summary>Returns what the command is waiting for; null: nothing.</summary>
     internal static string? WaitReason(ClusterView view, MemberView member, OperatorRequest request)
     {
-        var votes = request switch { AddRequest add => add.Votes, VotingRequest vote => vote.Votes, _ => null };
+        var votes = (request as AddRequest)?.Votes ?? (request as VotingRequest)?.Votes;
+        if (votes == false && member.Standing != MemberStanding.Learner)
+        {
+            return $"{member.Name} still votes{Reasons(view)}";
+        }
+
+        if (member.Activity.Length > 0)
+        {
+            return $"{member.Name}: {member.Activity}";
+        }
+
         var follows = WaitCommand.Follows(view, member);
         var leads = view.Leader == member.Id && view.LeaderServes;
-        return votes == false && member.Standing != MemberStanding.Learner ? $"{member.Name} still votes{Reasons(view)}"
-            : member.Activity.Length > 0 ? $"{member.Name}: {member.Activity}"
-            : !follows && !leads ? $"{member.Name} does not follow yet (mysqld is {ViewText.Word(member.Mysqld)})"
-                + string.Concat(member.Problems.Select(p => "; " + p.Text))
-            : votes == true && member.Standing != MemberStanding.Voter ? $"{member.Name} follows and does not vote yet{Reasons(view)}"
-            : null;
+        if (!follows && !leads)
+        {
+            return $"{member.Name} does not follow yet (mysqld is {ViewText.Word(member.Mysqld)})"
+                + string.Concat(member.Problems.Select(p => "; " + p.Text));
+        }
+
+        var lacksVote = votes == true && member.Standing != MemberStanding.Voter;
+        return lacksVote ? $"{member.Name} follows and does not vote yet{Reasons(view)}" : null;
     }
 
     internal static string Reasons(ClusterView view) => string.Concat(view.Reasons
-        .Where(r => r.Code is "voters-wait" or "leaving-waits" or "joining").Select(r => "; " + r.Text));
+        .Where(r => r.Code is "voters-wait" or "leaving-waits" or "joining")
+        .Select(r => "; " + r.Text));
 }

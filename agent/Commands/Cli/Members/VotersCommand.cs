@@ -13,8 +13,12 @@ internal static class VotersCommand
     public static Command Build()
     {
         var count = new Argument<string>("N") { Description = "3, 5 or 7" };
-        const string Purpose = "Sets how many members vote; members gain or lose their vote one at a time";
-        var command = new Command("voters", Purpose) { count, ClientOptions.Json, ProgressWait.Timeout };
+        const string Purpose =
+            "Sets how many members vote; members gain or lose their vote one at a time";
+        var command = new Command("voters", Purpose)
+        {
+            count, ClientOptions.Json, ProgressWait.Timeout,
+        };
         command.Validators.Add(result =>
         {
             if (result.GetValue(count) is { } text && text is not ("3" or "5" or "7"))
@@ -22,19 +26,27 @@ internal static class VotersCommand
                 result.AddError($"voters {text}: use 3, 5 or 7");
             }
         });
-        return Waiting.AddTo(command).Client(async (parse, client, cancellation) =>
+        return Waiting.AddTo(command).Client((parse, client, cancellation) =>
+            RunAsync(parse, client, parse.GetRequiredValue(count)[0] - '0', cancellation));
+    }
+
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, int count, CancellationToken cancellation)
+    {
+        // The request is for any epoch: whoever leads by then, the user wants this number of voters.
+        var request = new VotersRequest(0, count);
+        _ = await client.ViewAsync(cancellation); // fails with exit code 1 if no agent answers
+        var code = await OperatorCall.SendAsync(parse, client, request, cancellation);
+        if (code != ExitCodes.Ok || !Waiting.Waits(parse))
         {
-            // The request is for any epoch: whoever leads by then, the user wants this number of voters.
-            var request = new VotersRequest(0, parse.GetRequiredValue(count)[0] - '0');
-            _ = await client.ViewAsync(cancellation); // fails with exit code 1 if no agent answers
-            var code = await OperatorCall.PrintAsync(parse, await client.AskAsync(request, cancellation));
-            return code == ExitCodes.Ok && Waiting.Waits(parse)
-                ? await ProgressWait.RunAsync(parse, client, view => StateOf(view, request.Count), cancellation)
-                : code;
-        });
+            return code;
+        }
+
+        return await ProgressWait.RunAsync(parse, client, view => StateOf(view, count), cancellation);
     }
 
     private static WorkState StateOf(ClusterView view, int wanted) => view.VotersExpected == wanted
         ? new WorkState($"{wanted} members vote", IsDone: true)
-        : new WorkState($"{view.VotersExpected} members vote instead of {wanted}{AddCommand.Reasons(view)}");
+        : new WorkState(
+            $"{view.VotersExpected} members vote instead of {wanted}{AddCommand.Reasons(view)}");
 }

@@ -10,21 +10,29 @@ internal static class AwsWatchCommand
 {
     public const string Name = "aws-watch";
 
-    private static readonly Argument<string> Settings = new("FILE") { Description = "The settings that the stack wrote for this machine" };
+    private static readonly Argument<string> Settings = new("FILE")
+    {
+        Description = "The settings that the stack wrote for this machine",
+    };
 
     public static Command Build() =>
-        new Command(Name, "On a machine of the stack: reports to CloudWatch, grows volumes, and updates the login in Secrets Manager")
+        new Command(
+            Name,
+            "On a machine of the stack: reports to CloudWatch, grows volumes, "
+            + "and updates the login in Secrets Manager")
         {
             Settings,
             ClientOptions.Address,
         }.Client((_, given) => NodeAddresses.Here(given, NodeAddresses.File), RunAsync);
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
-        var failures = await WatchOf(parse).RunAsync(() => ViewAsync(client, cancellation), cancellation);
+        var watch = WatchOf(parse);
+        var failures = await watch.RunAsync(() => ViewAsync(client, cancellation), cancellation);
         foreach (var failure in failures)
         {
-            await parse.InvocationConfiguration.Error.WriteLineAsync($"mysqlha: {PlainText.OneLine(failure)}");
+            await CommandOutput.PrintErrorAsync(parse, failure);
         }
 
         return failures.Count == 0 ? ExitCodes.Ok : ExitCodes.Error;
@@ -35,8 +43,9 @@ internal static class AwsWatchCommand
         try
         {
             var settings = WatchSettings.Read(parse.GetRequiredValue(Settings));
-            return new AwsWatch(
-                settings, AwsApi.OfMachine(settings.Region), new MountedDisks(), parse.InvocationConfiguration.Output.WriteLine);
+            var aws = AwsApi.OfMachine(settings.Region);
+            var output = parse.InvocationConfiguration.Output;
+            return new AwsWatch(settings, aws, new MountedDisks(), output.WriteLine);
         }
         catch (WatchException e)
         {
@@ -44,7 +53,8 @@ internal static class AwsWatchCommand
         }
     }
 
-    private static async Task<ClusterView> ViewAsync(ClusterClient client, CancellationToken cancellation)
+    private static async Task<ClusterView> ViewAsync(
+        ClusterClient client, CancellationToken cancellation)
     {
         try
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Installation;
@@ -10,18 +11,21 @@ namespace MySqlHa.Cli;
 internal static class InstallCommand
 {
     private const string Description =
-        "Installs a cluster on Debian or Ubuntu machines over ssh; repeat it to continue after an error or to add machines";
+        "Installs a cluster on Debian or Ubuntu machines over ssh; "
+        + "repeat it to continue after an error or to add machines";
 
     private static readonly Argument<string[]> Hosts = new("HOST[=ADDRESS]")
     {
         Description = "ssh host with a root login or passwordless sudo; "
-            + "and the IPv4 address at which the other nodes reach it. Default: its address in the network that all machines share",
+            + "and the IPv4 address at which the other nodes reach it. "
+            + "Default: its address in the network that all machines share",
         Arity = ArgumentArity.OneOrMore,
     };
 
     private static readonly Option<string[]> Package = new("--package")
     {
-        Description = "The agent's Debian package; repeat it for each architecture", HelpName = "FILE",
+        Description = "The agent's Debian package; repeat it for each architecture",
+        HelpName = "FILE",
     };
 
     private static readonly Option<string?> Group = new("--group")
@@ -36,12 +40,14 @@ internal static class InstallCommand
 
     private static readonly Option<string?> Identity = new("--identity")
     {
-        Description = "File with the private key for ssh. Default: as ssh is configured", HelpName = "FILE",
+        Description = "File with the private key for ssh. Default: as ssh is configured",
+        HelpName = "FILE",
     };
 
     private static readonly Option<string[]> SshOption = new("--ssh-option")
     {
-        Description = "Extra option for 'ssh -o', like Port=2222; may be repeated", HelpName = "KEY=VALUE",
+        Description = "Extra option for 'ssh -o', like Port=2222; may be repeated",
+        HelpName = "KEY=VALUE",
     };
 
     private static readonly Option<string> Timeout = new("--timeout")
@@ -51,7 +57,10 @@ internal static class InstallCommand
         DefaultValueFactory = _ => "2m",
     };
 
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only check the machines, and report what they need" };
+    private static readonly Option<bool> DryRun = new("--dry-run")
+    {
+        Description = "Only check the machines, and report what they need",
+    };
 
     public static Command Build()
     {
@@ -59,36 +68,47 @@ internal static class InstallCommand
         {
             Hosts, Package, Group, User, Identity, SshOption, Timeout, DryRun, ClientOptions.Json,
         };
-        command.Validators.Add(result =>
-        {
-            foreach (var host in (result.GetValue(Hosts) ?? []).Where(h => !InstallHost.TryParse(h, out _)))
-            {
-                result.AddError($"'{PlainText.OneLine(host)}' is not allowed; allowed: {InstallHost.Allowed}");
-            }
-
-            if (result.GetValue(Group) is { } group && !ServiceGroup.IsGroup(group))
-            {
-                result.AddError($"--group: '{PlainText.OneLine(group)}' is not allowed; allowed: {ServiceGroup.Allowed}");
-            }
-
-            // If the option is not given, it has no value at this point.
-            if (result.GetValue(Timeout) is { } timeout && !Times.TryParse(timeout, out _))
-            {
-                result.AddError($"--timeout: '{PlainText.OneLine(timeout)}' is not a duration; allowed: 30, 30s, 5m");
-            }
-
-            if (result.GetValue(Identity) is { } identity && !File.Exists(identity))
-            {
-                result.AddError($"--identity: '{PlainText.OneLine(identity)}' does not exist; allowed: a file with a private key");
-            }
-        });
+        command.Validators.Add(Validate);
         command.SetAction(RunAsync);
         return command;
     }
 
+    private static void Validate(CommandResult result)
+    {
+        var hosts = result.GetValue(Hosts) ?? [];
+        foreach (var host in hosts.Where(text => !InstallHost.TryParse(text, out _)))
+        {
+            result.AddError(
+                $"'{PlainText.OneLine(host)}' is not allowed; allowed: {InstallHost.Allowed}");
+        }
+
+        if (result.GetValue(Group) is { } group && !ServiceGroup.IsGroup(group))
+        {
+            result.AddError(
+                $"--group: '{PlainText.OneLine(group)}' is not allowed; "
+                + $"allowed: {ServiceGroup.Allowed}");
+        }
+
+        // If the option is not given, it has no value at this point.
+        if (result.GetValue(Timeout) is { } timeout && !Times.TryParse(timeout, out _))
+        {
+            result.AddError(
+                $"--timeout: '{PlainText.OneLine(timeout)}' is not a duration; "
+                + "allowed: 30, 30s, 5m");
+        }
+
+        if (result.GetValue(Identity) is { } identity && !File.Exists(identity))
+        {
+            result.AddError(
+                $"--identity: '{PlainText.OneLine(identity)}' does not exist; "
+                + "allowed: a file with a private key");
+        }
+    }
+
     private static async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
-        var (output, error) = (parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error);
+        var output = parse.InvocationConfiguration.Output;
+        var error = parse.InvocationConfiguration.Error;
         var isJson = parse.GetValue(ClientOptions.Json);
         if (!TryReadPackages(parse, out var packages))
         {
@@ -96,10 +116,14 @@ internal static class InstallCommand
         }
 
         _ = Times.TryParse(parse.GetValue(Timeout), out var limit);
-        var hosts = parse.GetRequiredValue(Hosts).Select(h => InstallHost.TryParse(h, out var host) ? host : null).OfType<InstallHost>();
+        var hosts = parse.GetRequiredValue(Hosts)
+            .Select(text => InstallHost.TryParse(text, out var host) ? host : null)
+            .OfType<InstallHost>();
+        var mayAsk = Confirmation.TerminalInput() is not null;
         var request = new InstallRequest(
-            [.. hosts], parse.GetValue(Group), packages, limit, parse.GetValue(DryRun), MayAsk: Confirmation.TerminalInput() is not null);
-        var ssh = new SshSettings(parse.GetValue(User), parse.GetValue(Identity), parse.GetValue(SshOption) ?? []);
+            [.. hosts], parse.GetValue(Group), packages, limit, parse.GetValue(DryRun), mayAsk);
+        var sshOptions = parse.GetValue(SshOption) ?? [];
+        var ssh = new SshSettings(parse.GetValue(User), parse.GetValue(Identity), sshOptions);
         var steps = TextWriter.Synchronized(isJson ? error : output);
         try
         {
@@ -127,24 +151,29 @@ internal static class InstallCommand
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            await error.WriteLineAsync("mysqlha: interrupted; run the same command again to continue");
+            await error.WriteLineAsync(
+                "mysqlha: interrupted; run the same command again to continue");
             return ExitCodes.Error;
         }
     }
 
     private static bool TryReadPackages(ParseResult parse, out IReadOnlyList<DebianFile> packages)
     {
-        var (files, problems) = (new List<DebianFile>(), new List<string>());
+        var files = new List<DebianFile>();
+        var problems = new List<string>();
         foreach (var path in parse.GetValue(Package) ?? [])
         {
             if (!DebianFile.TryRead(path, out var file, out var wrong))
             {
-                problems.Add($"--package: '{PlainText.OneLine(path)}' {wrong}; allowed: the package mysqlha, like mysqlha_0.3.0_amd64.deb");
+                problems.Add(
+                    $"--package: '{PlainText.OneLine(path)}' {wrong}; "
+                    + "allowed: the package mysqlha, like mysqlha_0.3.0_amd64.deb");
             }
             else if (files.Any(f => f.Architecture == file.Architecture))
             {
                 problems.Add(
-                    $"--package: '{PlainText.OneLine(path)}' is the second for {file.Architecture}; allowed: one for each architecture");
+                    $"--package: '{PlainText.OneLine(path)}' is the second for "
+                    + $"{file.Architecture}; allowed: one for each architecture");
             }
             else
             {
@@ -158,7 +187,11 @@ internal static class InstallCommand
     }
 
     private static async Task PrintAsync(
-        InstallReport report, InstallRequest request, SshSettings ssh, TextWriter output, TextWriter error)
+        InstallReport report,
+        InstallRequest request,
+        SshSettings ssh,
+        TextWriter output,
+        TextWriter error)
     {
         foreach (var problem in report.Problems)
         {
@@ -171,7 +204,8 @@ internal static class InstallCommand
                 await error.WriteLineAsync("mysqlha: nothing was changed");
                 break;
             case InstallReport.Failed:
-                await error.WriteLineAsync("mysqlha: not finished: run the same command again to continue");
+                await error.WriteLineAsync(
+                    "mysqlha: not finished: run the same command again to continue");
                 break;
             case InstallReport.Possible:
                 await output.WriteLineAsync("All checks passed. Nothing was changed.");

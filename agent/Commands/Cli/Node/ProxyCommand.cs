@@ -24,11 +24,15 @@ internal static class ProxyCommand
         DefaultValueFactory = _ => $"127.0.0.1:{ProxySettings.SessionsPort}",
     };
 
-    private static readonly Option<string?> Socket = new("--socket") { Description = "Also listen on this Unix socket", HelpName = "PATH" };
+    private static readonly Option<string?> Socket = new("--socket")
+    {
+        Description = "Also listen on this Unix socket", HelpName = "PATH",
+    };
 
     private static readonly Option<string?> Certificate = new("--certificate")
     {
-        Description = "PEM file with the certificate for clients and its private key. Default: a self-signed one",
+        Description = "PEM file with the certificate for clients and its private key. "
+            + "Default: a self-signed one",
         HelpName = "FILE",
     };
 
@@ -48,50 +52,58 @@ internal static class ProxyCommand
 
     private static readonly Option<string> LostLock = new("--lost-lock")
     {
-        Description = "What a lost GET_LOCK closes: all sessions of its job, or only its own. Then the others go on without the lock",
+        Description = "What a lost GET_LOCK closes: all sessions of its job, or only its own. "
+            + "Then the others go on without the lock",
         HelpName = "job|session",
         DefaultValueFactory = _ => "job",
     };
 
     private static readonly Option<bool> Replace = new("--replace")
     {
-        Description = "Take new clients in place of the proxy that runs at this address. That one exits when its clients have left",
+        Description = "Take new clients in place of the proxy that runs at this address. "
+            + "That one exits when its clients have left",
     };
 
     private static readonly Option<string?> Data = new("--data")
     {
-        Description = "Run as the proxy of the node with this data directory (agents do this by themselves)",
+        Description = "Run as the proxy of the node with this data directory (agents do this by "
+            + "themselves)",
         HelpName = "DIR",
     };
 
     public static Command Build()
     {
-        var command = new Command("proxy", "Runs the proxy of port 6450 beside an application, so that connections survive a lost node")
+        var command = new Command(
+            "proxy",
+            "Runs the proxy of port 6450 beside an application, "
+            + "so that connections survive a lost node")
         {
-            ClientOptions.Address, ClientOptions.Authority, ClientOptions.TokenFile, Listen, Socket, Certificate, Wait, MostClients,
-            LostLock, Replace, Data,
+            ClientOptions.Address, ClientOptions.Authority, ClientOptions.TokenFile,
+            Listen, Socket, Certificate, Wait, MostClients, LostLock, Replace, Data,
         };
-        command.SetAction(async (parse, stopping) =>
-        {
-            try
-            {
-                await RunAsync(parse, stopping);
-                return ExitCodes.Ok;
-            }
-            catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-            {
-                return ExitCodes.Ok;
-            }
-            catch (Exception e) when (e is ClientException or IOException or CryptographicException)
-            {
-                await parse.InvocationConfiguration.Error.WriteLineAsync($"mysqlha: {PlainText.OneLine(e.Message)}");
-                return (e as ClientException)?.ExitCode ?? ExitCodes.Error;
-            }
-        });
+        command.SetAction(RunAsync);
         return command;
     }
 
-    private static Task RunAsync(ParseResult parse, CancellationToken stopping)
+    private static async Task<int> RunAsync(ParseResult parse, CancellationToken stopping)
+    {
+        try
+        {
+            await ServeAsync(parse, stopping);
+            return ExitCodes.Ok;
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            return ExitCodes.Ok;
+        }
+        catch (Exception e) when (e is ClientException or IOException or CryptographicException)
+        {
+            await CommandOutput.PrintErrorAsync(parse, e.Message);
+            return (e as ClientException)?.ExitCode ?? ExitCodes.Error;
+        }
+    }
+
+    private static Task ServeAsync(ParseResult parse, CancellationToken stopping)
     {
         if (parse.GetValue(Data) is { } data)
         {
@@ -102,65 +114,114 @@ internal static class ProxyCommand
         var options = OptionsOf(parse);
         ProxyProcess.Prepare();
         var control = new ProxyControl($"{options.Listen}");
-        return parse.GetValue(Replace) || control.Identify() is null
-            ? ProxyProcess.RunAsync(options, control, options.Name, () => true, stopping)
-            : throw new IOException($"a proxy runs at {options.Listen} already; pass --replace to take its place, or another --listen");
+        if (!parse.GetValue(Replace) && control.Identify() is not null)
+        {
+            throw new IOException(
+                $"a proxy runs at {options.Listen} already; "
+                + "pass --replace to take its place, or another --listen");
+        }
+
+        return ProxyProcess.RunAsync(options, control, options.Name, () => true, stopping);
     }
 
     private static SessionProxyOptions OptionsOf(ParseResult parse)
     {
-        ClientException Invalid<T>(Option<T> option, string allowed) =>
-            new(ExitCodes.Usage, $"{parse.CommandResult.TypedName(option)} '{parse.GetValue(option)}' is not valid; allowed: {allowed}");
-
-        var listen = PeerAddress.TryParse(parse.GetRequiredValue(Listen), ProxySettings.SessionsPort, out var at)
-            && ValueText.TryHttpAddress(at!.Host, out var ip)
-                ? new IPEndPoint(IPAddress.Parse(ip), at.Port)
-                : throw Invalid(Listen, "an IP address of this machine with an optional port, like 127.0.0.1:6450");
+        var listen = ListenOf(parse);
         var sandbox = SandboxTarget.Of(parse);
         var addresses = sandbox is null
             ? NodeAddresses.Of(parse.GetValue(ClientOptions.Address) ?? [])
             : SandboxTarget.Addresses(parse, sandbox);
-        ClientAccess FindAccess() => sandbox is null
-            ? Credentials.Find(parse.GetValue(ClientOptions.TokenFile), parse.GetValue(ClientOptions.Authority), null, false, addresses)
-            : SandboxTarget.Access(parse, sandbox);
-
         var certificate = CertificateIn(parse.GetValue(Certificate));
         var options = new SessionProxyOptions
         {
             Name = $"{Environment.MachineName}/{listen}",
             Listen = listen,
-            Socket = parse.GetValue(Socket) is not { } socket ? null
-                : socket.Length > 0 && Path.GetFullPath(socket) is var path && Encoding.UTF8.GetByteCount(path) <= LongestSocketPath ? path
-                : throw Invalid(Socket, $"a path of at most {LongestSocketPath} bytes"),
+            Socket = SocketOf(parse),
             Agents = [.. addresses.Select(a => new DnsEndPoint(a.Host, a.Port))],
-            Access = () => FindAccess() is { Token: { } token } access
-                ? new AgentAccess(token, access.ServerName, access.Tls())
-                : throw new ClientException(
-                    ExitCodes.Usage, "a proxy needs a token; make one with 'mysqlha token new --role proxy', and pass --token-file"),
+            Access = () => AccessOf(parse, sandbox, addresses),
             Certificate = () => certificate,
-            Wait = ValueText.TryLag(parse.GetRequiredValue(Wait), out var wait) ? wait : throw Invalid(Wait, ValueText.Lags),
+            Wait = ValueText.TryLag(parse.GetRequiredValue(Wait), out var wait)
+                ? wait
+                : throw Invalid(parse, Wait, ValueText.Lags),
             MostClients = ValueText.TryClientCount(parse.GetRequiredValue(MostClients), out var most)
                 ? most
-                : throw Invalid(MostClients, ValueText.ClientCounts),
-            LostLockSparesJob = ValueText.TryLostLock(parse.GetRequiredValue(LostLock), out var sparesJob)
-                ? sparesJob
-                : throw Invalid(LostLock, ValueText.LostLocks),
+                : throw Invalid(parse, MostClients, ValueText.ClientCounts),
+            LostLockSparesJob = ValueText.TryLostLock(parse.GetRequiredValue(LostLock), out var spares)
+                ? spares
+                : throw Invalid(parse, LostLock, ValueText.LostLocks),
             Log = text => Log(parse, text),
         };
         _ = options.Access();
         return options;
     }
 
+    private static IPEndPoint ListenOf(ParseResult parse)
+    {
+        var text = parse.GetRequiredValue(Listen);
+        if (PeerAddress.TryParse(text, ProxySettings.SessionsPort, out var at)
+            && ValueText.TryHttpAddress(at!.Host, out var ip))
+        {
+            return new IPEndPoint(IPAddress.Parse(ip), at.Port);
+        }
+
+        throw Invalid(
+            parse,
+            Listen,
+            "an IP address of this machine with an optional port, like 127.0.0.1:6450");
+    }
+
+    private static string? SocketOf(ParseResult parse)
+    {
+        if (parse.GetValue(Socket) is not { } socket)
+        {
+            return null;
+        }
+
+        var path = socket.Length > 0 ? Path.GetFullPath(socket) : null;
+        if (path is null || Encoding.UTF8.GetByteCount(path) > LongestSocketPath)
+        {
+            throw Invalid(parse, Socket, $"a path of at most {LongestSocketPath} bytes");
+        }
+
+        return path;
+    }
+
+    private static AgentAccess AccessOf(
+        ParseResult parse, SandboxPlace? sandbox, IReadOnlyList<PeerAddress> addresses)
+    {
+        var tokenFile = parse.GetValue(ClientOptions.TokenFile);
+        var authorityFile = parse.GetValue(ClientOptions.Authority);
+        var access = sandbox is null
+            ? Credentials.Find(tokenFile, authorityFile, keyFile: null, plain: false, addresses)
+            : SandboxTarget.Access(parse, sandbox);
+        var token = access.Token ?? throw new ClientException(
+            ExitCodes.Usage,
+            "a proxy needs a token; "
+            + "make one with 'mysqlha token new --role proxy', and pass --token-file");
+        return new AgentAccess(token, access.ServerName, access.Tls());
+    }
+
+    private static ClientException Invalid<T>(ParseResult parse, Option<T> option, string allowed)
+    {
+        var given = $"{parse.CommandResult.TypedName(option)} '{parse.GetValue(option)}'";
+        return new(ExitCodes.Usage, $"{given} is not valid; allowed: {allowed}");
+    }
+
     private static SslStreamCertificateContext CertificateIn(string? file)
     {
         try
         {
-            return file is null ? ProxyCertificate.SelfSigned() : ProxyCertificate.Of(File.ReadAllText(file));
+            return file is null
+                ? ProxyCertificate.SelfSigned()
+                : ProxyCertificate.Of(File.ReadAllText(file));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw new ClientException(
-                ExitCodes.Usage, $"--certificate '{file}' cannot be used: {e.Message} Pass a PEM file with a certificate and its key");
+                ExitCodes.Usage,
+                $"--certificate '{file}' cannot be used: "
+                + $"{e.Message} Pass a PEM file with a certificate and its key");
         }
     }
 
@@ -168,8 +229,10 @@ internal static class ProxyCommand
     {
         try
         {
-            parse.InvocationConfiguration.Output.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{DateTimeOffset.Now:yyyy-MM-dd'T'HH:mm:ss.fffzzz} proxy {Environment.ProcessId}: {text}"));
+            var time = DateTimeOffset.Now.ToString(
+                "yyyy-MM-dd'T'HH:mm:ss.fffzzz", CultureInfo.InvariantCulture);
+            var line = $"{time} proxy {Environment.ProcessId}: {text}";
+            parse.InvocationConfiguration.Output.WriteLine(line);
         }
         catch (IOException)
         {

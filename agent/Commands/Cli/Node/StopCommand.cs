@@ -21,72 +21,96 @@ internal static class StopCommand
     {
         var config = new Option<string?>("--config")
         {
-            Description = "The node's configuration file. Default: ./agent.yaml or /etc/mysqlha/agent.yaml", HelpName = "FILE",
+            Description = "The node's configuration file. "
+                + "Default: ./agent.yaml or /etc/mysqlha/agent.yaml",
+            HelpName = "FILE",
         };
-        var command = new Command("stop", "Stops the node on this machine, agent and mysqld; if it leads, another node takes over first")
+        var command = new Command(
+            "stop",
+            "Stops the node on this machine, agent and mysqld; "
+            + "if it leads, another node takes over first")
         {
             config, Confirmation.Yes, ClientOptions.Json,
         };
         // Only this machine's node may answer, because the process ids in the answer are valid only on its own machine.
         return command.Client(
             (parse, _) => [.. KnownNodes.In(FileIn(parse, config)).Take(1)],
-            (parse, client, cancellation) => RunAsync(parse, FileIn(parse, config), client, cancellation));
+            (parse, client, cancellation) =>
+                RunAsync(parse, FileIn(parse, config), client, cancellation));
     }
 
     private static string FileIn(ParseResult parse, Option<string?> config) => Path.GetFullPath(
         parse.GetValue(config) ?? NodeAddresses.File ?? throw new ClientException(
-            ExitCodes.Usage, "there is neither ./agent.yaml nor /etc/mysqlha/agent.yaml: pass --config FILE"));
+            ExitCodes.Usage,
+            "there is neither ./agent.yaml nor /etc/mysqlha/agent.yaml: pass --config FILE"));
 
-    private static async Task<int> RunAsync(ParseResult parse, string file, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, string file, ClusterClient client, CancellationToken cancellation)
     {
         var data = KnownNodes.DataOf(file)
-            ?? throw new ClientException(ExitCodes.Usage, $"--config: '{file}' cannot be read, or names no 'data': nothing was stopped");
+            ?? throw new ClientException(
+                ExitCodes.Usage,
+                $"--config: '{file}' cannot be read, or names no 'data': nothing was stopped");
         var (view, me) = await SelfAsync(client, cancellation);
         var agent = AgentOf(file, me);
-        if (agent is null && MysqldOf(data) is null && !LiveProcess.All().Any(p => p.IsProxyOf(data)))
+        if (agent is null && MysqldOf(data) is null && !ProxiesOf(data).Any())
         {
             return CommandOutput.Done(parse, "the node is not running");
         }
 
-        if (view is not null && me is not null && view.Leader == me.Id && !await HandsOverAsync(parse, client, view, me, cancellation))
+        if (view is not null && me is not null && view.Leader == me.Id)
         {
-            return ExitCodes.Refused;
+            var mayStop = await HandsOverAsync(parse, client, view, me, cancellation);
+            if (!mayStop)
+            {
+                return ExitCodes.Refused;
+            }
         }
 
         try
         {
-            if (agent is not null)
-            {
-                await EndAsync(agent, cancellation);
-            }
-
-            if (MysqldOf(data) is { } mysqld)
-            {
-                _ = Signal.Send(mysqld, Signal.Kill); // a normal shutdown could acknowledge commits that no other node has
-                await WaitForExitAsync(mysqld, "mysqld", cancellation);
-            }
-
-            foreach (var proxy in LiveProcess.All().Where(p => p.IsProxyOf(data)))
-            {
-                _ = Signal.Send(proxy, Signal.Terminate);
-                await WaitForExitAsync(proxy, "the session proxy", cancellation);
-            }
-
-            // The guard exits by itself, but later, and until then the volume with the data cannot be unmounted.
-            foreach (var guard in LiveProcess.All().Where(p => new[] { "guard", "--data", data, "--until-idle" }.All(p.Arguments.Contains)))
-            {
-                _ = Signal.Send(guard, Signal.Kill);
-            }
+            await EndAllAsync(agent, data, cancellation);
         }
         catch (SandboxException)
         {
-            throw new ClientException(ExitCodes.Error, "the node's processes belong to another user: run this as that user or as root");
+            throw new ClientException(
+                ExitCodes.Error,
+                "the node's processes belong to another user: run this as that user or as root");
         }
 
         return CommandOutput.Done(parse, $"{me?.Name ?? "the node"} is stopped: agent and mysqld");
     }
 
-    private static async Task<(ClusterView? View, MemberView? Self)> SelfAsync(ClusterClient client, CancellationToken cancellation)
+    private static async Task EndAllAsync(
+        LiveProcess? agent, string data, CancellationToken cancellation)
+    {
+        if (agent is not null)
+        {
+            await EndAsync(agent, cancellation);
+        }
+
+        if (MysqldOf(data) is { } mysqld)
+        {
+            // A normal shutdown could acknowledge commits that no other node has.
+            _ = Signal.Send(mysqld, Signal.Kill);
+            await WaitForExitAsync(mysqld, "mysqld", cancellation);
+        }
+
+        foreach (var proxy in ProxiesOf(data))
+        {
+            _ = Signal.Send(proxy, Signal.Terminate);
+            await WaitForExitAsync(proxy, "the session proxy", cancellation);
+        }
+
+        // The guard exits by itself, but later, and until then the volume with the data cannot be unmounted.
+        foreach (var guard in WithArguments("guard", "--data", data, "--until-idle"))
+        {
+            _ = Signal.Send(guard, Signal.Kill);
+        }
+    }
+
+    private static async Task<(ClusterView? View, MemberView? Self)> SelfAsync(
+        ClusterClient client, CancellationToken cancellation)
     {
         try
         {
@@ -101,7 +125,11 @@ internal static class StopCommand
 
     /// <summary>Lets another node take over. False: none does, and the user did not agree to stop writes.</summary>
     private static async Task<bool> HandsOverAsync(
-        ParseResult parse, ClusterClient client, ClusterView view, MemberView me, CancellationToken cancellation)
+        ParseResult parse,
+        ClusterClient client,
+        ClusterView view,
+        MemberView me,
+        CancellationToken cancellation)
     {
         var answer = await client.AskAsync(new StepDownRequest(view.Epoch), cancellation);
         if (answer.Outcome == OperatorOutcome.Done)
@@ -110,10 +138,12 @@ internal static class StopCommand
             return true;
         }
 
+        var warning = $"{me.Name} leads, and nobody takes over: {answer.Reason.Text}. "
+            + "Nobody can write until it is started again or another leads.";
         return Confirmation.IsGiven(
             parse,
             $"whether {me.Name} may be stopped though nobody takes over",
-            [$"{me.Name} leads, and nobody takes over: {answer.Reason.Text}. Nobody can write until it is started again or another leads."],
+            [warning],
             "its name",
             me.Name);
     }
@@ -121,11 +151,22 @@ internal static class StopCommand
     /// <summary>
     /// Finds the agent by the process id that it reports, if that is an agent on this machine; otherwise by its arguments.
     /// </summary>
-    private static LiveProcess? AgentOf(string file, MemberView? me) =>
-        me is { AgentPid: > 0 and var pid } && LiveProcess.Read(pid) is { } told && told.Arguments.Contains("agent") ? told
-            : LiveProcess.All().FirstOrDefault(p => new[] { "agent", "--config", file }.All(p.Arguments.Contains));
+    private static LiveProcess? AgentOf(string file, MemberView? me)
+    {
+        var reported = me is { AgentPid: > 0 } ? LiveProcess.Read(me.AgentPid) : null;
+        return reported is not null && reported.Arguments.Contains("agent")
+            ? reported
+            : WithArguments("agent", "--config", file).FirstOrDefault();
+    }
 
-    private static LiveProcess? MysqldOf(string data) => LiveProcess.All().FirstOrDefault(p => p.IsMysqldBelow(data));
+    private static LiveProcess? MysqldOf(string data) =>
+        LiveProcess.All().FirstOrDefault(p => p.IsMysqldBelow(data));
+
+    private static IEnumerable<LiveProcess> ProxiesOf(string data) =>
+        LiveProcess.All().Where(p => p.IsProxyOf(data));
+
+    private static IEnumerable<LiveProcess> WithArguments(params string[] words) =>
+        LiveProcess.All().Where(p => words.All(p.Arguments.Contains));
 
     private static async Task EndAsync(LiveProcess agent, CancellationToken cancellation)
     {
@@ -133,9 +174,13 @@ internal static class StopCommand
         {
             _ = Signal.Send(agent, Signal.Terminate);
         }
-        else if (await SystemctlAsync(cancellation, "stop", unit) is null)
+        else
         {
-            throw new ClientException(ExitCodes.Error, $"systemd runs the agent and did not stop it: run 'systemctl stop {unit}' as root");
+            _ = await SystemctlAsync(cancellation, "stop", unit)
+                ?? throw new ClientException(
+                    ExitCodes.Error,
+                    "systemd runs the agent and did not stop it: "
+                    + $"run 'systemctl stop {unit}' as root");
         }
 
         await WaitForExitAsync(agent, "the agent", cancellation);
@@ -145,7 +190,8 @@ internal static class StopCommand
     /// The systemd service that would restart the agent; null: none. The cgroup is not enough, because login sessions belong to a service
     /// too.
     /// </summary>
-    private static async Task<string?> UnitOfAsync(LiveProcess agent, CancellationToken cancellation)
+    private static async Task<string?> UnitOfAsync(
+        LiveProcess agent, CancellationToken cancellation)
     {
         if (!File.Exists($"/proc/{agent.Pid}/cgroup"))
         {
@@ -153,17 +199,25 @@ internal static class StopCommand
         }
 
         var lines = await File.ReadAllLinesAsync($"/proc/{agent.Pid}/cgroup", cancellation);
-        var unit = lines.Select(l => l[(l.LastIndexOf('/') + 1)..]).FirstOrDefault(u => u.EndsWith(".service", StringComparison.Ordinal));
-        var main = unit is null ? null : await SystemctlAsync(cancellation, "show", "--property=MainPID", "--value", unit);
+        var groups = lines.Select(line => line[(line.LastIndexOf('/') + 1)..]);
+        var unit = groups.FirstOrDefault(name => name.EndsWith(".service", StringComparison.Ordinal));
+        if (unit is null)
+        {
+            return null;
+        }
+
+        var main = await SystemctlAsync(cancellation, "show", "--property=MainPID", "--value", unit);
         return main == agent.Pid.ToString(CultureInfo.InvariantCulture) ? unit : null;
     }
 
     /// <summary>Returns the output; null: systemctl failed, or does not exist.</summary>
-    private static async Task<string?> SystemctlAsync(CancellationToken cancellation, params string[] words)
+    private static async Task<string?> SystemctlAsync(
+        CancellationToken cancellation, params string[] words)
     {
         try
         {
-            using var systemctl = Process.Start(new ProcessStartInfo("systemctl", words) { RedirectStandardOutput = true })!;
+            var start = new ProcessStartInfo("systemctl", words) { RedirectStandardOutput = true };
+            using var systemctl = Process.Start(start)!;
             var said = await systemctl.StandardOutput.ReadToEndAsync(cancellation);
             await systemctl.WaitForExitAsync(cancellation);
             return systemctl.ExitCode == 0 ? said.Trim() : null;
@@ -174,16 +228,21 @@ internal static class StopCommand
         }
     }
 
-    private static async Task WaitForExitAsync(LiveProcess process, string what, CancellationToken cancellation)
+    private static async Task WaitForExitAsync(
+        LiveProcess process, string what, CancellationToken cancellation)
     {
-        for (var began = Stopwatch.GetTimestamp(); process.Alive; await Task.Delay(50, cancellation))
+        var began = Stopwatch.GetTimestamp();
+        while (process.Alive)
         {
             if (Stopwatch.GetElapsedTime(began) > Timeout)
             {
                 throw new ClientException(
                     ExitCodes.Unknown,
-                    $"{what} (process {process.Pid}) was asked to stop, but is still running after {Timeout.TotalSeconds:0} s");
+                    $"{what} (process {process.Pid}) was asked to stop, "
+                    + $"but is still running after {Timeout.TotalSeconds:0} s");
             }
+
+            await Task.Delay(50, cancellation);
         }
     }
 }

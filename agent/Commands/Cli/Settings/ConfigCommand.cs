@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -25,7 +26,8 @@ internal static class ConfigCommand
 
     public static Command Build()
     {
-        var command = new Command("config", "Shows and changes the settings of mysqld for all nodes")
+        var command = new Command(
+            "config", "Shows and changes the settings of mysqld for all nodes")
         {
             BuildShow(), BuildGet(), BuildSet(), BuildUnset(), BuildApply(), ConfigEdit.Build(),
         };
@@ -33,28 +35,39 @@ internal static class ConfigCommand
         return command.Client(ShowAsync);
     }
 
-    private static Command BuildShow() =>
-        new Command("show", "Shows the settings, and how far each node has applied them") { ClientOptions.Json }.Client(ShowAsync);
+    private static Command BuildShow()
+    {
+        const string Description = "Shows the settings, and how far each node has applied them";
+        return new Command("show", Description) { ClientOptions.Json }.Client(ShowAsync);
+    }
 
     private static Command BuildGet()
     {
         var name = new Argument<string>("KEY") { Description = "Name of a setting" };
-        return new Command("get", "Prints only the value of one setting, for scripts; exit code 1 if it is not set for all nodes")
+        var command = new Command(
+            "get",
+            "Prints only the value of one setting, for scripts; "
+            + "exit code 1 if it is not set for all nodes")
         {
             name, ClientOptions.Json,
-        }.Client(async (parse, client, cancellation) =>
-        {
-            var key = Normal(parse.GetRequiredValue(name));
-            var known = await FetchAsync(client, cancellation);
-            if (!known.Settings.TryGetValue(key, out var value))
-            {
-                var there = known.Settings.IsEmpty ? "none" : string.Join(", ", known.Settings.Keys);
-                throw new ClientException(ExitCodes.Error, $"{key} is not set for all nodes; set: {there}");
-            }
+        };
+        return command.Client((parse, client, cancellation) =>
+            GetAsync(parse, client, Normal(parse.GetRequiredValue(name)), cancellation));
+    }
 
-            CommandOutput.Print(parse, value, new JsonObject { ["name"] = key, ["value"] = value });
-            return ExitCodes.Ok;
-        });
+    private static async Task<int> GetAsync(
+        ParseResult parse, ClusterClient client, string key, CancellationToken cancellation)
+    {
+        var known = await FetchAsync(client, cancellation);
+        if (!known.Settings.TryGetValue(key, out var value))
+        {
+            var there = known.Settings.IsEmpty ? "none" : string.Join(", ", known.Settings.Keys);
+            throw new ClientException(
+                ExitCodes.Error, $"{key} is not set for all nodes; set: {there}");
+        }
+
+        CommandOutput.Print(parse, value, new JsonObject { ["name"] = key, ["value"] = value });
+        return ExitCodes.Ok;
     }
 
     private static Command BuildSet()
@@ -66,34 +79,44 @@ internal static class ConfigCommand
         };
         var command = new Command(
             "set",
-            "Changes settings on all nodes, after the leader's mysqld accepted them: live if possible, else at each mysqld's next start")
+            "Changes settings on all nodes, after the leader's mysqld accepted them: "
+            + "live if possible, else at each mysqld's next start")
         {
             settings, IfVersion, DryRun,
         };
-        command.Validators.Add(result =>
+        command.Validators.Add(result => ValidateSettings(result, result.GetValue(settings) ?? []));
+        return command.SendsRequest((parse, _) => SetRequest(parse, parse.GetRequiredValue(settings)));
+    }
+
+    private static void ValidateSettings(CommandResult result, string[] given)
+    {
+        if (given.FirstOrDefault(g => g.IndexOf('=', StringComparison.Ordinal) < 1) is { } odd)
         {
-            var given = result.GetValue(settings) ?? [];
-            if (given.FirstOrDefault(g => g.IndexOf('=', StringComparison.Ordinal) < 1) is { } odd)
-            {
-                result.AddError($"'{PlainText.OneLine(odd)}' is not KEY=VALUE, like max_connections=500");
-            }
-            else if (given.GroupBy(Key).FirstOrDefault(g => g.Count() > 1) is { } twice)
-            {
-                result.AddError($"{twice.Key} is set twice");
-            }
-        });
-        return command.SendsRequest((parse, _) => new ConfigRequest(
-            0,
-            parse.GetRequiredValue(settings).ToImmutableSortedDictionary(Key, s => s.Split('=', 2)[1], StringComparer.Ordinal),
-            null,
-            parse.GetValue(IfVersion),
-            parse.GetValue(DryRun)));
+            result.AddError(
+                $"'{PlainText.OneLine(odd)}' is not KEY=VALUE, like max_connections=500");
+        }
+        else if (given.GroupBy(Key).FirstOrDefault(g => g.Count() > 1) is { } twice)
+        {
+            result.AddError($"{twice.Key} is set twice");
+        }
+    }
+
+    private static ConfigRequest SetRequest(ParseResult parse, string[] settings)
+    {
+        var set = settings.ToImmutableSortedDictionary(
+            Key, setting => setting.Split('=', 2)[1], StringComparer.Ordinal);
+        return new ConfigRequest(0, set, null, parse.GetValue(IfVersion), parse.GetValue(DryRun));
     }
 
     private static Command BuildUnset()
     {
-        var keys = new Argument<string[]>("KEY") { Description = "Names of settings", Arity = ArgumentArity.OneOrMore };
-        var command = new Command("unset", "Removes settings: each node returns to its own value or the default, live if possible")
+        var keys = new Argument<string[]>("KEY")
+        {
+            Description = "Names of settings", Arity = ArgumentArity.OneOrMore,
+        };
+        var command = new Command(
+            "unset",
+            "Removes settings: each node returns to its own value or the default, live if possible")
         {
             keys, IfVersion, DryRun,
         };
@@ -109,16 +132,20 @@ internal static class ConfigCommand
     {
         var file = new Argument<string>("FILE")
         {
-            Description = "YAML: 'set' with names and values, 'unset' with a list of names. -: standard input",
+            Description = "YAML: 'set' with names and values, 'unset' with a list of names. "
+                + "-: standard input",
         };
-        var command = new Command("apply", "Applies a file of settings as one change: all of them, or none if one is refused")
+        var command = new Command(
+            "apply",
+            "Applies a file of settings as one change: all of them, or none if one is refused")
         {
             file, IfVersion, DryRun,
         };
         return command.SendsRequest((parse, _) =>
         {
             var asked = FileAt(parse.GetRequiredValue(file));
-            return new ConfigRequest(0, asked.Set, asked.Unset, parse.GetValue(IfVersion), parse.GetValue(DryRun));
+            var version = parse.GetValue(IfVersion);
+            return new ConfigRequest(0, asked.Set, asked.Unset, version, parse.GetValue(DryRun));
         });
     }
 
@@ -129,13 +156,21 @@ internal static class ConfigCommand
             using var text = path == "-" ? Console.In : File.OpenText(path);
             var buffer = new char[SettingsFile.LongestText + 1];
             var length = text.ReadBlock(buffer);
-            return length <= SettingsFile.LongestText
-                ? SettingsFile.Read(new string(buffer, 0, length), path == "-" ? "standard input" : path)
-                : throw new ClientException(ExitCodes.Usage, $"FILE: '{path}' has more than {SettingsFile.LongestText} characters");
+            if (length > SettingsFile.LongestText)
+            {
+                throw new ClientException(
+                    ExitCodes.Usage,
+                    $"FILE: '{path}' has more than {SettingsFile.LongestText} characters");
+            }
+
+            var name = path == "-" ? "standard input" : path;
+            return SettingsFile.Read(new string(buffer, 0, length), name);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new ClientException(ExitCodes.Usage, $"FILE: '{path}' cannot be read: {FileTrouble.Of(e)}");
+            throw new ClientException(
+                ExitCodes.Usage, $"FILE: '{path}' cannot be read: {FileTrouble.Of(e)}");
         }
         catch (ConfigurationException e)
         {
@@ -147,17 +182,22 @@ internal static class ConfigCommand
 
     private static string Normal(string name) => SettingNames.Normal(name.Trim());
 
-    internal static async Task<ConfigurationView> FetchAsync(ClusterClient client, CancellationToken cancellation) =>
+    internal static async Task<ConfigurationView> FetchAsync(
+        ClusterClient client, CancellationToken cancellation) =>
         (await client.ViewAsync(cancellation)).Configuration
-            ?? throw new ClientException(ExitCodes.Error, "the node that answers is older and has no shared settings; upgrade it");
+            ?? throw new ClientException(
+                ExitCodes.Error,
+                "the node that answers is older and has no shared settings; upgrade it");
 
-    private static async Task<int> ShowAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> ShowAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var output = parse.InvocationConfiguration.Output;
         var known = await FetchAsync(client, cancellation);
         if (parse.GetValue(ClientOptions.Json))
         {
-            await output.WriteLineAsync(JsonSerializer.Serialize(known, ViewJson.Default.ConfigurationView));
+            var json = JsonSerializer.Serialize(known, ViewJson.Default.ConfigurationView);
+            await output.WriteLineAsync(json);
             return ExitCodes.Ok;
         }
 
@@ -173,7 +213,8 @@ internal static class ConfigCommand
             return;
         }
 
-        output.WriteLine($"version {known.Version}, {ViewText.Time(at)}{(known.ChangedBy.Length > 0 ? $" by {known.ChangedBy}" : "")}");
+        var author = known.ChangedBy.Length > 0 ? $" by {known.ChangedBy}" : "";
+        output.WriteLine($"version {known.Version}, {ViewText.Time(at)}{author}");
         var settings = new TextTable("SETTING", "VALUE") { NoWrap = true };
         foreach (var (key, value) in known.Settings)
         {
@@ -186,7 +227,8 @@ internal static class ConfigCommand
         }
 
         output.WriteLine();
-        var members = new TextTable("#", "NAME", "VERSION", "WAITS FOR A RESTART", "SET BY ITS OWN FILE", "REMARKS");
+        var members = new TextTable(
+            "#", "NAME", "VERSION", "WAITS FOR A RESTART", "SET BY ITS OWN FILE", "REMARKS");
         foreach (var m in known.Members)
         {
             members.Add(
@@ -201,5 +243,6 @@ internal static class ConfigCommand
         members.WriteTo(output);
     }
 
-    private static string Listed(ImmutableArray<string> names) => names.IsEmpty ? "-" : string.Join(", ", names);
+    private static string Listed(ImmutableArray<string> names) =>
+        names.IsEmpty ? "-" : string.Join(", ", names);
 }

@@ -14,12 +14,15 @@ internal static partial class ConfigEdit
     private const string DefaultEditor = "vi";
 
     public static Command Build() => new Command(
-        "edit", "Opens the settings in an editor (VISUAL, EDITOR, else vi); changed lines are set, deleted lines are unset")
+        "edit",
+        "Opens the settings in an editor (VISUAL, EDITOR, else vi); "
+        + "changed lines are set, deleted lines are unset")
     {
         ClientOptions.Json,
     }.Client(RunAsync);
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var known = await ConfigCommand.FetchAsync(client, cancellation);
         var folder = Directory.CreateTempSubdirectory("mysqlha-config-").FullName;
@@ -28,18 +31,22 @@ internal static partial class ConfigEdit
         {
             await File.WriteAllTextAsync(file, TextOf(known), cancellation);
             await EditAsync(file, cancellation);
-            var wanted = SettingsFile.ReadValues(await File.ReadAllTextAsync(file, cancellation), file);
+            var edited = await File.ReadAllTextAsync(file, cancellation);
+            var wanted = SettingsFile.ReadValues(edited, file);
             var set = wanted.Where(w => known.Settings.GetValueOrDefault(w.Key) != w.Value)
                 .ToImmutableSortedDictionary(w => w.Key, w => w.Value, StringComparer.Ordinal);
-            var unset = known.Settings.Keys.Where(k => !wanted.ContainsKey(k)).ToImmutableSortedSet(StringComparer.Ordinal);
+            var unset = known.Settings.Keys.Where(k => !wanted.ContainsKey(k))
+                .ToImmutableSortedSet(StringComparer.Ordinal);
             if (set.IsEmpty && unset.IsEmpty)
             {
                 Directory.Delete(folder, recursive: true);
-                var unchanged = new OperatorAnswer(OperatorOutcome.Done, new Reason("configuration", "nothing was changed"));
+                var reason = new Reason("configuration", "nothing was changed");
+                var unchanged = new OperatorAnswer(OperatorOutcome.Done, reason);
                 return await OperatorCall.PrintAsync(parse, unchanged);
             }
 
-            var answer = await client.AskAsync(new ConfigRequest(0, set, unset, known.Version, DryRun: false), cancellation);
+            var request = new ConfigRequest(0, set, unset, known.Version, DryRun: false);
+            var answer = await client.AskAsync(request, cancellation);
             if (answer.Outcome == OperatorOutcome.Done)
             {
                 Directory.Delete(folder, recursive: true);
@@ -59,26 +66,33 @@ internal static partial class ConfigEdit
 
     private static string Kept(string file) => $"your edits are saved in {file}";
 
+    private static string? Variable(string name) =>
+        Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+
     private static async Task EditAsync(string file, CancellationToken cancellation)
     {
-        var editor = Environment.GetEnvironmentVariable("VISUAL") is { Length: > 0 } visual ? visual
-            : Environment.GetEnvironmentVariable("EDITOR") is { Length: > 0 } other ? other : DefaultEditor;
+        var editor = Variable("VISUAL") ?? Variable("EDITOR") ?? DefaultEditor;
         // The variable may contain arguments, so a shell splits it. The file's name is passed separately, and is not split.
-        var start = OperatingSystem.IsWindows() ? new ProcessStartInfo("cmd.exe", $"/s /c \"{editor} \"{file}\"\"")
-            : new ProcessStartInfo("/bin/sh") { ArgumentList = { "-c", $"{editor} \"$1\"", "sh", file } };
-        using var process = Process.Start(start) ?? throw new ClientException(ExitCodes.Error, $"{start.FileName} cannot be started");
+        var start = OperatingSystem.IsWindows()
+            ? new ProcessStartInfo("cmd.exe", $"/s /c \"{editor} \"{file}\"\"")
+            : new ProcessStartInfo("/bin/sh", ["-c", $"{editor} \"$1\"", "sh", file]);
+        using var process = Process.Start(start)
+            ?? throw new ClientException(ExitCodes.Error, $"{start.FileName} cannot be started");
         await process.WaitForExitAsync(cancellation);
         if (process.ExitCode != 0)
         {
             throw new ClientException(
                 ExitCodes.Error,
-                $"the editor '{editor}' exited with {process.ExitCode}: nothing was changed. Set VISUAL or EDITOR to use another editor");
+                $"the editor '{editor}' exited with {process.ExitCode}: nothing was changed. "
+                + "Set VISUAL or EDITOR to use another editor");
         }
     }
 
     private static string TextOf(ConfigurationView known)
     {
-        var example = known.Settings.IsEmpty ? "# No settings yet. Write one per line, like\n# max_connections: 500\n" : "";
+        var example = known.Settings.IsEmpty
+            ? "# No settings yet. Write one per line, like\n# max_connections: 500\n"
+            : "";
         return $"""
             # Settings of mysqld for all nodes, version {known.Version}.
             # Changed lines are set and deleted lines are unset. An unchanged file has no effect.
@@ -86,9 +100,13 @@ internal static partial class ConfigEdit
             """.ReplaceLineEndings("\n").TrimEnd('\n') + "\n";
     }
 
-    private static string Quoted(string value) => Plain().IsMatch(value)
-        ? value
-        : $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+    private static string Quoted(string value)
+    {
+        var escaped = value
+            .Replace("\\", "\\\\", StringComparison.Ordinal)
+            .Replace("\"", "\\\"", StringComparison.Ordinal);
+        return Plain().IsMatch(value) ? value : $"\"{escaped}\"";
+    }
 
     [GeneratedRegex(@"\A(?!(null|Null|NULL)\z)[A-Za-z0-9][A-Za-z0-9_.,+/-]*\z")]
     private static partial Regex Plain();

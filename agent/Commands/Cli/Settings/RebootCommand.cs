@@ -13,27 +13,43 @@ internal static class RebootCommand
 
     private static readonly Option<bool> Rolling = new("--rolling")
     {
-        Description = "Reboot each machine that needs it: followers first, the leader's last, after a switchover."
-            + " The cluster continues even if this command is interrupted, or its own machine is rebooted",
+        Description = "Reboot each machine that needs it: followers first, the leader's last, "
+            + "after a switchover."
+            + " The cluster continues even if this command is interrupted, "
+            + "or its own machine is rebooted",
     };
 
-    private static readonly Option<bool> All = new("--all") { Description = "Also reboot the machines that do not need it" };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only print the order" };
-    private static readonly Option<bool> Cancel = new("--cancel") { Description = "Reboot no further machine" };
+    private static readonly Option<bool> All = new("--all")
+    {
+        Description = "Also reboot the machines that do not need it",
+    };
+
+    private static readonly Option<bool> DryRun = new("--dry-run")
+    {
+        Description = "Only print the order",
+    };
+
+    private static readonly Option<bool> Cancel = new("--cancel")
+    {
+        Description = "Reboot no further machine",
+    };
 
     private static readonly Option<bool> Interrupt = new("--interrupt-writes")
     {
-        Description = "Reboot the leader even if no other node can lead; nobody can write until it is back",
+        Description = "Reboot the leader even if no other node can lead; "
+            + "nobody can write until it is back",
     };
 
     private static readonly Option<string?> Timeout = new("--timeout")
     {
-        Description = $"How long each node may take to return, {Timeouts}; then the reboots stop with an alarm."
+        Description = $"How long each node may take to return, {Timeouts}; "
+            + "then the reboots stop with an alarm."
             + " Default: 10m without progress",
         HelpName = "TIME",
     };
 
-    private static readonly WaitOptions Waiting = BusyClientOptions.Waiting("all machines are back", byDefault: true);
+    private static readonly WaitOptions Waiting =
+        BusyClientOptions.Waiting("all machines are back", byDefault: true);
 
     public static Command Build()
     {
@@ -57,22 +73,29 @@ internal static class RebootCommand
             result.AddError($"--timeout: '{text}' is not allowed; allowed: {Timeouts}");
         }
 
+        if (!result.GetValue(Cancel))
+        {
+            return;
+        }
+
         Option[] starting = [All, DryRun, Interrupt, Timeout, Waiting.Wait];
-        if (result.GetValue(Cancel) && starting.FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } other)
+        if (starting.FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } other)
         {
             result.AddError($"--cancel cannot be used with {other.Name}; pass only one of them");
         }
-        else if (result.GetValue(Cancel) && BusyClientOptions.AreGiven(result))
+        else if (BusyClientOptions.AreGiven(result))
         {
-            result.AddError("--cancel cannot be used with --grace or --force; pass only one of them");
+            result.AddError(
+                "--cancel cannot be used with --grace or --force; pass only one of them");
         }
     }
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         if (parse.GetValue(Cancel))
         {
-            return await OperatorCall.PrintAsync(parse, await client.AskAsync(new StopRollingRequest(0), cancellation));
+            return await OperatorCall.SendAsync(parse, client, new StopRollingRequest(0), cancellation);
         }
 
         var timeout = parse.GetValue(Timeout) is { } text ? Milliseconds(text) : null;
@@ -82,12 +105,26 @@ internal static class RebootCommand
 
         // The named node will be down for a while, and it may be the only one that this command can reach.
         using var anyNode = client.WithMembers(await client.ViewAsync(cancellation));
-        var away = timeout is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : RebootRequest.UsualTimeout;
+        var away = timeout is { } milliseconds
+            ? TimeSpan.FromMilliseconds(milliseconds)
+            : RebootRequest.UsualTimeout;
         var error = parse.InvocationConfiguration.Error;
-        var watch = new RollingWatch(anyNode, CommandOutput.Messages(parse), error) { PollTimeout = away, QuorumTimeout = away };
+        var watch = new RollingWatch(anyNode, CommandOutput.Messages(parse), error)
+        {
+            PollTimeout = away,
+            QuorumTimeout = away,
+        };
         return await watch.RunCommandAsync(parse, request, Waiting.Waits(parse), cancellation);
     }
 
-    private static long? Milliseconds(string text) =>
-        Times.TryParse(text, out var time) && RebootRequest.IsTimeout((long)time.TotalMilliseconds) ? (long)time.TotalMilliseconds : null;
+    private static long? Milliseconds(string text)
+    {
+        if (!Times.TryParse(text, out var time))
+        {
+            return null;
+        }
+
+        var milliseconds = (long)time.TotalMilliseconds;
+        return RebootRequest.IsTimeout(milliseconds) ? milliseconds : null;
+    }
 }

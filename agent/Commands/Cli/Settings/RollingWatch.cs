@@ -31,18 +31,21 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     public TimeSpan QuorumTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Runs the request as a command does: with <c>--json</c>, the outcome is printed at the end.</summary>
-    public async Task<int> RunCommandAsync(ParseResult parse, OperatorRequest request, bool waits, CancellationToken cancellation)
+    public async Task<int> RunCommandAsync(
+        ParseResult parse, OperatorRequest request, bool waits, CancellationToken cancellation)
     {
         if (!waits)
         {
             var view = await client.ViewAsync(cancellation);
-            return await OperatorCall.PrintAsync(parse, await client.AskAsync(request with { SeenEpoch = view.Epoch }, cancellation));
+            var inThisEpoch = request with { SeenEpoch = view.Epoch };
+            return await OperatorCall.SendAsync(parse, client, inThisEpoch, cancellation);
         }
 
         var code = await RunAsync(request, cancellation);
         if (parse.GetValue(ClientOptions.Json))
         {
-            var unknown = new OperatorAnswer(OperatorOutcome.Unknown, new Reason("no-answer", "check 'mysqlha status'"));
+            var reason = new Reason("no-answer", "check 'mysqlha status'");
+            var unknown = new OperatorAnswer(OperatorOutcome.Unknown, reason);
             _ = await OperatorCall.PrintAsync(parse, _outcome ?? unknown);
         }
 
@@ -57,10 +60,12 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         if (answer.Outcome == OperatorOutcome.Refused)
         {
             _outcome = answer;
-            return await StopAsync(ExitCodes.Refused, $"refused: {answer.Reason.Text} [{answer.Reason.Code}]");
+            return await StopAsync(
+                ExitCodes.Refused, $"refused: {answer.Reason.Text} [{answer.Reason.Code}]");
         }
 
-        if (answer.Outcome == OperatorOutcome.Done && (RequestText.IsDryRun(request) || answer.Reason.Code == "nothing-waits"))
+        var beginsNothing = RequestText.IsDryRun(request) || answer.Reason.Code == "nothing-waits";
+        if (answer.Outcome == OperatorOutcome.Done && beginsNothing)
         {
             _outcome = answer;
             await output.WriteLineAsync(answer.Reason.Text);
@@ -69,25 +74,30 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
 
         if (await BegunAsync(before.Rolling?.BegunAt, cancellation) is not { } rolling)
         {
-            var what = $"outcome unknown: {answer.Reason.Text}; check 'mysqlha status' before trying again";
+            var what = $"outcome unknown: {answer.Reason.Text}; "
+                + "check 'mysqlha status' before trying again";
             return await StopAsync(ExitCodes.Unknown, what);
         }
 
         if (rolling.Reboots)
         {
             await output.WriteLineAsync(answer.Reason.Text);
-            await output.WriteLineAsync("It continues without this command; 'mysqlha status' on any node shows the progress");
+            await output.WriteLineAsync(
+                "It continues without this command; "
+                + "'mysqlha status' on any node shows the progress");
         }
 
         return await FollowAsync(rolling, cancellation);
     }
 
-    private async Task<RollingView?> BegunAsync(DateTimeOffset? last, CancellationToken cancellation)
+    private async Task<RollingView?> BegunAsync(
+        DateTimeOffset? last, CancellationToken cancellation)
     {
         var until = DateTimeOffset.UtcNow + BeginTimeout;
         while (true)
         {
-            if ((await PollAsync(cancellation)).Rolling is { BegunAt: { } begun } rolling && begun != last)
+            var view = await PollAsync(cancellation);
+            if (view.Rolling is { BegunAt: { } begun } rolling && begun != last)
             {
                 return rolling;
             }
@@ -103,7 +113,8 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
 
     private async Task<int> FollowAsync(RollingView rolling, CancellationToken cancellation)
     {
-        var (began, quorumSeen) = (rolling.BegunAt, Stopwatch.StartNew());
+        var began = rolling.BegunAt;
+        var quorumSeen = Stopwatch.StartNew();
         while (true)
         {
             // The view may come from another node, which is not up to date yet.
@@ -117,7 +128,8 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             }
             else if (rolling.BegunAt > began)
             {
-                const string Another = "another rolling restart has begun meanwhile; 'mysqlha history' shows how this one ended";
+                const string Another = "another rolling restart has begun meanwhile; "
+                    + "'mysqlha history' shows how this one ended";
                 return await StopAsync(ExitCodes.Unknown, Another);
             }
 
@@ -129,7 +141,8 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             }
             else if (quorumSeen.Elapsed > QuorumTimeout)
             {
-                throw OutcomeUnknown($"no reachable node has had a majority for {QuorumTimeout.TotalSeconds:0} s");
+                throw OutcomeUnknown(
+                    $"no reachable node has had a majority for {QuorumTimeout.TotalSeconds:0} s");
             }
 
             rolling = view.Rolling ?? rolling;
@@ -160,7 +173,10 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     }
 
     private static ClientException OutcomeUnknown(string why) =>
-        new(ExitCodes.Unknown, $"{why}; the cluster continues without this command: 'mysqlha status' shows the progress");
+        new(
+            ExitCodes.Unknown,
+            $"{why}; the cluster continues without this command: "
+            + "'mysqlha status' shows the progress");
 
     private async Task PrintStepsAsync(RollingView rolling)
     {
@@ -170,7 +186,8 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             if (number > _begun && !rolling.Reboots)
             {
                 _begun = number;
-                await output.WriteLineAsync($"{step.Name}: {(step.HandsOver ? "leads, and hands over" : "its mysqld is restarted")}");
+                var doingNow = step.HandsOver ? "leads, and hands over" : "its mysqld is restarted";
+                await output.WriteLineAsync($"{step.Name}: {doingNow}");
             }
 
             if (number > _ended && step.Clients is { } clients && _clients != (number, clients))
@@ -182,9 +199,10 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             if (number > _ended && step.EndedAt is { } ended)
             {
                 _ended = number;
+                var seconds = Math.Max(0, (ended - step.BeganAt).TotalSeconds);
                 await output.WriteLineAsync(step.HandsOver
                     ? $"{step.Leader ?? "another"}: leads now"
-                    : $"{step.Name}: {works} again after {Math.Max(0, (ended - step.BeganAt).TotalSeconds):0.0} s");
+                    : $"{step.Name}: {works} again after {seconds:0.0} s");
             }
         }
 
@@ -209,12 +227,14 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             { Outcome: OperatorOutcome.Unknown } => ExitCodes.Unknown,
             { Reason.Code: "not-taken" or "still-waits" } => ExitCodes.Error,
             // The exit code for "refused" means that nothing was done.
-            _ => rolling.Steps.Any(s => s.EndedAt is not null) ? ExitCodes.Error : ExitCodes.Refused,
+            _ when rolling.Steps.Any(s => s.EndedAt is not null) => ExitCodes.Error,
+            _ => ExitCodes.Refused,
         };
         _ = await StopAsync(code, $"{end.Reason.Text} [{end.Reason.Code}]");
         var verb = rolling.Reboots ? "reboot" : "restart";
         var command = rolling.Reboots ? "reboot" : "restart-mysqld";
-        var again = $"'{command} --rolling{(rolling.All ? " --all" : "")}' {RollingView.AskedAgain(rolling.All, verb)}";
+        var all = rolling.All ? " --all" : "";
+        var again = $"'{command} --rolling{all}' {RollingView.AskedAgain(rolling.All, verb)}";
         await error.WriteLineAsync($"mysqlha: stopped here; if you run it again, {again}");
         return code;
     }

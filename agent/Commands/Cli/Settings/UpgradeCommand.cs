@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.ApiClient;
@@ -20,60 +21,90 @@ internal static class UpgradeCommand
         Description = "The new server program, at the same path on every node", HelpName = "PATH",
     };
 
-    private static readonly Option<bool> Check = new("--check") { Description = "Only name the obstacles, and rehearse on a copy" };
-    private static readonly Option<bool> Finish = new("--finish") { Description = "Also upgrade the node that was kept as the way back" };
-    private static readonly Option<bool> Back = new("--back") { Description = "Return all nodes to the old version" };
-    private static readonly Option<bool> NoRehearsal = new("--no-rehearsal") { Description = "Do not try the upgrade on a copy first" };
+    private static readonly Option<bool> Check = new("--check")
+    {
+        Description = "Only name the obstacles, and rehearse on a copy",
+    };
+
+    private static readonly Option<bool> Finish = new("--finish")
+    {
+        Description = "Also upgrade the node that was kept as the way back",
+    };
+
+    private static readonly Option<bool> Back = new("--back")
+    {
+        Description = "Return all nodes to the old version",
+    };
+
+    private static readonly Option<bool> NoRehearsal = new("--no-rehearsal")
+    {
+        Description = "Do not try the upgrade on a copy first",
+    };
 
     private static readonly Option<bool> Interrupt = new("--interrupt-writes")
     {
         Description = "Upgrade a single node, which takes no writes meanwhile",
     };
 
-    private static readonly WaitOptions Waiting = new("the upgrade has ended or needs you", byDefault: true);
+    private static readonly WaitOptions Waiting = new(
+        "the upgrade has ended or needs you", byDefault: true);
 
     public static Command Build()
     {
-        var command = new Command("upgrade", "Changes the version of MySQL node by node; without options it shows the last upgrade")
+        var command = new Command(
+            "upgrade",
+            "Changes the version of MySQL node by node; without options it shows the last upgrade")
         {
             Mysqld, Check, Finish, Back, NoRehearsal, Interrupt, ClientOptions.Json,
         };
-        command.Validators.Add(result =>
-        {
-            var path = result.GetValue(Mysqld);
-            var begins = path is not null && !result.GetValue(Finish);
-            if (result.GetValue(Back) && (path is not null || result.GetValue(Finish)))
-            {
-                result.AddError("pass --back without --mysqld and --finish");
-            }
-            else if (!begins && (result.GetValue(Check) || result.GetValue(NoRehearsal) || result.GetValue(Interrupt)))
-            {
-                result.AddError("--check, --no-rehearsal and --interrupt-writes require --mysqld PATH; pass them without --finish");
-            }
-            else if (path is not null && (path.Length == 0 || path.Contains('\0') || !UpgradeRequest.IsPath(OnNodes(path))))
-            {
-                result.AddError($"--mysqld '{PlainText.OneLine(path)}': name {UpgradeRequest.Paths}");
-            }
-        });
+        command.Validators.Add(Validate);
         return Waiting.AddTo(command).Client(RunAsync);
     }
 
-    private static string OnNodes(string path) => path.StartsWith('/') ? path : Path.GetFullPath(path);
+    private static void Validate(CommandResult result)
+    {
+        var path = result.GetValue(Mysqld);
+        var begins = path is not null && !result.GetValue(Finish);
+        if (result.GetValue(Back) && (path is not null || result.GetValue(Finish)))
+        {
+            result.AddError("pass --back without --mysqld and --finish");
+        }
+        else if (!begins && Array.Exists([Check, NoRehearsal, Interrupt], result.GetValue))
+        {
+            result.AddError(
+                "--check, --no-rehearsal and --interrupt-writes require --mysqld PATH; "
+                + "pass them without --finish");
+        }
+        else if (path is not null && !IsProgramPath(path))
+        {
+            result.AddError($"--mysqld '{PlainText.OneLine(path)}': name {UpgradeRequest.Paths}");
+        }
+    }
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static bool IsProgramPath(string path) =>
+        path.Length > 0 && !path.Contains('\0') && UpgradeRequest.IsPath(OnNodes(path));
+
+    private static string OnNodes(string path) =>
+        path.StartsWith('/') ? path : Path.GetFullPath(path);
+
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var request = RequestOf(parse);
         var last = (await client.ViewAsync(cancellation)).Upgrade;
         if (request is null)
         {
-            return End(parse, last ?? throw new ClientException(ExitCodes.Refused, "there was no upgrade; begin one with --mysqld PATH"));
+            const string None = "there was no upgrade; begin one with --mysqld PATH";
+            return End(parse, last ?? throw new ClientException(ExitCodes.Refused, None));
         }
 
         if (request.Action == UpgradeAction.Finish && parse.GetValue(Mysqld) is { } named)
         {
             if (last?.Mysqld != OnNodes(named))
             {
-                throw new ClientException(ExitCodes.Refused, $"no upgrade to {named} is under way; begin it without --finish");
+                throw new ClientException(
+                    ExitCodes.Refused,
+                    $"no upgrade to {named} is under way; begin it without --finish");
             }
 
             if (last.Phase == UpgradePhase.Finished)
@@ -83,62 +114,92 @@ internal static class UpgradeCommand
         }
 
         var answer = await client.AskAsync(request, cancellation);
-        return answer.Outcome != OperatorOutcome.Done || !Waiting.Waits(parse)
-            ? await OperatorCall.PrintAsync(parse, answer)
-            : End(parse, await FollowAsync(client, answer, last, parse.InvocationConfiguration.Error.WriteLine, cancellation));
+        if (answer.Outcome != OperatorOutcome.Done || !Waiting.Waits(parse))
+        {
+            return await OperatorCall.PrintAsync(parse, answer);
+        }
+
+        var error = parse.InvocationConfiguration.Error;
+        return End(parse, await FollowAsync(client, answer, last, error.WriteLine, cancellation));
     }
 
     /// <summary>Null: the command only shows the last upgrade.</summary>
     private static UpgradeRequest? RequestOf(ParseResult parse)
     {
-        if (parse.GetValue(Finish) || parse.GetValue(Back))
+        if (parse.GetValue(Finish))
         {
-            return new UpgradeRequest(0, parse.GetValue(Finish) ? UpgradeAction.Finish : UpgradeAction.Back);
+            return new UpgradeRequest(0, UpgradeAction.Finish);
+        }
+
+        if (parse.GetValue(Back))
+        {
+            return new UpgradeRequest(0, UpgradeAction.Back);
+        }
+
+        if (parse.GetValue(Mysqld) is not { } path)
+        {
+            return null;
         }
 
         var action = parse.GetValue(Check) ? UpgradeAction.Check : UpgradeAction.Start;
-        return parse.GetValue(Mysqld) is { } path
-            ? new UpgradeRequest(0, action, OnNodes(path), parse.GetValue(NoRehearsal), parse.GetValue(Interrupt))
-            : null;
+        return new UpgradeRequest(
+            0, action, OnNodes(path), parse.GetValue(NoRehearsal), parse.GetValue(Interrupt));
     }
 
     /// <summary>Shows the steps of a request that was accepted, until it ends or needs an operator.</summary>
     /// <param name="last">The upgrade as it was before the request.</param>
     internal static async Task<UpgradeView> FollowAsync(
-        ClusterClient client, OperatorAnswer answer, UpgradeView? last, Action<string> show, CancellationToken cancellation)
+        ClusterClient client,
+        OperatorAnswer answer,
+        UpgradeView? last,
+        Action<string> show,
+        CancellationToken cancellation)
     {
         var before = answer.Reason.Code == "upgrade" ? last?.Revision ?? 0 : 0;
-        var (shown, heard, well) = ("", Stopwatch.StartNew(), Stopwatch.StartNew());
+        var shown = "";
+        var heard = Stopwatch.StartNew();
+        var well = Stopwatch.StartNew();
         for (; heard.Elapsed < Patience; await Task.Delay(Every, cancellation))
         {
-            if (await PollAsync(client, cancellation) is not { } upgrade || upgrade.Revision <= before)
+            var upgrade = await PollAsync(client, cancellation);
+            if (upgrade is null || upgrade.Revision <= before)
             {
                 continue;
             }
 
             heard.Restart();
-            well = upgrade.Problem is null ? Stopwatch.StartNew() : well;
-            if (upgrade.Phase is not (UpgradePhase.Checking or UpgradePhase.Rolling or UpgradePhase.Finishing or UpgradePhase.Returning)
-                || well.Elapsed > Patience)
+            if (upgrade.Problem is null)
+            {
+                well.Restart();
+            }
+
+            var isUnderWay = upgrade.Phase is UpgradePhase.Checking or UpgradePhase.Rolling
+                or UpgradePhase.Finishing or UpgradePhase.Returning;
+            if (!isUnderWay || well.Elapsed > Patience)
             {
                 return upgrade;
             }
 
             if (upgrade.Doing != shown)
             {
-                show(PlainText.OneLine(shown = upgrade.Doing));
+                shown = upgrade.Doing;
+                show(PlainText.OneLine(shown));
             }
         }
 
         throw new ClientException(
-            ExitCodes.Unknown, "no node with a majority answers; the upgrade goes on when there is one, and 'mysqlha upgrade' shows it");
+            ExitCodes.Unknown,
+            "no node with a majority answers; "
+            + "the upgrade goes on when there is one, and 'mysqlha upgrade' shows it");
     }
 
-    private static async Task<UpgradeView?> PollAsync(ClusterClient client, CancellationToken cancellation)
+    private static async Task<UpgradeView?> PollAsync(
+        ClusterClient client, CancellationToken cancellation)
     {
         try
         {
-            return await client.ViewAsync(cancellation) is { Election: not ElectionStatus.NoQuorum } view ? view.Upgrade : null;
+            var view = await client.ViewAsync(cancellation);
+            return view.Election == ElectionStatus.NoQuorum ? null : view.Upgrade;
         }
         catch (ClientException)
         {
@@ -146,15 +207,24 @@ internal static class UpgradeCommand
         }
     }
 
+    private static string[] Lines(UpgradeView upgrade) =>
+    [
+        .. upgrade.Notes.Select(note => $"note: {note}"),
+        .. upgrade.Obstacles.Select(obstacle => $"obstacle: {obstacle}"),
+        upgrade.Doing,
+        .. upgrade.Problem is { } problem ? [$"PROBLEM: {problem}"] : Array.Empty<string>(),
+    ];
+
     private static int End(ParseResult parse, UpgradeView upgrade)
     {
-        string[] lines = parse.GetValue(ClientOptions.Json) ? [JsonSerializer.Serialize(upgrade, ViewJson.Default.UpgradeView)]
-            : [.. upgrade.Notes.Select(note => $"note: {note}").Concat(upgrade.Obstacles.Select(obstacle => $"obstacle: {obstacle}"))
-                .Append(upgrade.Doing).Concat(upgrade.Problem is { } problem ? [$"PROBLEM: {problem}"] : []).Select(PlainText.OneLine)];
+        string[] lines = parse.GetValue(ClientOptions.Json)
+            ? [JsonSerializer.Serialize(upgrade, ViewJson.Default.UpgradeView)]
+            : [.. Lines(upgrade).Select(PlainText.OneLine)];
         Array.ForEach(lines, parse.InvocationConfiguration.Output.WriteLine);
         return upgrade.Phase switch
         {
-            UpgradePhase.Refused when !parse.GetValue(Back) => ExitCodes.Refused, // a check that --back has ended is recorded as refused
+            // A check that --back has ended is recorded as refused.
+            UpgradePhase.Refused when !parse.GetValue(Back) => ExitCodes.Refused,
             UpgradePhase.Kept when parse.GetValue(Back) => ExitCodes.Refused,
             not UpgradePhase.Finished when parse.GetValue(Finish) => ExitCodes.Error,
             _ => upgrade.Problem is null ? ExitCodes.Ok : ExitCodes.Error,

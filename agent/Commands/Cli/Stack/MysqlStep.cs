@@ -14,18 +14,26 @@ internal static class MysqlStep
     /// <summary>An upgrade changes all servers, so on later nodes there is only the result to check.</summary>
     public static async Task<int> RunAsync(StackStep step, string mysqld)
     {
-        var wanted = HashOf(mysqld) ?? throw StackStep.Failure($"--mysqld '{mysqld}' cannot be read: install the program");
-        var view = await step.AwaitViewAsync(seen => Unfinished(seen) is not null || Server(seen) is not null);
+        var wanted = HashOf(mysqld)
+            ?? throw StackStep.Failure($"--mysqld '{mysqld}' cannot be read: install the program");
+        var view = await step.AwaitViewAsync(
+            seen => Unfinished(seen) is not null || Server(seen) is not null);
         if (Unfinished(view) is not null || ProgramOf(view) != wanted)
         {
             await step.AwaitEndOfRollingAsync();
             step.Say($"upgrading all nodes to {mysqld}");
-            await CarryOutAsync(step, new UpgradeRequest(0, UpgradeAction.Start, mysqld, InterruptWrites: view.Standalone));
+            var request = new UpgradeRequest(
+                0, UpgradeAction.Start, mysqld, InterruptWrites: view.Standalone);
+            await CarryOutAsync(step, request);
             view = await step.AwaitViewAsync(seen => Server(seen) is not null);
             if (ProgramOf(view) != wanted)
             {
-                var found = Server(view) is { } server ? $"another program, MySQL {server.MysqlVersion}" : "no mysqld";
-                throw StackStep.Failure($"the upgrade to {mysqld} has ended, but this node runs {found}: check 'mysqlha status'");
+                var found = Server(view) is { } server
+                    ? $"another program, MySQL {server.MysqlVersion}"
+                    : "no mysqld";
+                throw StackStep.Failure(
+                    $"the upgrade to {mysqld} has ended, but this node runs {found}: "
+                    + "check 'mysqlha status'");
             }
         }
 
@@ -49,17 +57,26 @@ internal static class MysqlStep
         }
     }
 
-    private static UpgradeView? Unfinished(ClusterView view) =>
-        view.Upgrade is { Phase: UpgradePhase.Checking or UpgradePhase.Rolling or UpgradePhase.Returning } upgrade
-        && upgrade.Mysqld.StartsWith(Programs, StringComparison.Ordinal)
-            ? upgrade
-            : null;
+    private static UpgradeView? Unfinished(ClusterView view)
+    {
+        if (view.Upgrade is not { } upgrade)
+        {
+            return null;
+        }
 
-    private static MemberView? Server(ClusterView view) =>
-        view.Member(view.Self) is { Mysqld: MysqldState.Running, MysqlVersion.Length: > 0 } me ? me : null;
+        var isOpen = upgrade.Phase is UpgradePhase.Checking or UpgradePhase.Rolling or UpgradePhase.Returning;
+        return isOpen && upgrade.Mysqld.StartsWith(Programs, StringComparison.Ordinal) ? upgrade : null;
+    }
+
+    private static MemberView? Server(ClusterView view)
+    {
+        var me = view.Member(view.Self);
+        return me is { Mysqld: MysqldState.Running, MysqlVersion.Length: > 0 } ? me : null;
+    }
 
     /// <summary>Programs are compared by content: two packages can have one version of MySQL, and one program two paths.</summary>
-    private static string? ProgramOf(ClusterView view) => Server(view) is { } me ? HashOf($"/proc/{me.MysqldPid}/exe") : null;
+    private static string? ProgramOf(ClusterView view) =>
+        Server(view) is { } me ? HashOf($"/proc/{me.MysqldPid}/exe") : null;
 
     private static string? HashOf(string path)
     {
@@ -68,7 +85,8 @@ internal static class MysqlStep
             using var file = File.OpenRead(path);
             return Convert.ToHexString(SHA256.HashData(file));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
             return null;
         }
@@ -77,7 +95,8 @@ internal static class MysqlStep
     /// <summary>A cluster that has just changed may refuse for a while. Obstacles stay, so they end the step at once.</summary>
     private static async Task CarryOutAsync(StackStep step, UpgradeRequest request)
     {
-        for (var clock = Stopwatch.StartNew(); ; await step.PauseBeforeRetryAsync())
+        var clock = Stopwatch.StartNew();
+        while (true)
         {
             var view = await step.AwaitViewAsync(_ => true);
             if (request.Action == UpgradeAction.Back && Unfinished(view) is null)
@@ -88,7 +107,9 @@ internal static class MysqlStep
             var answer = await step.AskAsync(request);
             if (answer.Outcome == OperatorOutcome.Done)
             {
-                Conclude(step, request, await UpgradeCommand.FollowAsync(step.Client, answer, view.Upgrade, step.Say, step.Cancellation));
+                var end = await UpgradeCommand.FollowAsync(
+                    step.Client, answer, view.Upgrade, step.Say, step.Cancellation);
+                Conclude(step, request, end);
                 return;
             }
 
@@ -96,6 +117,8 @@ internal static class MysqlStep
             {
                 throw Stopped(request, answer.Reason.Text);
             }
+
+            await step.PauseBeforeRetryAsync();
         }
     }
 
@@ -112,7 +135,8 @@ internal static class MysqlStep
             : end.Phase == UpgradePhase.Finished;
         if (!succeeded)
         {
-            throw Stopped(request, string.Join("; ", end.Obstacles.DefaultIfEmpty(end.Problem ?? end.Doing)));
+            var reasons = end.Obstacles.DefaultIfEmpty(end.Problem ?? end.Doing);
+            throw Stopped(request, string.Join("; ", reasons));
         }
     }
 
@@ -121,6 +145,7 @@ internal static class MysqlStep
         var interrupt = request.InterruptWrites ? " --interrupt-writes" : "";
         return StackStep.Failure(request.Action == UpgradeAction.Back
             ? $"'mysqlha upgrade --back' stopped: {why}. Fix the cause"
-            : $"'mysqlha upgrade --mysqld {request.Mysqld}{interrupt}' stopped: {why}. Fix the cause or set the former mysqlVersion");
+            : $"'mysqlha upgrade --mysqld {request.Mysqld}{interrupt}' stopped: {why}. "
+                + "Fix the cause or set the former mysqlVersion");
     }
 }

@@ -58,10 +58,13 @@ internal static class RolloutStep
         if (!leaderless)
         {
             // Another node may be missing until a later step replaces it.
-            var (ready, why) = await WaitCommand.UntilReadyAsync(step.Client, selfOnly: true, step.Patience, step.Say, step.Cancellation);
+            var (ready, why) = await WaitCommand.UntilReadyAsync(
+                step.Client, selfOnly: true, step.Patience, step.Say, step.Cancellation);
             if (!ready)
             {
-                throw StackStep.Failure($"the node is not healthy on release {release}, so the rollout stopped: {why}; fix the cause");
+                throw StackStep.Failure(
+                    $"the node is not healthy on release {release}, so the rollout stopped: {why}; "
+                    + "fix the cause");
             }
         }
 
@@ -76,7 +79,8 @@ internal static class RolloutStep
         return ExitCodes.Ok;
     }
 
-    private static bool Follows(ClusterView view) => !view.SelfLeads() && view.Member(view.Self)?.Role == MemberRole.Follower;
+    private static bool Follows(ClusterView view) =>
+        !view.SelfLeads() && view.Member(view.Self)?.Role == MemberRole.Follower;
 
     private static async Task<bool> MustHandOverAsync(StackStep step)
     {
@@ -86,35 +90,41 @@ internal static class RolloutStep
         }
 
         // An agent that is slow to answer may still lead.
-        return (await step.ViewsAsync()).Exists(view => view.LeaderServes && ViewText.Leader(view)?.Name == step.Node);
+        var views = await step.ViewsAsync();
+        return views.Exists(view => view.LeaderServes && ViewText.Leader(view)?.Name == step.Node);
     }
 
     private static async Task HandOverAsync(StackStep step)
     {
         // A follower that was restarted is a slow leader until it has loaded its cache.
-        var view = await step.AwaitViewAsync(seen => !seen.Members.Any(member => member.LoadsCache));
+        var view = await step.AwaitViewAsync(seen => !seen.Members.Any(m => m.LoadsCache));
         step.Say("switching over to another leader");
         var reasons = new List<string>();
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             // To a named peer, because other members may be about to be removed.
-            foreach (var next in view.Members.Where(member => step.Peers.Any(peer => peer.Host == member.Address.Host)))
+            var peers = view.Members.Where(m => step.Peers.Any(peer => peer.Host == m.Address.Host));
+            foreach (var next in peers)
             {
                 var answer = await step.AskAsync(new SwitchoverRequest(view.Epoch, next.Id));
                 var isRefused = answer.Outcome == OperatorOutcome.Refused;
-                view = await step.AwaitViewAsync(seen => Follows(seen) || (isRefused && seen.SelfLeads()), FollowTimeout);
+                bool IsSettled(ClusterView seen) => Follows(seen) || (isRefused && seen.SelfLeads());
+                view = await step.AwaitViewAsync(IsSettled, FollowTimeout);
                 if (Follows(view))
                 {
                     return;
                 }
 
-                reasons.Add(answer.Outcome == OperatorOutcome.Done ? $"this node does not follow {next.Name}" : answer.Reason.Text);
+                var isDone = answer.Outcome == OperatorOutcome.Done;
+                reasons.Add(isDone ? $"this node does not follow {next.Name}" : answer.Reason.Text);
             }
 
             await step.PauseBeforeRetryAsync();
         }
 
         var why = string.Join("; ", reasons.Distinct().DefaultIfEmpty("no peer is a member"));
-        throw StackStep.Failure($"the switchover failed, so the release was not started on the leader: {why}; fix the cause");
+        throw StackStep.Failure(
+            $"the switchover failed, so the release was not started on the leader: {why}; "
+            + "fix the cause");
     }
 }

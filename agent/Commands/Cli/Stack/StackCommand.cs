@@ -39,9 +39,16 @@ internal static class StackCommand
         HandOver(),
     };
 
-    private static Command Founded() => Step(
-        new Command("founded", "Exits with 0 if a node knows of a cluster that has had a leader, and otherwise with 3"),
-        async (_, step) => (await step.ViewsAsync()).Any(view => view.Epoch > 0) ? ExitCodes.Ok : ExitCodes.NoLeader);
+    private static Command Founded()
+    {
+        const string Description =
+            "Exits with 0 if a node knows of a cluster that has had a leader, and otherwise with 3";
+        return Step(new Command("founded", Description), async (_, step) =>
+        {
+            var views = await step.ViewsAsync();
+            return views.Exists(view => view.Epoch > 0) ? ExitCodes.Ok : ExitCodes.NoLeader;
+        });
+    }
 
     private static Command Turn()
     {
@@ -51,10 +58,15 @@ internal static class StackCommand
             Required = true,
         };
         round.TakeOneOf("first", "last");
-        var installed = new Option<bool>("--installed") { Description = "The node runs the release already" };
+        var installed = new Option<bool>("--installed")
+        {
+            Description = "The node runs the release already",
+        };
         var mysqld = Mysqld(required: false);
-        const string Description = "Prepares a restart of this node's agent. Exit code 0: go on; 3: go on, but no node leads; 4: later";
-        return Step(new Command("turn", Description) { round, installed, mysqld }, (parse, step) => parse.GetValue(round) == "first"
+        const string Description = "Prepares a restart of this node's agent. Exit code 0: go on; "
+            + "3: go on, but no node leads; 4: later";
+        var command = new Command("turn", Description) { round, installed, mysqld };
+        return Step(command, (parse, step) => parse.GetValue(round) == "first"
             ? RolloutStep.FirstTurnAsync(step, parse.GetValue(installed), parse.GetValue(mysqld))
             : RolloutStep.LastTurnAsync(step, parse.GetValue(installed)));
     }
@@ -67,10 +79,17 @@ internal static class StackCommand
             HelpName = "ID",
             Required = true,
         };
-        var leaderless = new Option<bool>("--leaderless") { Description = "Wait only until the agent answers" };
-        return Step(
-            new Command("rejoin", "Waits until this node leads or has caught up, and reports what it runs") { release, leaderless },
-            (parse, step) => RolloutStep.RejoinAsync(step, parse.GetRequiredValue(release), parse.GetValue(leaderless)));
+        var leaderless = new Option<bool>("--leaderless")
+        {
+            Description = "Wait only until the agent answers",
+        };
+        var command = new Command(
+            "rejoin", "Waits until this node leads or has caught up, and reports what it runs")
+        {
+            release, leaderless,
+        };
+        return Step(command, (parse, step) =>
+            RolloutStep.RejoinAsync(step, parse.GetRequiredValue(release), parse.GetValue(leaderless)));
     }
 
     private static Command Members()
@@ -88,18 +107,28 @@ internal static class StackCommand
             Required = true,
         };
         voters.TakeOneOf("1", "3", "5", "7");
-        return Step(
-            new Command("members", "Removes all other members for good, and sets the number of voters") { keep, voters },
-            (parse, step) => MembersStep.RunAsync(
-                step, parse.GetRequiredValue(keep), int.Parse(parse.GetRequiredValue(voters), CultureInfo.InvariantCulture)));
+        var command = new Command(
+            "members", "Removes all other members for good, and sets the number of voters")
+        {
+            keep, voters,
+        };
+        return Step(command, (parse, step) =>
+        {
+            var count = int.Parse(parse.GetRequiredValue(voters), CultureInfo.InvariantCulture);
+            return MembersStep.RunAsync(step, parse.GetRequiredValue(keep), count);
+        });
     }
 
     private static Command Upgrade()
     {
         var mysqld = Mysqld(required: true);
-        return Step(
-            new Command("upgrade", "Upgrades the cluster unless this node runs the program, and reports its version") { mysqld },
-            (parse, step) => MysqlStep.RunAsync(step, parse.GetRequiredValue(mysqld)));
+        var command = new Command(
+            "upgrade",
+            "Upgrades the cluster unless this node runs the program, and reports its version")
+        {
+            mysqld,
+        };
+        return Step(command, (parse, step) => MysqlStep.RunAsync(step, parse.GetRequiredValue(mysqld)));
     }
 
     private static Command Versions()
@@ -119,29 +148,43 @@ internal static class StackCommand
             Description = "A version in the package archive. May be repeated",
             HelpName = "VERSION",
         };
-        const string Description = "Prints a warning if a node runs another MySQL than wanted, or if a newer one is available";
-        return Step(new Command("versions", Description) { wanted, package, offered }, async (parse, step) =>
+        const string Description = "Prints a warning if a node runs another MySQL than wanted, "
+            + "or if a newer one is available";
+        return Step(new Command("versions", Description) { wanted, package, offered }, WarnAsync);
+
+        async Task<int> WarnAsync(ParseResult parse, StackStep step)
         {
-            var notice = new VersionNotice(parse.GetValue(wanted), step.Node, parse.GetValue(package), parse.GetValue(offered) ?? []);
+            var notice = new VersionNotice(
+                parse.GetValue(wanted), step.Node, parse.GetValue(package), parse.GetValue(offered) ?? []);
             foreach (var line in notice.Lines(await step.AnyViewAsync()))
             {
                 await parse.InvocationConfiguration.Output.WriteLineAsync(line);
             }
 
             return ExitCodes.Ok;
-        });
+        }
     }
 
-    private static Command HandOver() => OnThisNode(
-        new Command("hand-over", "Makes this node hand over if it leads, before its machine stops") { ClientOptions.Json },
-        async (parse, client, cancellation) =>
+    private static Command HandOver()
+    {
+        const string Description =
+            "Makes this node hand over if it leads, before its machine stops";
+        var command = new Command("hand-over", Description) { ClientOptions.Json };
+        return OnThisNode(command, HandOverAsync);
+    }
+
+    private static async Task<int> HandOverAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var view = await client.ViewAsync(cancellation);
+        if (view.Standalone || !view.SelfLeads())
         {
-            var view = await client.ViewAsync(cancellation);
-            var handsOver = view is { Standalone: false } && view.SelfLeads();
-            return handsOver
-                ? await OperatorCall.PrintAsync(parse, await client.AskAsync(new StepDownRequest(view.Epoch), cancellation))
-                : ExitCodes.Ok;
-        });
+            return ExitCodes.Ok;
+        }
+
+        var request = new StepDownRequest(view.Epoch);
+        return await OperatorCall.SendAsync(parse, client, request, cancellation);
+    }
 
     private static Option<string> Mysqld(bool required) => new("--mysqld")
     {
@@ -164,31 +207,42 @@ internal static class StackCommand
         command.Options.Add(Node);
         command.Options.Add(Peer);
         command.Options.Add(Timeout);
-        return OnThisNode(command, async (parse, client, cancellation) =>
-        {
-            var step = new StackStep(client, parse.InvocationConfiguration.Output, cancellation)
-            {
-                Node = parse.GetRequiredValue(Node),
-                Peers = [.. (parse.GetValue(Peer) ?? []).Select(peer => NodeAddresses.Parse(peer, Peer.Name))],
-                Patience = Times.TryParse(parse.GetValue(Timeout), out var patience) ? patience : default,
-            };
-            try
-            {
-                return await run(parse, step);
-            }
-            catch (ClientException e)
-            {
-                // Pulumi shows the errors of all machines together. To a script, other exit codes are answers.
-                var line = $"{step.Node} ({client.Addresses[0].Host}): {e.Message}, then run pulumi up again";
-                await parse.InvocationConfiguration.Error.WriteLineAsync(PlainText.OneLine(line));
-                return ExitCodes.Error;
-            }
-        });
+        return OnThisNode(
+            command, (parse, client, cancellation) => RunStepAsync(parse, client, run, cancellation));
     }
 
-    private static Command OnThisNode(Command command, Func<ParseResult, ClusterClient, CancellationToken, Task<int>> run)
+    private static async Task<int> RunStepAsync(
+        ParseResult parse,
+        ClusterClient client,
+        Func<ParseResult, StackStep, Task<int>> run,
+        CancellationToken cancellation)
+    {
+        var peers = parse.GetValue(Peer) ?? [];
+        var step = new StackStep(client, parse.InvocationConfiguration.Output, cancellation)
+        {
+            Node = parse.GetRequiredValue(Node),
+            Peers = [.. peers.Select(peer => NodeAddresses.Parse(peer, Peer.Name))],
+            Patience = Times.OrZero(parse.GetValue(Timeout)),
+        };
+        try
+        {
+            return await run(parse, step);
+        }
+        catch (ClientException e)
+        {
+            // Pulumi shows the errors of all machines together. To a script, other exit codes are answers.
+            var line = $"{step.Node} ({client.Addresses[0].Host}): {e.Message}, "
+                + "then run pulumi up again";
+            await parse.InvocationConfiguration.Error.WriteLineAsync(PlainText.OneLine(line));
+            return ExitCodes.Error;
+        }
+    }
+
+    private static Command OnThisNode(
+        Command command, Func<ParseResult, ClusterClient, CancellationToken, Task<int>> run)
     {
         command.Options.Add(ClientOptions.Address);
-        return command.Client((_, given) => [NodeAddresses.Here(given, NodeAddresses.File)[0]], run);
+        return command.Client(
+            (_, given) => [NodeAddresses.Here(given, NodeAddresses.File)[0]], run);
     }
 }

@@ -12,7 +12,9 @@ internal static class PrimaryOnly
         if (view.Standby is { ReadOnly: true } standby)
         {
             throw new ClientException(
-                ExitCodes.Refused, $"refused: '{command}' has to write, but {standby.Summary}; run it on the primary [standby]");
+                ExitCodes.Refused,
+                $"refused: '{command}' has to write, but {standby.Summary}; "
+                + "run it on the primary [standby]");
         }
     }
 }

@@ -7,29 +7,38 @@ namespace MySqlHa.Cli;
 /// <summary><c>mysqlha promote</c>: makes a standby the primary.</summary>
 internal static class PromoteCommand
 {
-    private const string CutOff = "If the old primary runs and cannot reach the backups, it still takes writes: keep applications off it.";
+    private const string CutOff = "If the old primary runs and cannot reach the backups, "
+        + "it still takes writes: keep applications off it.";
 
     private static readonly Option<bool> Force = new("--force")
     {
-        Description = "Do not ask the primary, and open even if the backups are unavailable or incomplete. Later commits are lost",
+        Description = "Do not ask the primary, "
+            + "and open even if the backups are unavailable or incomplete. Later commits are lost",
     };
 
     private static readonly Option<bool> DryRun = new("--dry-run")
     {
-        Description = "Only name the primary, and check rows, settings and the way back; exit code 4 if one is not in order",
+        Description = "Only name the primary, and check rows, settings and the way back; "
+            + "exit code 4 if one is not in order",
     };
 
     public static Command Build()
     {
-        const string Description = "Makes this standby the primary. No commit is lost if the primary answers; otherwise it asks first";
+        const string Description = "Makes this standby the primary. "
+            + "No commit is lost if the primary answers; otherwise it asks first";
         var timeout = WaitCommand.TimeoutOption();
-        timeout.Description = "How long to try again while the standby catches up or its leader changes, like 30s or 5m";
-        var command = new Command("promote", Description) { Confirmation.Yes, Force, DryRun, timeout, ClientOptions.Json };
+        timeout.Description = "How long to try again while the standby catches up or its leader "
+            + "changes, like 30s or 5m";
+        var command = new Command("promote", Description)
+        {
+            Confirmation.Yes, Force, DryRun, timeout, ClientOptions.Json,
+        };
         return command.Client((parse, client, cancellation) =>
-            RunAsync(parse, client, Times.TryParse(parse.GetValue(timeout), out var limit) ? limit : default, cancellation));
+            RunAsync(parse, client, Times.OrZero(parse.GetValue(timeout)), cancellation));
     }
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, TimeSpan limit, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, TimeSpan limit, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
         if (parse.GetValue(DryRun))
@@ -37,9 +46,11 @@ internal static class PromoteCommand
             return await OperatorCall.PrintAsync(parse, Outlook(view));
         }
 
-        var request = new StandbyRequest(0, StandbyAction.Promote, parse.GetValue(Confirmation.Yes), parse.GetValue(Force));
+        var acceptsLoss = parse.GetValue(Confirmation.Yes);
+        var request = new StandbyRequest(0, StandbyAction.Promote, acceptsLoss, parse.GetValue(Force));
         var own = OwnStatus(view);
-        if (request.Force && !IsConfirmed(parse, "The primary is not asked to close first.", own?.Until))
+        const string Unasked = "The primary is not asked to close first.";
+        if (request.Force && !IsConfirmed(parse, Unasked, own?.Until))
         {
             return await StandbyCommand.NotConfirmedAsync(parse);
         }
@@ -77,10 +88,13 @@ internal static class PromoteCommand
 
     private static OperatorAnswer Outlook(ClusterView view)
     {
-        if (view.Standby is not { Phase: StandbyPhase.Following } standby || OwnStatus(view) is not { } own)
+        if (view.Standby is not { Phase: StandbyPhase.Following } standby
+            || OwnStatus(view) is not { } own)
         {
             var role = view.Standby?.Summary ?? "this cluster neither is a standby nor has one";
-            return Refused("standby", $"only a standby that follows can be promoted without a loss, and {role}");
+            return Refused(
+                "standby",
+                $"only a standby that follows can be promoted without a loss, and {role}");
         }
 
         var closing = $"a promotion would close {StandbyView.NameOf(standby.Primary)} for writes";
@@ -89,41 +103,52 @@ internal static class PromoteCommand
             return Refused("standby-differs", $"{closing}, but {doubt}");
         }
 
-        var fine = new Reason("standby", $"{closing}. Rows, settings and the way back are in order. Nothing was changed");
+        var fine = new Reason(
+            "standby",
+            $"{closing}. Rows, settings and the way back are in order. Nothing was changed");
         return standby.Problem is { } problem
             ? Refused("standby", $"{closing}, but {problem}")
             : new OperatorAnswer(OperatorOutcome.Done, fine);
 
-        static OperatorAnswer Refused(string code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));
+        static OperatorAnswer Refused(string code, string text) =>
+            new(OperatorOutcome.Refused, new Reason(code, text));
     }
 
     private static bool IsConfirmed(ParseResult parse, string why, DateTimeOffset? until)
     {
         var loss = until is { } moment
-            ? $"This cluster has its commits up to {StandbyView.TextOf(moment)}. Later ones will be missing here."
-            : "It is not known which of its commits this cluster has. All others will be missing here.";
-        return Confirmation.IsGiven(parse, "that commits may be lost", [$"{why} {loss}", CutOff], "the word", "promote");
+            ? $"This cluster has its commits up to {StandbyView.TextOf(moment)}. "
+                + "Later ones will be missing here."
+            : "It is not known which of its commits this cluster has. "
+                + "All others will be missing here.";
+        string[] lines = [$"{why} {loss}", CutOff];
+        return Confirmation.IsGiven(parse, "that commits may be lost", lines, "the word", "promote");
     }
 
     /// <param name="promotion">Null: the answer was lost, so it is not known whether the old primary closed first.</param>
     private static IEnumerable<string> NextSteps(ParseResult parse, PromotionView? promotion)
     {
         var program = CommandTree.ProgramOf(parse);
-        yield return $"Point the applications at this cluster; '{StandbyCommand.LineOf(parse, "dsn")}' prints the connection string.";
+        var dsn = StandbyCommand.LineOf(parse, "dsn");
+        yield return "Point the applications at this cluster; "
+            + $"'{dsn}' prints the connection string.";
         if (promotion is { Planned: true, LacksWayBack: true })
         {
-            yield return $"The old primary is read-only, and cannot follow this cluster until you run '{program} upgrade' there.";
+            yield return "The old primary is read-only, "
+                + $"and cannot follow this cluster until you run '{program} upgrade' there.";
             yield break;
         }
 
         if (promotion is { Planned: true })
         {
-            yield return $"The old primary is read-only, and follows this cluster by itself. To go back, run '{program} promote' there.";
+            yield return "The old primary is read-only, and follows this cluster by itself. "
+                + $"To go back, run '{program} promote' there.";
             yield break;
         }
 
         yield return CutOff;
-        yield return $"Once it reaches them, it takes no writes. On that cluster, '{program} standby status' then lists the transactions"
+        yield return "Once it reaches them, it takes no writes. "
+            + $"On that cluster, '{program} standby status' then lists the transactions"
             + $" that are missing here, and '{program} standby rejoin' makes it a standby.";
     }
 }

@@ -10,7 +10,11 @@ namespace MySqlHa.Cli;
 /// </summary>
 /// <param name="before">The view before the first request.</param>
 internal sealed class PromoteRun(
-    ClusterClient client, ClusterView before, TimeSpan limit, TextWriter messages, CancellationToken cancellation)
+    ClusterClient client,
+    ClusterView before,
+    TimeSpan limit,
+    TextWriter messages,
+    CancellationToken cancellation)
 {
     private static readonly TimeSpan Pause = ProgressWait.Pause;
 
@@ -30,10 +34,13 @@ internal sealed class PromoteRun(
         {
             var answer = await AskAsync(request);
             var isUnknown = answer.Outcome == OperatorOutcome.Unknown;
-            var mayRepeat = isUnknown || answer.Reason.Code is "standby-behind" or "no-leader" or "not-heard" or "mysqld-down";
+            var code = answer.Reason.Code;
+            var isPassing = code is "standby-behind" or "no-leader" or "not-heard" or "mysqld-down";
+            var mayRepeat = isUnknown || isPassing;
 
             // These refusals show that no earlier request is at work. Another one may be the result of such a request.
-            var isStillStandby = answer.Reason.Code is "standby-behind" or "standby-incomplete" or "standby-differs" or "primary-silent";
+            var isStillStandby =
+                code is "standby-behind" or "standby-incomplete" or "standby-differs" or "primary-silent";
             isInDoubt = isUnknown || (isInDoubt && !isStillStandby);
             var isFinal = answer.Outcome == OperatorOutcome.Done || !(mayRepeat || isInDoubt);
             if (isFinal || cancellation.IsCancellationRequested)
@@ -41,9 +48,11 @@ internal sealed class PromoteRun(
                 return answer;
             }
 
-            if (_said.Add(answer.Reason.Text))
+            var isNew = _said.Add(answer.Reason.Text);
+            if (isNew)
             {
-                await messages.WriteLineAsync($"  waiting: {answer.Reason.Text.Split("; try again")[0]}");
+                var obstacle = answer.Reason.Text.Split("; try again")[0];
+                await messages.WriteLineAsync($"  waiting: {obstacle}");
             }
 
             if (await WatchAsync(isInDoubt ? ProgressWait.ViewDelay : Pause) is { } result)
@@ -67,7 +76,8 @@ internal sealed class PromoteRun(
         catch (ClientException e)
         {
             // No node has received the request.
-            return new OperatorAnswer(OperatorOutcome.Refused, new Reason("not-heard", PlainText.OneLine(e.Message)));
+            var reason = new Reason("not-heard", PlainText.OneLine(e.Message));
+            return new OperatorAnswer(OperatorOutcome.Refused, reason);
         }
     }
 
@@ -84,7 +94,9 @@ internal sealed class PromoteRun(
                 return result;
             }
 
-            if (view is not { Established: true, LeaderServes: true, Standby: { ReadOnly: true, Phase: not StandbyPhase.Promoting } })
+            var hasLeader = view is { Established: true, LeaderServes: true };
+            var isStandby = view?.Standby is { ReadOnly: true, Phase: not StandbyPhase.Promoting };
+            if (!hasLeader || !isStandby)
             {
                 unchanged.Restart();
             }
@@ -112,9 +124,16 @@ internal sealed class PromoteRun(
         }
 
         var former = before.Standby!.Primary;
-        var anotherHasWon = standby.Primary != former && standby.Primary != view.ClusterId && former != view.ClusterId;
-        var why = $"{StandbyView.NameOf(standby.Primary)} has just been promoted; see 'mysqlha standby status'";
-        return anotherHasWon ? new OperatorAnswer(OperatorOutcome.Refused, new Reason("standby", why)) : null;
+        var isBetweenOthers = standby.Primary != view.ClusterId && former != view.ClusterId;
+        var anotherHasWon = standby.Primary != former && isBetweenOthers;
+        if (!anotherHasWon)
+        {
+            return null;
+        }
+
+        var why = $"{StandbyView.NameOf(standby.Primary)} has just been promoted; "
+            + "see 'mysqlha standby status'";
+        return new OperatorAnswer(OperatorOutcome.Refused, new Reason("standby", why));
     }
 
     /// <summary>Null: no node with a leader answers.</summary>

@@ -13,42 +13,55 @@ internal static class StandbyCommand
 {
     private const string NoStandby = "this cluster neither is a standby nor has one";
 
-    private static readonly WaitOptions Waiting = new("the cluster follows the primary", byDefault: true);
+    private static readonly WaitOptions Waiting = new(
+        "the cluster follows the primary", byDefault: true);
 
     public static Command Build()
     {
-        var status = new Command("status", "Shows the role, up to which moment the standby has the data, and lost transactions")
+        var status = new Command(
+            "status",
+            "Shows the role, up to which moment the standby has the data, and lost transactions")
         {
             ClientOptions.Json,
         };
-        var rejoin = new Command("rejoin", "Makes this former primary a standby of the cluster that replaced it")
+        var rejoin = new Command(
+            "rejoin", "Makes this former primary a standby of the cluster that replaced it")
         {
             Confirmation.Yes, ClientOptions.Json, ProgressWait.Timeout,
         };
-        var recopy = new Command("recopy", "Restores the primary's backups again; this standby keeps its data until that is complete")
+        var recopy = new Command(
+            "recopy",
+            "Restores the primary's backups again; "
+            + "this standby keeps its data until that is complete")
         {
             ClientOptions.Json, ProgressWait.Timeout,
         };
-        return new Command("standby", "Shows and changes a standby: a cluster that follows the backups of another one")
+        return new Command(
+            "standby",
+            "Shows and changes a standby: a cluster that follows the backups of another one")
         {
             status.Client(StatusAsync),
             Waiting.AddTo(rejoin).Client(RejoinAsync),
-            Waiting.AddTo(recopy).Client((parse, client, cancellation) => FollowAsync(parse, client, StandbyAction.Recopy, cancellation)),
+            Waiting.AddTo(recopy).Client(RecopyAsync),
             Forget(),
         };
     }
 
     /// <summary>A command line for the same program, and for the same sandbox.</summary>
-    public static string LineOf(ParseResult parse, string words) => SandboxTarget.Of(parse) is { } sandbox
-        ? $"{CommandTree.SandboxScript} {words} --base-ip {sandbox.BaseIp}"
-        : $"{CommandTree.Program} {words}";
+    public static string LineOf(ParseResult parse, string words) =>
+        SandboxTarget.Of(parse) is { } sandbox
+            ? $"{CommandTree.SandboxScript} {words} --base-ip {sandbox.BaseIp}"
+            : $"{CommandTree.Program} {words}";
 
     /// <summary>Adds the JSON document to the refusal that <see cref="Confirmation"/> has printed, and returns the exit code.</summary>
-    public static async Task<int> NotConfirmedAsync(ParseResult parse, PromotionView? promotion = null)
+    public static async Task<int> NotConfirmedAsync(
+        ParseResult parse, PromotionView? promotion = null)
     {
         var why = new Reason("not-confirmed", "the command was not confirmed; pass --yes");
         var answer = new OperatorAnswer(OperatorOutcome.Refused, why) { Promotion = promotion };
-        return parse.GetValue(ClientOptions.Json) ? await OperatorCall.PrintAsync(parse, answer) : ExitCodes.Refused;
+        return parse.GetValue(ClientOptions.Json)
+            ? await OperatorCall.PrintAsync(parse, answer)
+            : ExitCodes.Refused;
     }
 
     /// <summary>How far a standby is on its way to following the primary.</summary>
@@ -70,30 +83,49 @@ internal static class StandbyCommand
             return new WorkState(problem);
         }
 
-        var isHeld = view.Paused || view.Members.Any(member => member.Maintenance is not null) || ViewText.Leader(view) is null;
-        return standby is { Phase: StandbyPhase.Copying, Standbys: [{ Copying: { } copying }] }
-            ? new WorkState($"the standby's copy: {copying}", IsAdvancing: !isHeld)
-            : new WorkState(standby.Summary, IsAdvancing: view.Members.Any(member => member.Mysqld == MysqldState.Cloning));
+        if (standby is { Phase: StandbyPhase.Copying, Standbys: [{ Copying: { } copying }] })
+        {
+            var hasMaintenance = view.Members.Any(member => member.Maintenance is not null);
+            var isHeld = view.Paused || hasMaintenance || ViewText.Leader(view) is null;
+            return new WorkState($"the standby's copy: {copying}", IsAdvancing: !isHeld);
+        }
+
+        var clones = view.Members.Any(member => member.Mysqld == MysqldState.Cloning);
+        return new WorkState(standby.Summary, IsAdvancing: clones);
     }
 
     private static Command Forget()
     {
-        var id = new Argument<string>("ID") { Description = "The standby's id or its beginning, as 'standby status' shows it" };
-        var command = new Command("forget", "On the primary: stops expecting a standby that was deleted, which ends its alarm") { id };
+        var id = new Argument<string>("ID")
+        {
+            Description = "The standby's id or its beginning, as 'standby status' shows it",
+        };
+        var command = new Command(
+            "forget",
+            "On the primary: stops expecting a standby that was deleted, which ends its alarm")
+        {
+            id,
+        };
         command.Validators.Add(result =>
         {
-            if (result.GetResult(id) is { Tokens: [{ Value: var text }] } && !ClusterIdPrefix.IsValid(text))
+            var given = result.GetResult(id)?.Tokens;
+            if (given is [{ Value: var text }] && !ClusterIdPrefix.IsValid(text))
             {
-                result.AddError($"ID: '{PlainText.OneLine(text)}' is not allowed; allowed: {ClusterIdPrefix.Allowed}");
+                result.AddError(
+                    $"ID: '{PlainText.OneLine(text)}' is not allowed; "
+                    + $"allowed: {ClusterIdPrefix.Allowed}");
             }
         });
-        return command.SendsRequest((parse, _) => new StandbyRequest(0, StandbyAction.Forget, Cluster: parse.GetValue(id)));
+        return command.SendsRequest(
+            (parse, _) => new StandbyRequest(0, StandbyAction.Forget, Cluster: parse.GetValue(id)));
     }
 
-    private static async Task<int> StatusAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> StatusAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
-        var standby = view.Standby ?? throw new ClientException(ExitCodes.Refused, $"{NoStandby}; create one with 'standby-of'");
+        var standby = view.Standby ?? throw new ClientException(
+            ExitCodes.Refused, $"{NoStandby}; create one with 'standby-of'");
         string[] lines =
         [
             $"cluster {view.ClusterId}: {ViewText.Word(standby.Phase)}",
@@ -112,31 +144,37 @@ internal static class StandbyCommand
         {
             if (view.Standby?.Phase == StandbyPhase.Fenced)
             {
-                yield return $"lost transactions: {(IsCounting(view) ? "not counted yet" : "none")}";
+                var count = IsCounting(view) ? "not counted yet" : "none";
+                yield return $"lost transactions: {count}";
             }
 
             yield break;
         }
 
-        yield return $"lost transactions: {lost.Transactions.Count}, which this cluster committed and its successor never got";
+        yield return $"lost transactions: {lost.Transactions.Count}, "
+            + "which this cluster committed and its successor never got";
         yield return $"  GTIDs: {lost.Transactions}";
         if (lost is { First: { } first, Last: { } last })
         {
             // A sandbox reads its own backups. Without --cluster, mysqlha would read those of the new primary.
             var cluster = SandboxTarget.Of(parse) is null ? $" --cluster {view.ClusterId}" : "";
-            var find = $"backup find{cluster} --since {RestorePoint.TextOf(first)} --until {RestorePoint.TextOf(last)}";
+            var period = $"--since {RestorePoint.TextOf(first)} --until "
+                + $"{RestorePoint.TextOf(last)}";
+            var find = $"backup find{cluster} {period}";
             yield return $"  first: {StandbyView.TextOf(first)}";
             yield return $"  last: {StandbyView.TextOf(last)}";
             yield return $"  contents: {LineOf(parse, find)}";
         }
     }
 
-    private static bool IsCounting(ClusterView view) => view.Standby is { Phase: StandbyPhase.Fenced, Lost: null };
+    private static bool IsCounting(ClusterView view) =>
+        view.Standby is { Phase: StandbyPhase.Fenced, Lost: null };
 
     /// <summary>The leader asks for no confirmation. So without --yes, the request is sent only if the view shows what it costs.</summary>
-    private static async Task<int> RejoinAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> RejoinAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
-        _ = Times.TryParse(parse.GetValue(ProgressWait.Timeout), out var limit);
+        var limit = Times.OrZero(parse.GetValue(ProgressWait.Timeout));
         var clock = Stopwatch.StartNew();
         var view = await client.ViewAsync(cancellation);
         while (IsCounting(view) && clock.Elapsed < limit)
@@ -147,17 +185,20 @@ internal static class StandbyCommand
 
         var obstacle = view.Standby switch
         {
-            null or { Phase: StandbyPhase.Primary or StandbyPhase.Closing } => "this cluster knows of no cluster that has replaced it",
+            null or { Phase: StandbyPhase.Primary or StandbyPhase.Closing } =>
+                "this cluster knows of no cluster that has replaced it",
             _ when IsCounting(view) => "the leader has not counted the lost transactions yet",
             _ => null,
         };
         if (obstacle is not null && !parse.GetValue(Confirmation.Yes))
         {
             var why = new Reason("standby", $"{obstacle}; see 'mysqlha standby status'");
-            return await OperatorCall.PrintAsync(parse, new OperatorAnswer(OperatorOutcome.Refused, why));
+            var refusal = new OperatorAnswer(OperatorOutcome.Refused, why);
+            return await OperatorCall.PrintAsync(parse, refusal);
         }
 
-        var losesWrites = view.Standby is { Phase: StandbyPhase.Fenced, Lost.Transactions.IsEmpty: false };
+        var losesWrites =
+            view.Standby is { Phase: StandbyPhase.Fenced, Lost.Transactions.IsEmpty: false };
         return losesWrites && !IsLossConfirmed(parse, view)
             ? await NotConfirmedAsync(parse)
             : await FollowAsync(parse, client, StandbyAction.Rejoin, cancellation);
@@ -167,15 +208,27 @@ internal static class StandbyCommand
     {
         var messages = CommandOutput.Messages(parse);
         messages.WriteLine(string.Join('\n', LostLines(parse, view)));
-        messages.WriteLine("A copy of the new primary will replace this cluster's data. These transactions are kept in an archive that"
-            + $" '{LineOf(parse, "history")}' then names, and in this cluster's own backups for as long as 'backup.keep' says.");
-        return Confirmation.IsGiven(parse, "that this cluster's data is replaced", [], "the word", "rejoin");
+        messages.WriteLine(
+            "A copy of the new primary will replace this cluster's data. "
+            + "These transactions are kept in an archive that"
+            + $" '{LineOf(parse, "history")}' then names, "
+            + "and in this cluster's own backups for as long as 'backup.keep' says.");
+        return Confirmation.IsGiven(
+            parse, "that this cluster's data is replaced", [], "the word", "rejoin");
     }
 
+    private static Task<int> RecopyAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation) =>
+        FollowAsync(parse, client, StandbyAction.Recopy, cancellation);
+
     private static async Task<int> FollowAsync(
-        ParseResult parse, ClusterClient client, StandbyAction action, CancellationToken cancellation)
+        ParseResult parse,
+        ClusterClient client,
+        StandbyAction action,
+        CancellationToken cancellation)
     {
-        var code = await OperatorCall.PrintAsync(parse, await client.AskAsync(new StandbyRequest(0, action), cancellation));
+        var request = new StandbyRequest(0, action);
+        var code = await OperatorCall.SendAsync(parse, client, request, cancellation);
         if (code != ExitCodes.Ok || !Waiting.Waits(parse))
         {
             return code;

@@ -11,12 +11,15 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal static class CensusCommand
 {
-    public static Command Build() => new Command("census", "Shows the members of the ring and the election in Habitat's terms")
+    public static Command Build()
     {
-        ClientOptions.Json,
-    }.Client(RunAsync);
+        const string Description =
+            "Shows the members of the ring and the election in Habitat's terms";
+        return new Command("census", Description) { ClientOptions.Json }.Client(RunAsync);
+    }
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var output = parse.InvocationConfiguration.Output;
         if (parse.GetValue(ClientOptions.Json))
@@ -29,7 +32,8 @@ internal static class CensusCommand
         Write(view, output);
         try
         {
-            var others = (await ServicesCommand.AskAsync(client, cancellation)).Where(g => g.Group != view.ServiceGroup).ToList();
+            var groups = await ServicesCommand.AskAsync(client, cancellation);
+            var others = groups.Where(g => g.Group != view.ServiceGroup).ToList();
             if (others.Count > 0)
             {
                 await output.WriteLineAsync("\nother groups of the ring, by gossip:");
@@ -46,13 +50,16 @@ internal static class CensusCommand
 
     private static void Write(ClusterView view, TextWriter output)
     {
+        var election = ViewText.Word(view.Election);
+        var leader = ViewText.Leader(view) is { } one ? $"{one.Id.Hex} ({one.Name})" : "none";
         output.WriteLine($"service group  {view.ServiceGroup}");
-        output.WriteLine($"election       {ViewText.Word(view.Election)}, term {view.Term}, epoch {view.Epoch}");
-        output.WriteLine($"leader         {(ViewText.Leader(view) is { } leader ? $"{leader.Id.Hex} ({leader.Name})" : "none")}");
+        output.WriteLine($"election       {election}, term {view.Term}, epoch {view.Epoch}");
+        output.WriteLine($"leader         {leader}");
         output.WriteLine($"seen by        {view.Self.Hex} ({view.NameOf(view.Self)})");
         ViewText.WriteReasons(view, output);
         output.WriteLine();
-        var table = new TextTable("MEMBER ID", "NAME", "STATE", "PERSISTENT", "ROLE", "GOSSIP", "HTTP", "MYSQL", "PACKAGE")
+        var table = new TextTable(
+            "MEMBER ID", "NAME", "STATE", "PERSISTENT", "ROLE", "GOSSIP", "HTTP", "MYSQL", "PACKAGE")
         {
             Spare = ["PERSISTENT", "MYSQL", "HTTP"],
         };

@@ -12,7 +12,10 @@ internal static class ExplainCodeCommand
     public static Command Build()
     {
         const string Description = "Explains the code of a reason or an event, and what to do";
-        var code = new Argument<string>("CODE") { Description = "A code from a message or an alert" };
+        var code = new Argument<string>("CODE")
+        {
+            Description = "A code from a message or an alert",
+        };
         var command = new Command("explain-code", Description) { code, ClientOptions.Json };
         command.SetAction(parse => Run(parse, parse.GetRequiredValue(code)));
         return command;

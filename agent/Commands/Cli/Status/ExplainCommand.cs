@@ -7,7 +7,10 @@ namespace MySqlHa.Cli;
 internal static class ExplainCommand
 {
     public static Command Build() => ClientOptions.Reading(
-        "explain", "Explains who leads and why, who would lead next, what a failover would lose, and what prevents one now", Write);
+        "explain",
+        "Explains who leads and why, who would lead next, what a failover would lose, "
+        + "and what prevents one now",
+        Write);
 
     private static void Write(ClusterView view, TextWriter output) => output.Write(
         view.Explanation is { } explained

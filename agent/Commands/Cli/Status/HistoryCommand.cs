@@ -17,22 +17,28 @@ internal static class HistoryCommand
 
     private static readonly Option<bool> Audit = new("--audit")
     {
-        Description = "Show only the last 200 requests of operators: who, when, from where, and the result",
+        Description = "Show only the last 200 requests of operators: who, when, from where, "
+            + "and the result",
     };
 
     public static Command Build() =>
-        new Command("history", "Lists the epochs: leader, time, reason, archived transactions; and the last requests of operators")
+        new Command(
+            "history",
+            "Lists the epochs: leader, time, reason, archived transactions; "
+            + "and the last requests of operators")
         {
             Audit, ClientOptions.Json,
         }.Client(RunAsync);
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var output = parse.InvocationConfiguration.Output;
         var only = parse.GetValue(Audit);
         if (parse.GetValue(ClientOptions.Json))
         {
-            await output.WriteLineAsync(await client.ReadAsync(only ? "v1/audit" : "history", cancellation));
+            var path = only ? "v1/audit" : "history";
+            await output.WriteLineAsync(await client.ReadAsync(path, cancellation));
             return ExitCodes.Ok;
         }
 
@@ -59,23 +65,32 @@ internal static class HistoryCommand
         return ExitCodes.Ok;
     }
 
-    private static async Task<IReadOnlyList<AuditView>> FetchAuditAsync(ClusterClient client, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<AuditView>> FetchAuditAsync(
+        ClusterClient client, CancellationToken cancellation)
     {
         try
         {
-            return ViewReader.Audit(Encoding.UTF8.GetBytes(await client.ReadAsync("v1/audit", cancellation)));
+            var text = await client.ReadAsync("v1/audit", cancellation);
+            return ViewReader.Audit(Encoding.UTF8.GetBytes(text));
         }
         catch (JsonException e)
         {
-            throw new ClientException(ExitCodes.Error, $"the audit log cannot be read: {e.Message}");
+            throw new ClientException(
+                ExitCodes.Error, $"the audit log cannot be read: {e.Message}");
         }
     }
 
     private static void Write(IReadOnlyList<AuditView> asked, TextWriter output)
     {
-        var table = new TextTable("#", "ASKED", "WHO", "ROLE", "FROM", "VIA", "REQUEST", "OUTCOME") { Spare = ["ROLE"] };
+        var table = new TextTable("#", "ASKED", "WHO", "ROLE", "FROM", "VIA", "REQUEST", "OUTCOME")
+        {
+            Spare = ["ROLE"],
+        };
         foreach (var a in asked)
         {
+            var result = a.Outcome is { } outcome
+                ? $"{ViewText.Word(outcome)}: {a.Reason?.Text}"
+                : "not known";
             table.Add(
                 a.Number.ToString(CultureInfo.InvariantCulture),
                 ViewText.Time(a.At),
@@ -84,7 +99,7 @@ internal static class HistoryCommand
                 a.From,
                 a.Via,
                 a.Request,
-                a.Outcome is { } outcome ? $"{ViewText.Word(outcome)}: {a.Reason?.Text}" : "not known");
+                result);
         }
 
         table.WriteTo(output);
@@ -95,13 +110,14 @@ internal static class HistoryCommand
         var table = new TextTable("EPOCH", "LEADER", "ADDRESS", "OPENED", "CLOSED", "WHY");
         foreach (var e in view.History)
         {
+            var ending = e.CloseReason.Length > 0 ? $"; ended: {e.CloseReason}" : "";
             table.Add(
                 e.Number.ToString(CultureInfo.InvariantCulture),
                 view.NameOf(e.Leader),
                 e.LeaderAddress,
                 ViewText.Time(e.OpenedAt),
                 e.ClosedAt is { } closed ? ViewText.Time(closed) : e.Open ? "open" : "-",
-                e.CloseReason.Length > 0 ? $"{e.OpenReason}; ended: {e.CloseReason}" : e.OpenReason);
+                e.OpenReason + ending);
             if (e.Phases is { } phases)
             {
                 table.Add("", "", "", "", "", $"phases: {phases}");
@@ -116,7 +132,8 @@ internal static class HistoryCommand
             foreach (var tail in e.Archived)
             {
                 var count = tail.Transactions.Count;
-                var what = $"archived: {count} transaction{(count == 1 ? "" : "s")} of {view.NameOf(tail.Node)} in {tail.Path}";
+                var noun = count == 1 ? "transaction" : "transactions";
+                var what = $"archived: {count} {noun} of {view.NameOf(tail.Node)} in {tail.Path}";
                 table.Add("", "", "", ViewText.Time(tail.At), "", what);
             }
         }

@@ -49,17 +49,19 @@ internal static class QueriesCommand
         By.TakeOneOf([.. ServerLoad.Orders]);
         Top.Validators.Add(result =>
         {
-            if (result.Tokens is [var token] && (!int.TryParse(token.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var top)
-                || top is < 1 or > ServerLoad.MaxStatements))
+            if (result.Tokens is [var token] && !IsStatementCount(token.Value))
             {
-                result.AddError($"--top: '{token.Value}' is not from 1 to {ServerLoad.MaxStatements}");
+                result.AddError(
+                    $"--top: '{token.Value}' is not from 1 to {ServerLoad.MaxStatements}");
             }
         });
     }
 
     public static Command Build()
     {
-        var command = new Command("queries", "Shows slow and expensive queries, what a server runs now, and who waits for a lock")
+        var command = new Command(
+            "queries",
+            "Shows slow and expensive queries, what a server runs now, and who waits for a lock")
         {
             Node, By, Top, Slow, ClientOptions.Json,
         };
@@ -70,33 +72,46 @@ internal static class QueriesCommand
                 result.AddError("--slow shows the newest entries first: leave --by out");
             }
         });
-        return command.Client(async (parse, client, cancellation) =>
-        {
-            var member = MemberOf(await client.ViewAsync(cancellation), parse.GetValue(Node));
-            OperatorRequest request = parse.GetValue(Slow)
-                ? new SlowLogRequest(0, member.Id, parse.GetValue(Top))
-                : new QueriesRequest(0, member.Id, parse.GetRequiredValue(By), parse.GetValue(Top));
-            var answer = await client.AskAsync(request, cancellation);
-            if (!parse.GetValue(ClientOptions.Json) && answer.SlowLog is { } log)
-            {
-                Print(parse.InvocationConfiguration.Output, member.Name, log);
-                return ExitCodes.Ok;
-            }
-
-            if (parse.GetValue(ClientOptions.Json) || answer.Load is not { } load)
-            {
-                return await OperatorCall.PrintAsync(parse, answer);
-            }
-
-            Print(parse.InvocationConfiguration.Output, member.Name, load, CommandTree.ProgramOf(parse));
-            return ExitCodes.Ok;
-        });
+        return command.Client(RunAsync);
     }
 
-    public static Command BuildKill(string name) => new Command(name, "Ends a client's session; its open transaction is rolled back")
+    public static Command BuildKill(string name)
     {
-        Session, On,
-    }.SendsRequest((parse, view) => new KillRequest(0, MemberOf(view, parse.GetValue(On)).Id, parse.GetValue(Session)));
+        var command = new Command(
+            name, "Ends a client's session; its open transaction is rolled back")
+        {
+            Session, On,
+        };
+        return command.SendsRequest((parse, view) =>
+            new KillRequest(0, MemberOf(view, parse.GetValue(On)).Id, parse.GetValue(Session)));
+    }
+
+    private static bool IsStatementCount(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        && count is >= 1 and <= ServerLoad.MaxStatements;
+
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var member = MemberOf(await client.ViewAsync(cancellation), parse.GetValue(Node));
+        OperatorRequest request = parse.GetValue(Slow)
+            ? new SlowLogRequest(0, member.Id, parse.GetValue(Top))
+            : new QueriesRequest(0, member.Id, parse.GetRequiredValue(By), parse.GetValue(Top));
+        var answer = await client.AskAsync(request, cancellation);
+        if (!parse.GetValue(ClientOptions.Json) && answer.SlowLog is { } log)
+        {
+            Print(parse.InvocationConfiguration.Output, member.Name, log);
+            return ExitCodes.Ok;
+        }
+
+        if (parse.GetValue(ClientOptions.Json) || answer.Load is not { } load)
+        {
+            return await OperatorCall.PrintAsync(parse, answer);
+        }
+
+        Print(parse.InvocationConfiguration.Output, member.Name, load, CommandTree.ProgramOf(parse));
+        return ExitCodes.Ok;
+    }
 
     private static MemberView MemberOf(ClusterView view, string? named) =>
         named is not null ? MemberLookup.Find(view, named)
@@ -111,24 +126,33 @@ internal static class QueriesCommand
         }
         else
         {
-            output.WriteLine(FormattableString.Invariant(
-                $"{PlainText.OneLine(node)}, statements since {since.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z"));
-            var table = new TextTable("SHARE", "TOTAL", "COUNT", "MEAN", "95 %", "ROWS READ", "SENT", "SCHEMA", "STATEMENT")
+            var time = ViewText.Time(since);
+            output.WriteLine($"{PlainText.OneLine(node)}, statements since {time}");
+            var table = new TextTable(
+                "SHARE", "TOTAL", "COUNT", "MEAN", "95 %", "ROWS READ", "SENT", "SCHEMA", "STATEMENT")
             {
                 Spare = ["SENT", "95 %", "SCHEMA"],
             };
             foreach (var one in load.Statements)
             {
                 table.Add(
-                    FormattableString.Invariant($"{one.Share * 100:0} %"), Time(one.TotalMilliseconds), Count(one.Count),
-                    Time(one.MeanMilliseconds), Time(one.SlowMilliseconds), Count(one.RowsExamined), Count(one.RowsSent), one.Schema ?? "-",
+                    FormattableString.Invariant($"{one.Share * 100:0} %"),
+                    Time(one.TotalMilliseconds),
+                    Count(one.Count),
+                    Time(one.MeanMilliseconds),
+                    Time(one.SlowMilliseconds),
+                    Count(one.RowsExamined),
+                    Count(one.RowsSent),
+                    one.Schema ?? "-",
                     Short(one.Text) + Remarks(one));
             }
 
             table.WriteTo(output);
-            PrintShare(output, load.OtherShare, "is in other kinds of statements; --top shows more");
+            PrintShare(
+                output, load.OtherShare, "is in other kinds of statements; --top shows more");
             PrintShare(output, load.UnlistedShare,
-                "is not itemised: prepared statements, those outside of your schemas, or too many kinds; --slow shows all slow ones");
+                "is not itemised: prepared statements, those outside of your schemas, "
+                + "or too many kinds; --slow shows all slow ones");
         }
 
         PrintRunning(output, load);
@@ -136,9 +160,11 @@ internal static class QueriesCommand
         {
             output.WriteLine();
             output.WriteLine(PlainText.OneLine(
-                $"session {waits.Id} ({waits.Account}) has waited {Time(waits.Milliseconds)} for {on}: {Short(waits.Doing)}"));
+                $"session {waits.Id} ({waits.Account}) has waited {Time(waits.Milliseconds)} for "
+                + $"{on}: {Short(waits.Doing)}"));
             output.WriteLine("  " + PlainText.OneLine(
-                $"session {blocks.Id} ({blocks.Account}) holds it, for {Time(blocks.Milliseconds)}: {Short(blocks.Doing)}"));
+                $"session {blocks.Id} ({blocks.Account}) holds it, "
+                + $"for {Time(blocks.Milliseconds)}: {Short(blocks.Doing)}"));
         }
 
         if (load.BlockedCount > load.Blocked.Count)
@@ -148,7 +174,9 @@ internal static class QueriesCommand
 
         if (load.Blocked.Count > 0 || load.RunningCount > 0)
         {
-            output.WriteLine($"\n'{program} kill-session SESSION --node {PlainText.OneLine(node)}' ends a session");
+            output.WriteLine(
+                $"\n'{program} kill-session SESSION --node {PlainText.OneLine(node)}' ends "
+                + "a session");
         }
     }
 
@@ -156,21 +184,29 @@ internal static class QueriesCommand
     {
         if (share > 0)
         {
-            output.WriteLine($"{(share < 0.01 ? "less than 1" : Count((long)Math.Round(share * 100)))} % of the time {what}");
+            var percent = share < 0.01 ? "less than 1" : Count((long)Math.Round(share * 100));
+            output.WriteLine($"{percent} % of the time {what}");
         }
     }
 
     private static void PrintRunning(TextWriter output, ServerLoad load)
     {
-        output.WriteLine("\nrunning now: " + (load.Running is null ? "unknown, because the agent is older"
-            : load.RunningCount == 0 ? "nothing"
-            : Count(load.RunningCount) + (load.RunningCount > load.Running.Count ? $", the oldest {load.Running.Count} of them" : "")));
+        var count = load switch
+        {
+            { Running: null } => "unknown, because the agent is older",
+            { RunningCount: 0 } => "nothing",
+            _ when load.RunningCount > load.Running.Count =>
+                $"{Count(load.RunningCount)}, the oldest {load.Running.Count} of them",
+            _ => Count(load.RunningCount),
+        };
+        output.WriteLine($"\nrunning now: {count}");
         if (load.Running is { Count: > 0 } running)
         {
             var table = new TextTable("SESSION", "ACCOUNT", "FOR", "STATEMENT");
             foreach (var one in running)
             {
-                table.Add(one.Id.ToString(CultureInfo.InvariantCulture), one.Account, Time(one.Milliseconds), one.Doing);
+                var id = one.Id.ToString(CultureInfo.InvariantCulture);
+                table.Add(id, one.Account, Time(one.Milliseconds), one.Doing);
             }
 
             table.WriteTo(output);
@@ -182,27 +218,36 @@ internal static class QueriesCommand
         output.WriteLine(PlainText.OneLine(log.Enabled
             ? $"{node} logs statements that take more than {Time(log.ThresholdSeconds * 1000)}"
                 + (log.Entries.Count > 0 ? "; newest first" : log.More ? "" : "; there were none")
-            : $"{node} writes no slow log; start it with 'mysqlha config set slow_query_log=ON long_query_time=1 log_output=FILE'"));
+            : $"{node} writes no slow log; start it with 'mysqlha config set slow_query_log=ON "
+                + "long_query_time=1 log_output=FILE'"));
         foreach (var one in log.Entries)
         {
-            output.WriteLine("\n" + PlainText.OneLine(
-                $"{ViewText.Time(one.At)}: {Time(one.Milliseconds)} ({Time(one.LockMilliseconds)} for locks), {Count(one.RowsExamined)}"
-                + $" rows read, {Count(one.RowsSent)} sent; session {one.Session} ({one.Account}), schema {one.Schema ?? "-"}"));
+            var took = $"{Time(one.Milliseconds)} ({Time(one.LockMilliseconds)} for locks)";
+            var rows = $"{Count(one.RowsExamined)} rows read, {Count(one.RowsSent)} sent";
+            var who = $"session {one.Session} ({one.Account}), schema {one.Schema ?? "-"}";
+            var headline = $"{ViewText.Time(one.At)}: {took}, {rows}; {who}";
+            output.WriteLine("\n" + PlainText.OneLine(headline));
             output.WriteLine("  " + PlainText.OneLine(one.Text));
         }
 
         if (log.More)
         {
-            output.WriteLine("\n" + PlainText.OneLine($"There are older entries: raise --top, or read {log.File}* on {node}"));
+            output.WriteLine(
+                "\n" + PlainText.OneLine(
+                    $"There are older entries: raise --top, or read {log.File}* on {node}"));
         }
     }
 
-    private static string Remarks(StatementCost one) =>
-        (one.WithoutIndex > 0 ? FormattableString.Invariant($" [{one.WithoutIndex} without an index]") : "")
-        + (one.Errors > 0 ? FormattableString.Invariant($" [{one.Errors} errors]") : "");
+    private static string Remarks(StatementCost one)
+    {
+        return Remark(one.WithoutIndex, "without an index") + Remark(one.Errors, "errors");
+
+        static string Remark(long count, string what) =>
+            count > 0 ? FormattableString.Invariant($" [{count} {what}]") : "";
+    }
 
     private static string Short(string text) =>
-        text.Length <= LongestStatement ? text : string.Concat(text.AsSpan(0, LongestStatement), "…");
+        text.Length <= LongestStatement ? text : $"{text[..LongestStatement]}…";
 
     private static string Count(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 

@@ -13,14 +13,19 @@ internal static class RoleCommand
 {
     public static Command Build()
     {
-        const string Description = "Prints the role of the node that answers: leader, follower or none";
-        return new Command("role", Description) { ClientOptions.Json }.Client(async (parse, client, cancellation) =>
-        {
-            var view = await client.ViewAsync(cancellation);
-            var role = Of(view);
-            CommandOutput.Print(parse, role, new JsonObject { ["node"] = view.NameOf(view.Self), ["role"] = role });
-            return ExitCodes.Ok;
-        });
+        const string Description =
+            "Prints the role of the node that answers: leader, follower or none";
+        return new Command("role", Description) { ClientOptions.Json }.Client(RunAsync);
+    }
+
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var view = await client.ViewAsync(cancellation);
+        var role = Of(view);
+        var json = new JsonObject { ["node"] = view.NameOf(view.Self), ["role"] = role };
+        CommandOutput.Print(parse, role, json);
+        return ExitCodes.Ok;
     }
 
     private static string Of(ClusterView view) =>

@@ -20,35 +20,44 @@ internal static class ServicesCommand
     };
 
     public static Command Build() =>
-        new Command("services", "Lists the service groups of the ring with their leaders and how many members are alive")
+        new Command(
+            "services",
+            "Lists the service groups of the ring with their leaders and how many members "
+            + "are alive")
         {
             Group, ClientOptions.Json,
         }.Client(RunAsync);
 
     /// <summary>Returns all groups known to the first node that answers.</summary>
-    public static async Task<ImmutableArray<GroupView>> AskAsync(ClusterClient client, CancellationToken cancellation)
+    public static async Task<ImmutableArray<GroupView>> AskAsync(
+        ClusterClient client, CancellationToken cancellation)
     {
         try
         {
-            return ViewReader.Groups(Encoding.UTF8.GetBytes(await client.ReadAsync(Path, cancellation)));
+            var text = await client.ReadAsync(Path, cancellation);
+            return ViewReader.Groups(Encoding.UTF8.GetBytes(text));
         }
         catch (JsonException e)
         {
-            throw new ClientException(ExitCodes.Error, $"the ring's groups cannot be read: {e.Message}");
+            throw new ClientException(
+                ExitCodes.Error, $"the ring's groups cannot be read: {e.Message}");
         }
     }
 
     /// <summary>Prints one line for each group.</summary>
     public static void Write(IEnumerable<GroupView> groups, TextWriter output)
     {
-        var table = new TextTable("SERVICE", "ELECTION", "LEADER", "ADDRESS", "EPOCH", "MEMBERS", "ALIVE", "SUSPECT", "CONFIRMED")
+        var table = new TextTable(
+            "SERVICE", "ELECTION", "LEADER", "ADDRESS", "EPOCH",
+            "MEMBERS", "ALIVE", "SUSPECT", "CONFIRMED")
         {
             Spare = ["ADDRESS"],
         };
         foreach (var group in groups)
         {
             var leader = group.Members.FirstOrDefault(m => m.Id == group.Leader);
-            string Count(MemberLiveness liveness) => Number(group.Members.Count(m => m.Liveness == liveness));
+            string Count(MemberLiveness liveness) =>
+                Number(group.Members.Count(m => m.Liveness == liveness));
             table.Add(
                 group.Group.ToString(),
                 ViewText.Word(group.Election),
@@ -64,7 +73,8 @@ internal static class ServicesCommand
         table.WriteTo(output);
     }
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var output = parse.InvocationConfiguration.Output;
         var wanted = parse.GetValue(Group);
@@ -81,12 +91,18 @@ internal static class ServicesCommand
             return ExitCodes.Ok;
         }
 
-        var group = groups.FirstOrDefault(g => wanted == g.Group.Group || wanted == g.Group.ToString())
-            ?? throw new ClientException(
-                ExitCodes.Error, $"there is no group '{wanted}'; the ring has {string.Join(", ", groups.Select(g => g.Group.Group))}");
+        var group = groups.FirstOrDefault(g => wanted == g.Group.Group || wanted == $"{g.Group}");
+        if (group is null)
+        {
+            var all = string.Join(", ", groups.Select(g => g.Group.Group));
+            throw new ClientException(
+                ExitCodes.Error, $"there is no group '{wanted}'; the ring has {all}");
+        }
+
         if (parse.GetValue(ClientOptions.Json))
         {
-            await output.WriteLineAsync(JsonSerializer.Serialize(group, ViewJson.Default.GroupView));
+            var json = JsonSerializer.Serialize(group, ViewJson.Default.GroupView);
+            await output.WriteLineAsync(json);
         }
         else
         {
@@ -98,18 +114,20 @@ internal static class ServicesCommand
 
     private static void WriteMembers(GroupView group, TextWriter output)
     {
-        var table = new TextTable("MEMBER ID", "NAME", "ADDRESS", "STATE", "LEADS", "HTTP", "MYSQL", "AGENT")
+        var table = new TextTable(
+            "MEMBER ID", "NAME", "ADDRESS", "STATE", "LEADS", "HTTP", "MYSQL", "AGENT")
         {
             Spare = ["HTTP", "MYSQL"],
         };
         foreach (var m in group.Members)
         {
+            var isGone = m.Liveness is MemberLiveness.Dead or MemberLiveness.Departed;
             table.Add(
                 m.Id.Hex,
                 m.Name,
                 m.Address.Host,
                 ViewText.Word(m.Liveness),
-                m.Leads == 0 || m.Liveness is MemberLiveness.Dead or MemberLiveness.Departed ? "-" : $"epoch {Number(m.Leads)}",
+                m.Leads == 0 || isGone ? "-" : $"epoch {Number(m.Leads)}",
                 Number(m.Address.HttpPort),
                 Number(m.Address.MysqlPort),
                 m.AgentVersion);

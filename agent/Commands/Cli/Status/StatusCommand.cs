@@ -10,7 +10,10 @@ namespace MySqlHa.Cli;
 /// <summary><c>mysqlha status</c>: the leader, and the state of each member. Exit code 3 if there is no leader.</summary>
 internal static class StatusCommand
 {
-    public static Command Build() => Build("status", "Shows the leader and the state of each member; exit code 3 if there is no leader");
+    public static Command Build() =>
+        Build(
+            "status",
+            "Shows the leader and the state of each member; exit code 3 if there is no leader");
 
     /// <summary><c>mysqlha list</c>: another name, for people who look for the members.</summary>
     public static Command BuildList() => Build("list", "The same as 'mysqlha status'");
@@ -18,13 +21,15 @@ internal static class StatusCommand
     private static Command Build(string name, string description) =>
         new Command(name, description) { ClientOptions.Json }.Client(RunAsync);
 
-    internal static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    internal static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
         var output = parse.InvocationConfiguration.Output;
         if (parse.GetValue(ClientOptions.Json))
         {
-            await output.WriteLineAsync(JsonSerializer.Serialize(view, ViewJson.Default.ClusterView));
+            var json = JsonSerializer.Serialize(view, ViewJson.Default.ClusterView);
+            await output.WriteLineAsync(json);
         }
         else
         {
@@ -39,8 +44,36 @@ internal static class StatusCommand
     {
         output.WriteLine(ViewText.Headline(view));
         ViewText.WriteReasons(view, output);
+        WriteMembers(view, output);
+        if (view.Members.Any(m => m.Checks is not null))
+        {
+            var times = view.Members.OrderBy(m => m.Number).Select(m => $"{m.Name} {Verified(m)}");
+            output.WriteLine($"verified: {string.Join(", ", times)}");
+        }
+
+        if (OneFlushLine.Of(view) is { } flushes)
+        {
+            output.WriteLine(flushes);
+        }
+
+        output.WriteLine($"backups: {Backups(view)}");
+        var notes = ViewText.Standbys(view).Concat(OwnerHints.Of(view, DateTimeOffset.UtcNow));
+        foreach (var line in notes)
+        {
+            output.WriteLine(line);
+        }
+
+        if (view.Proxy is { } proxy)
+        {
+            WritePorts(view, proxy, output);
+        }
+    }
+
+    private static void WriteMembers(ClusterView view, TextWriter output)
+    {
         var table = new TextTable(
-            "#", "NAME", "ADDRESS", "ID", "MEMBER", "ROLE", "HEALTH", "RING", "MYSQLD", "EPOCH", "BEHIND", "LAG", "ACKS", "REMARKS")
+            "#", "NAME", "ADDRESS", "ID", "MEMBER", "ROLE", "HEALTH", "RING", "MYSQLD", "EPOCH",
+            "BEHIND", "LAG", "ACKS", "REMARKS")
         {
             Spare = ["ID", "MEMBER", "ACKS"],
         };
@@ -58,59 +91,76 @@ internal static class StatusCommand
                 ViewText.Word(m.Liveness),
                 ViewText.Word(m.Mysqld),
                 m.Epoch == 0 ? "-" : m.Epoch.ToString(CultureInfo.InvariantCulture),
-                isFollower ? GtidGap.Of(view, m)?.Behind.ToString(CultureInfo.InvariantCulture) ?? "?" : "-",
+                isFollower ? Behind(view, m) : "-",
                 isFollower ? ViewText.Lag(m.LagSeconds) : "-",
                 ViewText.Acks(m),
                 Remarks(m));
         }
 
         table.WriteTo(output);
-        if (view.Members.Any(m => m.Checks is not null))
+    }
+
+    private static string Behind(ClusterView view, MemberView member) =>
+        GtidGap.Of(view, member)?.Behind.ToString(CultureInfo.InvariantCulture) ?? "?";
+
+    private static string Verified(MemberView member)
+    {
+        if (member.VerifiedAt() is { } at)
         {
-            var times = view.Members.OrderBy(m => m.Number)
-                .Select(m => $"{m.Name} {(m.VerifiedAt() is { } at ? ViewText.Time(at) : m.Checks is null ? "unknown" : "not yet")}");
-            output.WriteLine($"verified: {string.Join(", ", times)}");
+            return ViewText.Time(at);
         }
 
-        if (OneFlushLine.Of(view) is { } flushes)
+        return member.Checks is null ? "unknown" : "not yet";
+    }
+
+    private static string Backups(ClusterView view)
+    {
+        if (view.Backups is null && view.BackupsConfigured != true)
         {
-            output.WriteLine(flushes);
+            return $"{OwnerHints.NoBackups}; set 'backup' in agent.yaml";
         }
 
-        output.WriteLine("backups: " + view.Backups switch
+        if (view.Backups is not { Copied: { } copied } backups)
         {
-            null when view.BackupsConfigured != true => $"{OwnerHints.NoBackups}; set 'backup' in agent.yaml",
-            { Copied: { } copied } => $"base copy of {ViewText.Time(copied)}; " + view.Backups.Proof switch
-            {
-                { Holds: false } => "the proof failed",
-                { Tables: > 0 } proof => $"proved {ViewText.Time(proof.Begun)}{(proof.Percent is { } share ? $" ({share} %)" : "")}",
-                _ => "not proved yet",
-            },
-            _ => "no base copy is known yet",
-        });
-        foreach (var line in ViewText.Standbys(view).Concat(OwnerHints.Of(view, DateTimeOffset.UtcNow)))
-        {
-            output.WriteLine(line);
+            return "no base copy is known yet";
         }
 
-        if (view.Proxy is { } proxy)
+        var proved = backups.Proof switch
         {
-            var host = IPAddress.TryParse(proxy.Host, out var ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any))
-                ? view.Member(view.Self)?.Address.Host ?? proxy.Host
-                : proxy.Host;
+            { Holds: false } => "the proof failed",
+            { Tables: > 0, Percent: { } share } proof =>
+                $"proved {ViewText.Time(proof.Begun)} ({share} %)",
+            { Tables: > 0 } proof => $"proved {ViewText.Time(proof.Begun)}",
+            _ => "not proved yet",
+        };
+        return $"base copy of {ViewText.Time(copied)}; {proved}";
+    }
+
+    private static void WritePorts(ClusterView view, ProxyView proxy, TextWriter output)
+    {
+        var listensEverywhere = IPAddress.TryParse(proxy.Host, out var ip)
+            && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
+        var host = listensEverywhere
+            ? view.Member(view.Self)?.Address.Host ?? proxy.Host
+            : proxy.Host;
+        output.WriteLine(
+            $"clients: {host} port {proxy.ReadWrite.Port} to write ({proxy.ReadWrite.Clients} "
+            + "connected), "
+            + $"port {proxy.ReadOnly.Port} to read ({proxy.ReadOnly.Clients} connected); "
+            + "the same ports on every node");
+        if (proxy.Sessions is { } sessions)
+        {
             output.WriteLine(
-                $"clients: {host} port {proxy.ReadWrite.Port} to write ({proxy.ReadWrite.Clients} connected), "
-                + $"port {proxy.ReadOnly.Port} to read ({proxy.ReadOnly.Clients} connected); the same ports on every node");
-            if (proxy.Sessions is { } sessions)
-            {
-                output.WriteLine($"sessions: {host} port {sessions.Port} keeps connections through changes of leader "
-                    + $"({sessions.Clients} connected, {sessions.Pinned} of them cannot move)");
-            }
+                $"sessions: {host} port {sessions.Port} keeps connections through changes "
+                + "of leader "
+                + $"({sessions.Clients} connected, {sessions.Pinned} of them cannot move)");
+        }
 
-            if (proxy.Binlog is { Clients: > 0 } binlog)
-            {
-                output.WriteLine($"binary log: {host} port {binlog.Port} leads only to followers ({binlog.Clients} connected)");
-            }
+        if (proxy.Binlog is { Clients: > 0 } binlog)
+        {
+            output.WriteLine(
+                $"binary log: {host} port {binlog.Port} leads only to followers ({binlog.Clients} "
+                + "connected)");
         }
     }
 
@@ -123,20 +173,30 @@ internal static class StatusCommand
         }
     }
 
-    internal static string Remarks(MemberView m) => string.Join(
-        "; ",
-        (m.Maintenance is { } maintenance ? [Maintained(maintenance)] : Array.Empty<string>())
-            .Concat(m.Rebooting ? ["rebooting"] : [])
-            .Concat(m.Problems.Where(p => p.Code != "maintenance").Select(p => p.Text))
-            .Concat(m.Tags.IsEmpty ? [] : [$"tags: {string.Join(", ", m.Tags)}"])
-            .Concat(m.RingKeys.Length > 1
-                ? [$"uses ring key {m.RingKeys[0]}, accepts {string.Join(" and ", m.RingKeys.Skip(1))} too"]
-                : [])
-            .Concat(m.Doing() is { } doing ? [doing] : [])
-            .Concat(m.Checks?.LeftOut is { } leftOut ? [leftOut] : [])
-            .Concat(m is { Role: MemberRole.Follower, ReceiverRunning: false } ? ["receiver stopped"] : [])
-            .Concat(m is { Role: MemberRole.Follower, ApplierRunning: false } ? ["applier stopped"] : []));
+    internal static string Remarks(MemberView m)
+    {
+        var isFollower = m.Role == MemberRole.Follower;
+        string?[] remarks =
+        [
+            m.Maintenance is { } maintenance ? Maintained(maintenance) : null,
+            m.Rebooting ? "rebooting" : null,
+            .. m.Problems.Where(p => p.Code != "maintenance").Select(p => p.Text),
+            m.Tags.IsEmpty ? null : $"tags: {string.Join(", ", m.Tags)}",
+            m.RingKeys.Length > 1 ? KeysOf(m) : null,
+            m.Doing(),
+            m.Checks?.LeftOut,
+            isFollower && !m.ReceiverRunning ? "receiver stopped" : null,
+            isFollower && !m.ApplierRunning ? "applier stopped" : null,
+        ];
+        return string.Join("; ", remarks.OfType<string>());
+    }
 
-    private static string Maintained(MaintenanceView maintenance) =>
-        $"in maintenance until {ViewText.Time(maintenance.Until)}{(maintenance.Reason.Length > 0 ? $" ({maintenance.Reason})" : "")}";
+    private static string KeysOf(MemberView m) =>
+        $"uses ring key {m.RingKeys[0]}, accepts {string.Join(" and ", m.RingKeys.Skip(1))} too";
+
+    private static string Maintained(MaintenanceView maintenance)
+    {
+        var reason = maintenance.Reason.Length > 0 ? $" ({maintenance.Reason})" : "";
+        return $"in maintenance until {ViewText.Time(maintenance.Until)}{reason}";
+    }
 }

@@ -15,48 +15,63 @@ internal static class TopCommand
     private const string Allowed = "200ms to 60s";
     private const int MostEvents = 200;
 
+    private static readonly Option<string> Every = new("--every")
+    {
+        Description = $"Refresh interval, {Allowed}",
+        HelpName = "DURATION",
+        DefaultValueFactory = _ => "1s",
+    };
+
+    private static readonly Option<bool> Once = new("--once")
+    {
+        Description = "Print the state once and exit",
+    };
+
+    static TopCommand() => Every.Validators.Add(result =>
+    {
+        var text = result.GetValueOrDefault<string>();
+        if (TimeOf(text) is null)
+        {
+            result.AddError($"--every: '{text}' is not allowed; allowed: {Allowed}");
+        }
+    });
+
     public static Command Build()
     {
-        var every = new Option<string>("--every")
+        var command = new Command("top", "Shows the cluster live in the terminal; q quits")
         {
-            Description = $"Refresh interval, {Allowed}",
-            HelpName = "DURATION",
-            DefaultValueFactory = _ => "1s",
+            Every, Once, ClientOptions.Json,
         };
-        every.Validators.Add(result =>
-        {
-            if (TimeOf(result.GetValueOrDefault<string>()) is null)
-            {
-                result.AddError($"--every: '{result.GetValueOrDefault<string>()}' is not allowed; allowed: {Allowed}");
-            }
-        });
-        var once = new Option<bool>("--once") { Description = "Print the state once and exit" };
-        var command = new Command("top", "Shows the cluster live in the terminal; q quits") { every, once, ClientOptions.Json };
-        return command.Client((parse, client, cancellation) =>
-        {
-            if (parse.GetValue(ClientOptions.Json))
-            {
-                return StatusCommand.RunAsync(parse, client, cancellation);
-            }
+        return command.Client(RunAsync);
+    }
 
-            var output = parse.InvocationConfiguration.Output;
-            var live = !parse.GetValue(once) && !Console.IsOutputRedirected && ReferenceEquals(output, Console.Out);
-            return live
-                ? LiveAsync(client, output, TimeOf(parse.GetValue(every))!.Value, cancellation)
-                : OnceAsync(client, output, cancellation);
-        });
+    private static Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        if (parse.GetValue(ClientOptions.Json))
+        {
+            return StatusCommand.RunAsync(parse, client, cancellation);
+        }
+
+        var output = parse.InvocationConfiguration.Output;
+        var isTerminal = !Console.IsOutputRedirected && ReferenceEquals(output, Console.Out);
+        return isTerminal && !parse.GetValue(Once)
+            ? LiveAsync(client, output, TimeOf(parse.GetValue(Every))!.Value, cancellation)
+            : OnceAsync(client, output, cancellation);
     }
 
     private static TimeSpan? TimeOf(string? text) =>
         Times.TryParse(text, out var time) && time >= TimeSpan.FromMilliseconds(200)
             && time <= TimeSpan.FromSeconds(60) ? time : null;
 
-    private static async Task<int> OnceAsync(ClusterClient client, TextWriter output, CancellationToken cancellation)
+    private static async Task<int> OnceAsync(
+        ClusterClient client, TextWriter output, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
         var events = await EventsAsync(client, 0, cancellation);
         var width = TerminalSize.WidthOf(output) ?? 400;
-        foreach (var line in TopFrame.Of(null, view, TimeSpan.Zero, events, width, height: 40, colours: false))
+        var lines = TopFrame.Of(null, view, TimeSpan.Zero, events, width, height: 40, colours: false);
+        foreach (var line in lines)
         {
             await output.WriteLineAsync(line);
         }
@@ -64,7 +79,8 @@ internal static class TopCommand
         return ViewText.Leader(view) is null ? ExitCodes.NoLeader : ExitCodes.Ok;
     }
 
-    private static async Task<int> LiveAsync(ClusterClient client, TextWriter output, TimeSpan every, CancellationToken cancellation)
+    private static async Task<int> LiveAsync(
+        ClusterClient client, TextWriter output, TimeSpan every, CancellationToken cancellation)
     {
         const string Begin = "\e[?1049h\e[?25l", End = "\e[?25h\e[?1049l";
         var events = new List<ClusterEvent>();
@@ -80,12 +96,15 @@ internal static class TopCommand
                 {
                     var view = await client.ViewAsync(cancellation);
                     var now = Stopwatch.GetTimestamp();
-                    events.AddRange(await EventsAsync(client, events.Count == 0 ? 0 : events[^1].Id, cancellation));
+                    var newest = events.Count == 0 ? 0 : events[^1].Id;
+                    events.AddRange(await EventsAsync(client, newest, cancellation));
                     events.RemoveRange(0, Math.Max(0, events.Count - MostEvents));
-                    var between = before?.Self == view.Self ? Stopwatch.GetElapsedTime(seenAt, now) : TimeSpan.Zero;
+                    var isSameNode = before?.Self == view.Self;
+                    var between = isSameNode ? Stopwatch.GetElapsedTime(seenAt, now) : TimeSpan.Zero;
                     var (width, height) = TerminalSize.Now();
                     lines = TopFrame.Of(before, view, between, events, width, height, colours: true);
-                    (before, seenAt) = (view, now);
+                    before = view;
+                    seenAt = now;
                 }
                 catch (ClientException e)
                 {
@@ -93,9 +112,11 @@ internal static class TopCommand
                 }
 
                 // The rest of each line and of the screen is cleared after writing, which avoids flicker.
-                await output.WriteAsync("\e[H" + string.Join("\e[K\r\n", lines.Take(TerminalSize.Now().Height)) + "\e[K\e[J");
+                var screen = string.Join("\e[K\r\n", lines.Take(TerminalSize.Now().Height));
+                await output.WriteAsync("\e[H" + screen + "\e[K\e[J");
                 await output.FlushAsync(cancellation);
-                if (await WaitForQuitAsync(every, cancellation))
+                var quits = await WaitForQuitAsync(every, cancellation);
+                if (quits)
                 {
                     return ExitCodes.Ok;
                 }
@@ -120,7 +141,8 @@ internal static class TopCommand
         {
             while (!Console.IsInputRedirected && Console.KeyAvailable)
             {
-                if (Console.ReadKey(intercept: true).Key is ConsoleKey.Q or ConsoleKey.Escape)
+                var key = Console.ReadKey(intercept: true).Key;
+                if (key is ConsoleKey.Q or ConsoleKey.Escape)
                 {
                     return true;
                 }
@@ -133,7 +155,8 @@ internal static class TopCommand
     }
 
     /// <summary>Returns no events if the agent is too old to report them.</summary>
-    private static async Task<IReadOnlyList<ClusterEvent>> EventsAsync(ClusterClient client, long after, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<ClusterEvent>> EventsAsync(
+        ClusterClient client, long after, CancellationToken cancellation)
     {
         try
         {

@@ -22,7 +22,10 @@ internal static class TopFrame
 {
     private const int FewestEvents = 3;
     private static readonly string[] Heads =
-        ["#", "NAME", "ADDRESS", "ROLE", "HEALTH", "RING", "MYSQLD", "EPOCH", "TRX/S", "BEHIND", "LAG", "ACKS", "REMARKS"];
+    [
+        "#", "NAME", "ADDRESS", "ROLE", "HEALTH", "RING", "MYSQLD", "EPOCH",
+        "TRX/S", "BEHIND", "LAG", "ACKS", "REMARKS",
+    ];
 
     /// <summary>The columns that are left out if there is not enough room, in this order.</summary>
     private static readonly string[] Spare = ["ADDRESS", "ACKS", "TRX/S", "EPOCH"];
@@ -33,24 +36,36 @@ internal static class TopFrame
     /// <param name="width">In columns. Sentences are wrapped, some columns are left out, and long events are cut.</param>
     /// <param name="height">In lines. The events get the remaining ones, at least three.</param>
     public static IReadOnlyList<string> Of(
-        ClusterView? before, ClusterView view, TimeSpan between, IReadOnlyList<ClusterEvent> events, int width, int height, bool colours)
+        ClusterView? before,
+        ClusterView view,
+        TimeSpan between,
+        IReadOnlyList<ClusterEvent> events,
+        int width,
+        int height,
+        bool colours)
     {
         var standbyStyle = view.Standby?.Problem is null ? TopStyle.Plain : TopStyle.Warning;
         List<List<(string Text, TopStyle Style)>> lines =
         [
-            .. Wrap(ViewText.Headline(view), StyleOf(view.Verdict), width), .. Wrap(FailoverForecast(view), TopStyle.Quiet, width),
+            .. Wrap(ViewText.Headline(view), StyleOf(view.Verdict), width),
+            .. Wrap(FailoverForecast(view), TopStyle.Quiet, width),
             .. ViewText.Standbys(view).SelectMany(line => Wrap(line, standbyStyle, width)),
-            .. view.Reasons.SelectMany(r => Wrap(r.Text, TopStyle.Warning, width, "  - ")), [], .. Members(before, view, between, width),
+            .. view.Reasons.SelectMany(r => Wrap(r.Text, TopStyle.Warning, width, "  - ")),
+            [],
+            .. Members(before, view, between, width),
         ];
         var room = Math.Max(FewestEvents, height - lines.Count - 2);
         lines.Add([]);
         lines.Add([(events.Count == 0 ? "no events yet" : "events", TopStyle.Bold)]);
-        lines.AddRange(events.TakeLast(room).Select(e => new List<(string, TopStyle)>
-        {
-            ($"{e.At.LocalDateTime.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture)}  ", TopStyle.Quiet),
-            (EventText(view, e), e.Scope == EventScope.Cluster ? TopStyle.Plain : TopStyle.Quiet),
-        }));
+        lines.AddRange(events.TakeLast(room).Select(e => EventLine(view, e)));
         return [.. lines.Select(line => Render(line, width, colours))];
+    }
+
+    private static List<(string, TopStyle)> EventLine(ClusterView view, ClusterEvent e)
+    {
+        var time = e.At.LocalDateTime.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
+        var style = e.Scope == EventScope.Cluster ? TopStyle.Plain : TopStyle.Quiet;
+        return [($"{time}  ", TopStyle.Quiet), (EventText(view, e), style)];
     }
 
     /// <summary>Adds the node's name if the event's text does not contain it, because "suspected" alone says nothing here.</summary>
@@ -60,26 +75,43 @@ internal static class TopFrame
             : e.Text;
 
     private static TopStyle StyleOf(ClusterVerdict verdict) =>
-        !verdict.Commits() ? TopStyle.Bad : verdict.Level == VerdictLevel.Ok ? TopStyle.Good : TopStyle.Warning;
+        !verdict.Commits() ? TopStyle.Bad
+        : verdict.Level == VerdictLevel.Ok ? TopStyle.Good
+        : TopStyle.Warning;
 
-    private static string FailoverForecast(ClusterView view) => view.Explanation switch
+    private static string FailoverForecast(ClusterView view)
     {
-        null => "",
-        { Obstacles: [var first, ..] } explained => $"if the leader were lost now: no automatic failover: {first.Text}"
-            + (explained.Obstacles.Length > 1 ? $" (and {explained.Obstacles.Length - 1} more: mysqlha explain)" : ""),
-        { Next: { } next } => $"if the leader were lost now: {view.NameOf(next)} would lead",
-        _ => "",
-    };
+        const string IfLost = "if the leader were lost now";
+        if (view.Explanation is { Obstacles: [var first, ..] obstacles })
+        {
+            var others = obstacles.Length - 1;
+            var more = others > 0 ? $" (and {others} more: mysqlha explain)" : "";
+            return $"{IfLost}: no automatic failover: {first.Text}{more}";
+        }
+
+        return view.Explanation?.Next is { } next ? $"{IfLost}: {view.NameOf(next)} would lead" : "";
+    }
 
     /// <summary>Wraps a sentence; its further lines are indented like the first.</summary>
-    private static IEnumerable<List<(string, TopStyle)>> Wrap(string text, TopStyle style, int width, string mark = "") =>
-        PlainText.Wrapped(PlainText.OneLine(text), width - mark.Length)
-            .Select((line, at) => new List<(string, TopStyle)> { ((at == 0 ? mark : new string(' ', mark.Length)) + line, style) });
-
-    private static IEnumerable<List<(string, TopStyle)>> Members(ClusterView? before, ClusterView view, TimeSpan between, int width)
+    private static IEnumerable<List<(string, TopStyle)>> Wrap(
+        string text, TopStyle style, int width, string mark = "")
     {
-        var rows = view.Members.OrderBy(m => m.Number).Select(m => Row(before?.Member(m.Id), view, m, between)).ToList();
-        var widths = Heads.Select((head, column) => rows.Select(r => r[column].Text.Length).Append(head.Length).Max() + 2).ToArray();
+        var indent = mark;
+        foreach (var line in PlainText.Wrapped(PlainText.OneLine(text), width - mark.Length))
+        {
+            yield return [(indent + line, style)];
+            indent = new string(' ', mark.Length);
+        }
+    }
+
+    private static IEnumerable<List<(string, TopStyle)>> Members(
+        ClusterView? before, ClusterView view, TimeSpan between, int width)
+    {
+        var members = view.Members.OrderBy(m => m.Number);
+        var rows = members.Select(m => Row(before?.Member(m.Id), view, m, between)).ToList();
+        int LongestIn(int column) =>
+            rows.Select(row => row[column].Text.Length).Append(Heads[column].Length).Max();
+        var widths = Heads.Select((_, column) => LongestIn(column) + 2).ToArray();
         var last = Heads.Length - 1;
         var shown = Enumerable.Range(0, last).ToList();
         foreach (var head in Spare)
@@ -94,7 +126,7 @@ internal static class TopFrame
         var beside = shown.Sum(column => widths[column]) + widths[last] - 2 <= width;
         List<(string, TopStyle)> Line(IReadOnlyList<(string Text, TopStyle Style)> cells) =>
         [
-            .. shown.Select(column => (cells[column].Text.PadRight(widths[column]), cells[column].Style)),
+            .. shown.Select(at => (cells[at].Text.PadRight(widths[at]), cells[at].Style)),
             .. beside ? [cells[last]] : Array.Empty<(string, TopStyle)>(),
         ];
 
@@ -112,16 +144,21 @@ internal static class TopFrame
         }
     }
 
-    private static (string Text, TopStyle Style)[] Row(MemberView? before, ClusterView view, MemberView m, TimeSpan between)
+    private static (string Text, TopStyle Style)[] Row(
+        MemberView? before, ClusterView view, MemberView m, TimeSpan between)
     {
-        var (leads, follows) = (m.Role == MemberRole.Leader, m.Role == MemberRole.Follower);
+        var follows = m.Role == MemberRole.Follower;
         var behind = follows ? GtidGap.Of(view, m)?.Behind : null;
+        var behindText = behind?.ToString(CultureInfo.InvariantCulture) ?? "?";
+        var number = m.Number.ToString(CultureInfo.InvariantCulture);
+        var roleStyle = m.Role == MemberRole.Leader ? TopStyle.Bold : TopStyle.Plain;
+        var isAlive = m.Liveness == MemberLiveness.Alive;
         return
         [
-            (m.Number.ToString(CultureInfo.InvariantCulture) + (m.Id == view.Self ? "*" : ""), TopStyle.Plain),
-            (m.Name, leads ? TopStyle.Bold : TopStyle.Plain),
+            (number + (m.Id == view.Self ? "*" : ""), TopStyle.Plain),
+            (m.Name, roleStyle),
             (m.Address.Host, TopStyle.Plain),
-            (m.Role == MemberRole.None ? "-" : ViewText.Word(m.Role), leads ? TopStyle.Bold : TopStyle.Plain),
+            (m.Role == MemberRole.None ? "-" : ViewText.Word(m.Role), roleStyle),
             (ViewText.Word(m.Health), m.Health switch
             {
                 MemberHealth.Ok => TopStyle.Good,
@@ -129,15 +166,17 @@ internal static class TopFrame
                 MemberHealth.Critical => TopStyle.Bad,
                 _ => TopStyle.Quiet,
             }),
-            (ViewText.Word(m.Liveness), m.Liveness == MemberLiveness.Alive ? TopStyle.Plain : TopStyle.Bad),
-            (ViewText.Word(m.Mysqld), m.Mysqld == MysqldState.Running ? TopStyle.Plain : TopStyle.Warning),
+            (ViewText.Word(m.Liveness), isAlive ? TopStyle.Plain : TopStyle.Bad),
+            (ViewText.Word(m.Mysqld), WarningIf(m.Mysqld != MysqldState.Running)),
             (m.Epoch == 0 ? "-" : m.Epoch.ToString(CultureInfo.InvariantCulture), TopStyle.Plain),
             (Rate(before, m, between), TopStyle.Plain),
-            (!follows ? "-" : behind?.ToString(CultureInfo.InvariantCulture) ?? "?", behind > 0 ? TopStyle.Warning : TopStyle.Plain),
-            (follows ? ViewText.Lag(m.LagSeconds) : "-", m.LagSeconds > 5 ? TopStyle.Warning : TopStyle.Plain),
+            (follows ? behindText : "-", WarningIf(behind > 0)),
+            (follows ? ViewText.Lag(m.LagSeconds) : "-", WarningIf(m.LagSeconds > 5)),
             (ViewText.Acks(m), TopStyle.Plain),
             (StatusCommand.Remarks(m), TopStyle.Warning),
         ];
+
+        static TopStyle WarningIf(bool isWrong) => isWrong ? TopStyle.Warning : TopStyle.Plain;
     }
 
     /// <summary>
@@ -145,7 +184,8 @@ internal static class TopFrame
     /// </summary>
     private static string Rate(MemberView? before, MemberView now, TimeSpan between)
     {
-        if (before is null || between <= TimeSpan.Zero || before.ServerUuid != now.ServerUuid || now.Mysqld != MysqldState.Running)
+        var isSameServer = before?.ServerUuid == now.ServerUuid && now.Mysqld == MysqldState.Running;
+        if (before is null || between <= TimeSpan.Zero || !isSameServer)
         {
             return "-";
         }
@@ -156,7 +196,8 @@ internal static class TopFrame
 
     private static string Render(List<(string Text, TopStyle Style)> line, int width, bool colours)
     {
-        var (drawn, left) = (new StringBuilder(), width);
+        var drawn = new StringBuilder();
+        var left = width;
         foreach (var (text, style) in line)
         {
             // Text from a node must not contain control characters that move the cursor.
@@ -171,7 +212,7 @@ internal static class TopFrame
                 TopStyle.Bad => "1;31",
                 _ => "",
             };
-            _ = code.Length == 0 ? drawn.Append(shown) : drawn.Append("\e[").Append(code).Append('m').Append(shown).Append("\e[0m");
+            _ = drawn.Append(code.Length == 0 ? shown : $"\e[{code}m{shown}\e[0m");
         }
 
         return colours ? drawn.ToString() : drawn.ToString().TrimEnd();

@@ -24,7 +24,8 @@ internal static class WaitCommand
 
     private static readonly Option<bool> Self = new("--self")
     {
-        Description = "Does not wait for other nodes that a failover needs. Also set by MYSQLHA_WAIT_SELF=1, which older versions ignore",
+        Description = "Does not wait for other nodes that a failover needs. "
+            + "Also set by MYSQLHA_WAIT_SELF=1, which older versions ignore",
         DefaultValueFactory = _ => Environment.GetEnvironmentVariable("MYSQLHA_WAIT_SELF") == "1",
     };
 
@@ -32,15 +33,17 @@ internal static class WaitCommand
     {
         var timeout = new Option<string>("--timeout")
         {
-            Description = "How long to wait without progress, like 30s or 5m; a plain number means seconds",
+            Description = "How long to wait without progress, like 30s or 5m; "
+                + "a plain number means seconds",
             HelpName = "DURATION",
             DefaultValueFactory = _ => "60s",
         };
         timeout.Validators.Add(result =>
         {
-            if (!Times.TryParse(result.GetValueOrDefault<string>(), out _))
+            var text = result.GetValueOrDefault<string>();
+            if (!Times.TryParse(text, out _))
             {
-                result.AddError($"--timeout: '{result.GetValueOrDefault<string>()}' is not a duration; allowed: 30, 30s, 5m");
+                result.AddError($"--timeout: '{text}' is not a duration; allowed: 30, 30s, 5m");
             }
         });
         return timeout;
@@ -49,11 +52,16 @@ internal static class WaitCommand
     public static Command Build()
     {
         var timeout = TimeoutOption();
-        const string Description = "Waits until the node that answers leads or has caught up with its leader, and a failover is possible";
-        return new Command("wait", Description) { timeout, Self, ClientOptions.Json, ClientOptions.Address }.Client(
+        const string Description = "Waits until the node that answers leads or has caught up with "
+            + "its leader, and a failover is possible";
+        var command = new Command("wait", Description)
+        {
+            timeout, Self, ClientOptions.Json, ClientOptions.Address,
+        };
+        return command.Client(
             (_, given) => NodeAddresses.Here(given, NodeAddresses.File),
             (parse, client, cancellation) =>
-                RunAsync(parse, client, Times.TryParse(parse.GetValue(timeout), out var limit) ? limit : default, cancellation));
+                RunAsync(parse, client, Times.OrZero(parse.GetValue(timeout)), cancellation));
     }
 
     /// <summary>Returns why the node is not healthy yet; empty: it is.</summary>
@@ -62,7 +70,8 @@ internal static class WaitCommand
         var me = view.Member(view.Self);
         if (ViewText.Leader(view) is null || me is null)
         {
-            return [new Reason("no-leader", "there is no leader"), .. view.Reasons, .. me?.Problems ?? []];
+            var noLeader = new Reason("no-leader", "there is no leader");
+            return [noLeader, .. view.Reasons, .. me?.Problems ?? []];
         }
 
         if (StandbyWaitReason(view, selfOnly) is { } unready)
@@ -72,22 +81,38 @@ internal static class WaitCommand
 
         if (!view.Established || !view.LeaderServes)
         {
-            return [new Reason("not-established", $"epoch {view.Epoch} has a leader that takes no writes yet"), .. view.Reasons];
+            var text = $"epoch {view.Epoch} has a leader that takes no writes yet";
+            return [new Reason("not-established", text), .. view.Reasons];
         }
 
-        // No failover is ever possible with fewer than three voters, and a pause is the operator's wish.
-        var obstacles = selfOnly || view.VotersExpected < 3 ? [] : (view.Explanation?.Obstacles ?? []).Where(o => o.Code != "paused")
-            .Select(o => o with { Text = $"no failover is possible: {o.Text}" });
-        var zones = view.Members.Where(m => m.Id == me.Id || (!selfOnly && m is { Role: MemberRole.Follower, Health: MemberHealth.Ok }))
+        var own = view.Leader == view.Self ? [] : FollowerWaitReasons(view, me);
+        var obstacles = selfOnly ? [] : FailoverObstacles(view);
+        var zones = view.Members
+            .Where(m => m.Id == me.Id || (!selfOnly && IsHealthyFollower(m)))
             .Where(m => m.Readable && ServerNotes.AwaitsTimeZones(view, m))
             .Select(m => new Reason("busy", $"{m.Name} does not have the named time zones yet"));
-        Reason[] proxy = view.SessionsStarting ? [new("busy", "its session proxy is starting")] : [];
-        return [.. view.Leader == view.Self ? [] : FollowerWaitReasons(view, me), .. obstacles, .. zones, .. proxy];
+        Reason[] proxy = view.SessionsStarting
+            ? [new("busy", "its session proxy is starting")]
+            : [];
+        return [.. own, .. obstacles, .. zones, .. proxy];
+
+        static bool IsHealthyFollower(MemberView member) =>
+            member is { Role: MemberRole.Follower, Health: MemberHealth.Ok };
+    }
+
+    // No failover is ever possible with fewer than three voters, and a pause is the operator's wish.
+    private static IEnumerable<Reason> FailoverObstacles(ClusterView view)
+    {
+        var obstacles = view.VotersExpected < 3 ? [] : view.Explanation?.Obstacles ?? [];
+        return obstacles
+            .Where(o => o.Code != "paused")
+            .Select(o => o with { Text = $"no failover is possible: {o.Text}" });
     }
 
     /// <summary>The member replicates from the current leader, and admits clients.</summary>
     internal static bool Follows(ClusterView view, MemberView member) =>
-        member is { Role: MemberRole.Follower, Mysqld: MysqldState.Running, ReceiverRunning: true, ApplierRunning: true }
+        member is { Role: MemberRole.Follower, Mysqld: MysqldState.Running }
+        && member is { ReceiverRunning: true, ApplierRunning: true }
         && member is { Readable: true, Health: MemberHealth.Ok or MemberHealth.Warning }
         && member.Epoch == view.Epoch;
 
@@ -106,15 +131,16 @@ internal static class WaitCommand
 
         return standby.HasPassword
             ? null
-            : "the primary has not sent the application's password yet; if it is lost, run 'mysqlha promote' and 'mysqlha user rotate'";
+            : "the primary has not sent the application's password yet; "
+                + "if it is lost, run 'mysqlha promote' and 'mysqlha user rotate'";
     }
 
     private static IEnumerable<Reason> FollowerWaitReasons(ClusterView view, MemberView me)
     {
         if (Follows(view, me))
         {
-            foreach (var doubt in view.Explanation?.Members.FirstOrDefault(m => m.Id == me.Id)?.Reasons.Where(r => r.Code == "in-doubt")
-                ?? [])
+            var explained = view.Explanation?.Members.FirstOrDefault(m => m.Id == me.Id);
+            foreach (var doubt in explained?.Reasons.Where(r => r.Code == "in-doubt") ?? [])
             {
                 yield return doubt;
             }
@@ -126,13 +152,17 @@ internal static class WaitCommand
             else if (me.LagSeconds > MaxLag.TotalSeconds)
             {
                 yield return new Reason(
-                    "lag-too-high", $"it is {ViewText.Lag(me.LagSeconds)} behind, {MaxLag.TotalSeconds:0} s are allowed");
+                    "lag-too-high",
+                    $"it is {ViewText.Lag(me.LagSeconds)} behind, "
+                    + $"{MaxLag.TotalSeconds:0} s are allowed");
             }
 
             yield break;
         }
 
-        yield return new Reason("does-not-follow", $"it does not follow the leader yet (mysqld is {ViewText.Word(me.Mysqld)})");
+        yield return new Reason(
+            "does-not-follow",
+            $"it does not follow the leader yet (mysqld is {ViewText.Word(me.Mysqld)})");
         if (me.Activity.Length > 0)
         {
             yield return new Reason("busy", $"it is busy: {me.Activity}");
@@ -144,9 +174,11 @@ internal static class WaitCommand
         }
     }
 
-    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, TimeSpan limit, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        ParseResult parse, ClusterClient client, TimeSpan limit, CancellationToken cancellation)
     {
-        var (ready, text) = await UntilReadyAsync(client, parse.GetValue(Self), limit, say: _ => { }, cancellation);
+        var selfOnly = parse.GetValue(Self);
+        var (ready, text) = await UntilReadyAsync(client, selfOnly, limit, say: _ => { }, cancellation);
         CommandOutput.PrintIfJson(parse, new JsonObject { ["ready"] = ready, ["message"] = text });
         if (!ready)
         {
@@ -160,7 +192,11 @@ internal static class WaitCommand
     /// <summary>Returns whether the node became ready, and a sentence that says so or why not.</summary>
     /// <param name="say">Gets each new phase of a long wait.</param>
     internal static async Task<(bool Ready, string Text)> UntilReadyAsync(
-        ClusterClient client, bool selfOnly, TimeSpan limit, Action<string> say, CancellationToken cancellation)
+        ClusterClient client,
+        bool selfOnly,
+        TimeSpan limit,
+        Action<string> say,
+        CancellationToken cancellation)
     {
         var job = new TimedJob(limit, TimeProvider.System);
         var waiting = Stopwatch.StartNew();
@@ -173,14 +209,16 @@ internal static class WaitCommand
                 return (true, $"{name} is ready");
             }
 
-            if (job.HasStalledAfter(signs))
+            var hasStalled = job.HasStalledAfter(signs);
+            if (hasStalled)
             {
                 var last = string.Join("; ", reasons);
                 return (false, $"{name} is not ready after {limit.TotalSeconds:0} s: {last}");
             }
 
-            if (waiting.Elapsed > Quiet && job.Doing is { } doing && said.Add(doing))
+            if (waiting.Elapsed > Quiet && job.Doing is { } doing && !said.Contains(doing))
             {
+                _ = said.Add(doing);
                 say(doing);
             }
 
@@ -188,19 +226,25 @@ internal static class WaitCommand
         }
     }
 
-    private static async Task<(string Name, IReadOnlyList<string> Reasons, IReadOnlyList<JobProgress> Signs)> PollAsync(
+    private static async Task<Readiness> PollAsync(
         ClusterClient client, bool selfOnly, CancellationToken cancellation)
     {
         try
         {
             var view = await client.ViewAsync(cancellation);
             var name = view.Member(view.Self)?.Name ?? view.Self.Short;
-            var signs = selfOnly ? MemberJobs.Of(view, view.Self) : MemberJobs.WithOthers(view, view.Self);
-            return (name, [.. WaitReasons(view, selfOnly).Select(r => r.Text).Distinct()], signs);
+            var signs = selfOnly
+                ? MemberJobs.Of(view, view.Self)
+                : MemberJobs.WithOthers(view, view.Self);
+            return new(name, [.. WaitReasons(view, selfOnly).Select(r => r.Text).Distinct()], signs);
         }
         catch (ClientException e)
         {
-            return ("the node", [PlainText.OneLine(e.Message)], []); // an agent that has just started does not answer yet
+            // An agent that has just started does not answer yet.
+            return new("the node", [PlainText.OneLine(e.Message)], []);
         }
     }
+
+    private sealed record Readiness(
+        string Name, IReadOnlyList<string> Reasons, IReadOnlyList<JobProgress> Signs);
 }

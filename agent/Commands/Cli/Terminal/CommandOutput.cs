@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 
@@ -16,11 +17,18 @@ internal static class CommandOutput
     };
 
     /// <summary>Where text for people goes.</summary>
-    public static TextWriter Messages(ParseResult parse) =>
-        parse.GetValue(ClientOptions.Json) ? parse.InvocationConfiguration.Error : parse.InvocationConfiguration.Output;
+    public static TextWriter Messages(ParseResult parse) => parse.GetValue(ClientOptions.Json)
+        ? parse.InvocationConfiguration.Error
+        : parse.InvocationConfiguration.Output;
 
-    public static void Print(ParseResult parse, string text, JsonNode json) =>
-        parse.InvocationConfiguration.Output.WriteLine(parse.GetValue(ClientOptions.Json) ? json.ToJsonString(Format) : text);
+    public static void Print(ParseResult parse, string text, JsonNode json)
+    {
+        var result = parse.GetValue(ClientOptions.Json) ? json.ToJsonString(Format) : text;
+        parse.InvocationConfiguration.Output.WriteLine(result);
+    }
+
+    public static Task PrintErrorAsync(ParseResult parse, string message) =>
+        parse.InvocationConfiguration.Error.WriteLineAsync($"mysqlha: {PlainText.OneLine(message)}");
 
     /// <summary>Prints the document only with <c>--json</c>.</summary>
     public static void PrintIfJson(ParseResult parse, JsonNode json)
@@ -38,5 +46,6 @@ internal static class CommandOutput
         return ExitCodes.Ok;
     }
 
-    public static JsonArray ArrayOf(IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
+    public static JsonArray ArrayOf(IEnumerable<string> texts) =>
+        new([.. texts.Select(text => (JsonNode)text)]);
 }

@@ -5,21 +5,27 @@ namespace MySqlHa.Cli;
 /// <summary>Asks the user to confirm actions that cannot be undone, or that interrupt clients.</summary>
 internal static class Confirmation
 {
-    public static readonly Option<bool> Yes = new("--yes") { Description = "Do not ask for confirmation" };
+    public static readonly Option<bool> Yes = new("--yes")
+    {
+        Description = "Do not ask for confirmation",
+    };
 
     /// <summary>Returns the input of the user at the terminal; null: there is no terminal.</summary>
-    internal static Func<TextReader?> TerminalInput { get; set; } = () => Console.IsInputRedirected ? null : Console.In;
+    internal static Func<TextReader?> TerminalInput { get; set; } =
+        () => Console.IsInputRedirected ? null : Console.In;
 
     /// <summary>True if --yes is given, or if the user at the terminal types the name. Without a terminal --yes is required.</summary>
     /// <param name="may">Used in the message if there is no terminal: "whether a drill may begin".</param>
     /// <param name="what">Lines that describe what will happen.</param>
     /// <param name="whose">Whose name to type: "the leader's name".</param>
-    public static bool IsGiven(ParseResult parse, string may, IEnumerable<string> what, string whose, string name)
+    public static bool IsGiven(
+        ParseResult parse, string may, IEnumerable<string> what, string whose, string name)
     {
         if (!parse.GetValue(Yes) && TerminalInput() is null)
         {
             parse.InvocationConfiguration.Error.WriteLine(
-                $"mysqlha: refused: there is no terminal to confirm {may}; pass --yes [not-confirmed]");
+                $"mysqlha: refused: there is no terminal to confirm {may}; "
+                + "pass --yes [not-confirmed]");
             return false;
         }
 
@@ -29,7 +35,8 @@ internal static class Confirmation
     /// <summary>
     /// Like <see cref="IsGiven"/>, for commands that scripts have always run without --yes: without a terminal no confirmation is needed.
     /// </summary>
-    public static bool IsAgreed(ParseResult parse, IEnumerable<string> what, string whose, string name)
+    public static bool IsAgreed(
+        ParseResult parse, IEnumerable<string> what, string whose, string name)
     {
         if (parse.GetValue(Yes) || TerminalInput() is not { } person)
         {
@@ -43,7 +50,8 @@ internal static class Confirmation
         }
 
         error.Write($"Type {whose} ({name}) to continue: ");
-        if (person.ReadLine()?.Trim() == name)
+        var typed = person.ReadLine()?.Trim();
+        if (typed == name)
         {
             return true;
         }

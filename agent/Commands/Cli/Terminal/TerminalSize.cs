@@ -4,7 +4,8 @@ namespace MySqlHa.Cli;
 internal static class TerminalSize
 {
     /// <summary>Replaces unknown sizes, as on a serial line, by 80 columns and 24 lines.</summary>
-    public static (int Width, int Height) Of(int width, int height) => (width > 0 ? width : 80, height > 0 ? height : 24);
+    public static (int Width, int Height) Of(int width, int height) =>
+        (width > 0 ? width : 80, height > 0 ? height : 24);
 
     public static (int Width, int Height) Now() => Of(Console.WindowWidth, Console.WindowHeight);
 

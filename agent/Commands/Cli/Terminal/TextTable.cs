@@ -37,8 +37,8 @@ internal sealed class TextTable(params string[] heads)
     internal IEnumerable<string> Lines(int? width)
     {
         var all = _rows.Prepend(heads).ToList();
-        var widths = Enumerable.Range(0, heads.Length).Select(column => Math.Min(MaxPadding, all.Max(row => row[column].Length)))
-            .ToArray();
+        int LongestIn(int column) => all.Max(row => row[column].Length);
+        var widths = heads.Select((_, column) => Math.Min(MaxPadding, LongestIn(column))).ToArray();
         var last = heads.Length - 1;
         var shown = Enumerable.Range(0, last).ToList();
 
@@ -54,7 +54,8 @@ internal sealed class TextTable(params string[] heads)
 
         foreach (var row in all)
         {
-            var line = string.Concat(shown.Select(column => row[column].PadRight(widths[column]) + "  "));
+            var cells = shown.Select(column => row[column].PadRight(widths[column]) + "  ");
+            var line = string.Concat(cells);
             if (width is not { } columns || line.Length + row[last].Length <= columns)
             {
                 yield return (line + row[last]).TrimEnd();
@@ -62,7 +63,8 @@ internal sealed class TextTable(params string[] heads)
             }
 
             var below = columns - line.Length < Math.Min(MinWidth, row[last].Length);
-            var pieces = PlainText.Wrapped(row[last], below ? columns - Indent : columns - line.Length);
+            var indent = below ? Indent : line.Length;
+            var pieces = PlainText.Wrapped(row[last], columns - indent);
             if (below && !string.IsNullOrWhiteSpace(line))
             {
                 yield return line.TrimEnd();
@@ -70,7 +72,8 @@ internal sealed class TextTable(params string[] heads)
 
             for (var piece = 0; piece < pieces.Count; piece++)
             {
-                yield return (below ? new string(' ', Indent) : piece == 0 ? line : new string(' ', line.Length)) + pieces[piece];
+                var isBesideCells = !below && piece == 0;
+                yield return (isBesideCells ? line : new string(' ', indent)) + pieces[piece];
             }
         }
     }
