@@ -17,8 +17,13 @@ public sealed class ClientAccess
     private readonly X509Certificate2Collection? _authorities;
     private readonly bool _plain;
 
-    public ClientAccess(RingKeys? key, string? token, X509Certificate2Collection? authorities, bool plain) =>
-        (_key, Token, _authorities, _plain) = (key, plain ? null : token ?? key?.First.ApiToken, authorities, plain);
+    public ClientAccess(RingKeys? key, string? token, X509Certificate2Collection? authorities, bool plain)
+    {
+        _key = key;
+        _authorities = authorities;
+        _plain = plain;
+        Token = plain ? null : token ?? key?.First.ApiToken;
+    }
 
     /// <summary>The token to send; null: there is none.</summary>
     public string? Token { get; }

@@ -22,7 +22,8 @@ public sealed record DebianFile(string Path, string Version, string Architecture
     /// <param name="wrong">Why this is not the agent's package, as the end of a sentence.</param>
     public static bool TryRead(string path, [MaybeNullWhen(false)] out DebianFile file, out string wrong)
     {
-        (file, wrong) = (null, "");
+        file = null;
+        wrong = "";
         try
         {
             var content = File.ReadAllBytes(path);

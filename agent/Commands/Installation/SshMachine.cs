@@ -33,7 +33,8 @@ internal sealed class SshMachine(InstallHost host, SshSettings settings, string?
             // 'cat' returns what it reads, and ends with its input, at the latest when this process ends.
             _kept = Start("cat", "ControlMaster=yes");
             await _kept.WriteLineAsync(":: connected", cancellation);
-            if (await _kept.NextLineAsync(cancellation) is null)
+            var first = await _kept.NextLineAsync(cancellation);
+            if (first is null)
             {
                 return WhyNot(await _kept.EndAsync(cancellation));
             }

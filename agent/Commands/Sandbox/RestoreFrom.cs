@@ -13,7 +13,8 @@ internal sealed record RestoreFrom(string Folder, string? To)
             "restore", "--backups", Folder, "--key", place.BackupKeyFile, "--data", Path.Combine(place.Nodes[0].DataDirectory, "mysql"),
             "--mysqld", place.Settings!.Mysqld, "--to", To ?? "latest",
         ];
-        if (await OwnCommand.RunAsync(words, output, cancellation) != 0)
+        var code = await OwnCommand.RunAsync(words, output, cancellation);
+        if (code != 0)
         {
             throw new SandboxException(
                 SandboxExit.Error, $"nothing was restored from {Folder}, so there is no new sandbox at {place.BaseIp}");

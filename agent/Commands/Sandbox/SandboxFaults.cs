@@ -30,7 +30,14 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
                 .Concat(what is { Agent: true, Mysqld: true } ? processes.Proxies : [])
                 .Concat(what.Mysqld && pass < (what.Agent ? 3 : 1) ? processes.Mysqlds : []);
             var signal = what.Freeze ? Signal.Stop : Signal.Kill;
-            hit.AddRange(targets.Where(p => !hit.Contains(p.Pid) && Signal.Send(p, signal)).Select(p => p.Pid));
+            foreach (var process in targets.Where(p => !hit.Contains(p.Pid)))
+            {
+                var isHit = Signal.Send(process, signal);
+                if (isHit)
+                {
+                    hit.Add(process.Pid);
+                }
+            }
         }
 
         if (hit.Count == 0)
