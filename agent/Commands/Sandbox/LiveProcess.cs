@@ -1,4 +1,5 @@
 using System.Globalization;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Sandbox;
 
@@ -19,27 +20,21 @@ public sealed record LiveProcess(int Pid, long StartTime, bool Stopped, IReadOnl
     private string? ServerName => Arguments.Select(Path.GetFileName).FirstOrDefault(ServerNames.Contains);
 
     /// <summary>Returns all processes that this user may see, without zombies.</summary>
-    public static IEnumerable<LiveProcess> All() =>
-        Directory.EnumerateDirectories("/proc")
-            .Select(Path.GetFileName)
-            .Select(name => int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var pid) ? Read(pid) : null)
-            .OfType<LiveProcess>();
+    public static IEnumerable<LiveProcess> All() => LinuxProcess.All().Select(Read).OfType<LiveProcess>();
 
     /// <summary>Returns null if there is no such process, or only a zombie.</summary>
     public static LiveProcess? Read(int pid)
     {
+        if (LinuxProcess.Stat($"/proc/{pid}/stat") is not [not ("Z" or "X") and var state, ..] fields)
+        {
+            return null;
+        }
+
+        var ofTheKernel = (long.Parse(fields[6], CultureInfo.InvariantCulture) & KernelThread) != 0;
+        var startTime = long.Parse(fields[19], CultureInfo.InvariantCulture);
         try
         {
-            var stat = File.ReadAllText($"/proc/{pid}/stat");
-            var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' '); // the name before it may contain any character
-            if (fields[0] is "Z" or "X")
-            {
-                return null;
-            }
-
-            var ofTheKernel = (long.Parse(fields[6], CultureInfo.InvariantCulture) & KernelThread) != 0;
-            var arguments = CommandLine(pid, ofTheKernel).Split('\0');
-            return new LiveProcess(pid, long.Parse(fields[19], CultureInfo.InvariantCulture), fields[0] is "T" or "t", arguments);
+            return new LiveProcess(pid, startTime, state is "T" or "t", CommandLine(pid, ofTheKernel).Split('\0'));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -49,6 +44,7 @@ public sealed record LiveProcess(int Pid, long StartTime, bool Stopped, IReadOnl
 
     /// <summary>
     /// Reads a process's arguments. During an exec they are empty for a moment, so this tries again. Only kernel threads never have any.
+    /// <see cref="LinuxProcess.CommandLine"/> would not tell that moment from the end of the process.
     /// </summary>
     private static string CommandLine(int pid, bool ofTheKernel)
     {
