@@ -74,8 +74,14 @@ public sealed record LiveProcess(int Pid, long StartTime, bool Stopped, IReadOnl
     /// </summary>
     public bool IsMysqldOf(SandboxNode node) => IsMysqldBelow(node.DataDirectory);
 
-    public bool IsMysqldBelow(string data) =>
-        ServerName is not null && Arguments.Any(a => a.Contains(data + "/", StringComparison.Ordinal));
+    /// <summary>A path has to begin with the directory: /srv/data belongs to another server than /data does.</summary>
+    public bool IsMysqldBelow(string data)
+    {
+        return ServerName is not null && Arguments.Any(IsBelow);
+
+        bool IsBelow(string argument) =>
+            argument.StartsWith($"{data}/", StringComparison.Ordinal) || argument.Contains($"={data}/", StringComparison.Ordinal);
+    }
 
     private bool Runs(string command, string option, string value)
     {

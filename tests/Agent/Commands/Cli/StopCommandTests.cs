@@ -60,6 +60,21 @@ public sealed class StopCommandTests : IDisposable
         Assert.True(agent.WaitForExit(10_000) && mysqld.WaitForExit(10_000));
     }
 
+    [Fact]
+    public async Task A_mysqld_whose_path_only_contains_the_data_directory_is_left_alone()
+    {
+        var config = _directory.File("agent.yaml");
+        var data = _directory.File("data");
+        await File.WriteAllTextAsync(config, $"data: {data}\n");
+        var other = Start("mysqld", $"--defaults-file=/mnt{data}/run/my.cnf");
+        await using var api = await StartAsync(SampleCluster.SeenByFollower, other, config);
+
+        var run = await StopAsync(config);
+
+        Assert.Equal("the node is not running\n", run.Output);
+        Assert.False(other.HasExited);
+    }
+
     private static Task<CommandLineRun> StopAsync(string config) =>
         CommandLineRun.OfAsync("stop", "--config", config, "--token-file", RunningApi.TokenFile);
 
