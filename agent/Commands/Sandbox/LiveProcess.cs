@@ -62,7 +62,9 @@ public sealed record LiveProcess(int Pid, long StartTime, bool Stopped, IReadOnl
     public bool Alive => Read(Pid) is { } now && now.StartTime == StartTime;
 
     /// <summary>Whether this is an agent with this node's configuration file, or the shell that is about to become the agent.</summary>
-    public bool IsAgentOf(SandboxNode node) => Runs("agent", "--config", node.ConfigFile);
+    public bool IsAgentOf(SandboxNode node) => IsAgentWith(node.ConfigFile);
+
+    internal bool IsAgentWith(string configFile) => Runs("agent", "--config", configFile);
 
     /// <summary>Whether this is a guard that an agent of this node started.</summary>
     public bool IsGuardOf(SandboxNode node) => Runs("guard", "--data", node.DataDirectory);

@@ -8,12 +8,13 @@ namespace MySqlHa.Sandbox;
 public sealed record SandboxNode(int Number, string Ip, string Directory, int MysqlPort = SandboxNode.UsualMysqlPort)
 {
     public const int UsualMysqlPort = 3306;
+    internal const string ConfigName = "agent.yaml";
 
     public string Name => $"node{Number}";
 
     public NodeAddress Address => new(Ip) { MysqlPort = MysqlPort };
 
-    public string ConfigFile => Path.Combine(Directory, "agent.yaml");
+    public string ConfigFile => Path.Combine(Directory, ConfigName);
 
     public string LogFile => Path.Combine(Directory, "agent.log");
 

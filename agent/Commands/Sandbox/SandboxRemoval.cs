@@ -7,9 +7,10 @@ internal static class SandboxRemoval
 {
     private const string Turns = "turn";
 
-    /// <summary>Returns the paths that stay.</summary>
+    /// <summary>Returns the paths that stay. Throws <see cref="SandboxException"/> if an agent still runs in the folder.</summary>
     public static IReadOnlyList<string> Delete(SandboxPlace place)
     {
+        RequireNoAgent(place.Directory);
         var kept = place.Others()
             .SelectMany(other => new[] { other.Settings!.Backup, other.BackupKeyFile })
             .OfType<string>()
@@ -19,6 +20,20 @@ internal static class SandboxRemoval
             .ToList();
         DeleteExcept(place.Directory, kept);
         return kept;
+    }
+
+    /// <summary>Callers end only the nodes that the settings list, and the settings may be missing. So this goes by the folders.</summary>
+    private static void RequireNoAgent(string directory)
+    {
+        var files = Directory.GetDirectories(directory).Select(folder => Path.Combine(folder, SandboxNode.ConfigName)).ToList();
+        var pids = LiveProcess.All().Where(process => files.Exists(process.IsAgentWith)).Select(agent => agent.Pid).ToList();
+        if (pids.Count > 0)
+        {
+            throw new SandboxException(
+                SandboxExit.Refused,
+                $"{directory} is not removed, because an agent still runs there (process {string.Join(", ", pids)}): "
+                + "run 'mysqlha stop --config FILE' with the agent.yaml of its node, and try again");
+        }
     }
 
     /// <summary>A standby may have another home. Then only its turns in the backups show that it exists.</summary>

@@ -107,6 +107,21 @@ public sealed class SandboxFaultsTests : IDisposable
     }
 
     [Fact]
+    public async Task Down_keeps_the_data_of_a_running_agent_that_the_settings_do_not_list()
+    {
+        var node = _sandbox.Place.Nodes[0];
+        var agent = _sandbox.Agent(node);
+        File.Delete(Path.Combine(_sandbox.Place.Directory, "sandbox.json"));
+        var faults = new SandboxFaults(_sandbox.Reopened(), _census, _output);
+
+        var refusal = await Assert.ThrowsAsync<SandboxException>(() => faults.DownAsync(keepData: false, CancellationToken.None));
+
+        Assert.Equal(SandboxExit.Refused, refusal.Exit);
+        Assert.Contains($"an agent still runs there (process {agent.Pid})", refusal.Message, StringComparison.Ordinal);
+        Assert.True(Directory.Exists(node.DataDirectory));
+    }
+
+    [Fact]
     public async Task The_start_waits_for_the_port_of_a_process_that_is_ending()
     {
         // Like a killed mysqld, this process has no name any more, and still has its port. It ends with its input.
