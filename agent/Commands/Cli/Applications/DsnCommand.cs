@@ -13,6 +13,10 @@ namespace MySqlHa.Cli;
 internal static class DsnCommand
 {
     private const string UsualFile = "mysqlha-ca.pem";
+    private const int LongestKeyFile = 1 << 20;
+
+    private static readonly string[] KeyMarks =
+        ["MYSQLHA-RING-KEY-", "MYSQLHA-BACKUP-KEY-", "PRIVATE KEY-----"];
 
     private static readonly DriverString[] Forms = [.. DriverString.All, .. FrameworkSettings.All];
 
@@ -289,6 +293,7 @@ internal static class DsnCommand
 
         try
         {
+            RequireNoKeyIn(path);
             File.WriteAllText(path, authority);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -296,6 +301,27 @@ internal static class DsnCommand
             throw new ClientException(
                 ExitCodes.Error,
                 $"{WriteAuthority.Name}: '{path}' cannot be written: {FileTrouble.Of(e)}");
+        }
+    }
+
+    /// <summary>The file may exist, usually with an earlier certificate. But a key cannot be made again.</summary>
+    private static void RequireNoKeyIn(string path)
+    {
+        // Pipes and devices have no length, and reading them could block.
+        var file = new FileInfo(path);
+        var target = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true);
+        if (target is not FileInfo { Exists: true, Length: > 0 and <= LongestKeyFile })
+        {
+            return;
+        }
+
+        var text = File.ReadAllText(path);
+        if (KeyMarks.Any(mark => text.Contains(mark, StringComparison.Ordinal)))
+        {
+            throw new ClientException(
+                ExitCodes.Refused,
+                $"{WriteAuthority.Name}: '{path}' holds a secret key, and is not overwritten; "
+                + "name another file");
         }
     }
 

@@ -120,6 +120,25 @@ public sealed class DsnCommandTests
         Assert.False(File.Exists(directory.File("ca.pem")));
     }
 
+    [Fact]
+    public async Task The_CA_file_replaces_an_earlier_one_but_no_key()
+    {
+        await using var api = await RunningApi.StartAsync(WithClusterCertificates());
+        using var directory = new TemporaryDirectory();
+        var keyFile = directory.File("ring.key");
+        var key = RingKey.Create("test");
+        key.Save(keyFile);
+        await File.WriteAllTextAsync(directory.File("ca.pem"), RingKey.Create("earlier").AuthorityPem);
+        string[] words = ["dsn", "--plain", "--ring-key", keyFile, "--write-ca"];
+
+        (await CommandLineRun.AgainstAsync(api, [.. words, directory.File("ca.pem")])).Expect(0);
+        var refused = await CommandLineRun.AgainstAsync(api, [.. words, keyFile]);
+
+        refused.Expect(4);
+        Assert.Contains("holds a secret key, and is not overwritten", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(key.Fingerprint, RingKey.Load(keyFile).Fingerprint);
+    }
+
     private static ClusterView WithClusterCertificates() => SampleCluster.SeenByLeader with
     {
         Members = [.. SampleCluster.SeenByLeader.Members.Select(m => m with { Certificate = MemberView.OfCluster })],
