@@ -26,17 +26,42 @@ internal static class UsageErrors
     public static string? UnknownOption(ParseResult parse)
     {
         var beforeDashes = parse.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash);
-        var values = parse.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
-        var option = beforeDashes.Intersect(values).FirstOrDefault(token => LooksLikeOption(token.Value));
-        return option is null
-            ? null
-            : $"'{option.Value}' is not an option of this command; "
-                + $"leave it out\n{Hint(CommandTree.ProgramOf(parse))}";
+        var hasSurplusWords = parse.UnmatchedTokens.Count > 0;
+        var options =
+            from given in parse.CommandResult.Children.OfType<ArgumentResult>()
+            from token in given.Tokens.Intersect(beforeDashes)
+            where LooksLikeOption(token.Value)
+            where hasSurplusWords || !MayBeValue(given.Argument, token.Value)
+            select token.Value;
+        if (options.FirstOrDefault() is not { } option)
+        {
+            return null;
+        }
 
-        // A word with other signs may hold a password, and is not shown.
-        static bool LooksLikeOption(string word) =>
-            word is ['-', '-', _, ..] && word.All(sign => sign == '-' || char.IsAsciiLetterLower(sign));
+        return $"'{option}' is not an option of this command; leave it out\n"
+            + "If it is meant as an argument, write -- before it.\n"
+            + Hint(CommandTree.ProgramOf(parse));
     }
+
+    /// <summary>Other words may hold a password, as -pSECRET does, and are not shown.</summary>
+    private static bool LooksLikeOption(string word) => word switch
+    {
+        ['-', var letter] => char.IsAsciiLetter(letter),
+        ['-', '-', _, ..] => word.All(sign => sign == '-' || char.IsAsciiLetterLower(sign)),
+        _ => false,
+    };
+
+    /// <summary>
+    /// Scripts pass such values without <c>--</c>. No member, host, group, setting, code or id begins with a dash.
+    /// </summary>
+    private static bool MayBeValue(Argument argument, string word) => argument.Name switch
+    {
+        "SERVICE" or "CANDIDATE" or "SCHEMA" or "SCHEMA[.TABLE]" => true,
+        "NAME" => true, // of a MySQL account
+        "target" => true, // './sandbox mysql' passes it to the client
+        "FILE" or "DUMP" => Path.Exists(word),
+        _ => false,
+    };
 
     public static string Describe(ParseResult parse)
     {

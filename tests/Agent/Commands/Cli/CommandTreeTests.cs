@@ -128,7 +128,7 @@ public sealed class CommandTreeTests
     [InlineData("sandbox install db1", "'install' does not apply to a sandbox")]
     [InlineData("link start --again --yes", "'--yes' is not an option of this command; leave it out\n")]
     [InlineData("switchover --yes", "'--yes' is not an option of this command; leave it out\n")]
-    [InlineData("compare --everything", "'--everything' is not an option of this command; leave it out\n")]
+    [InlineData("services --everything", "'--everything' is not an option of this command; leave it out\n")]
     [InlineData("config unset time_zone --force", "'--force' is not an option of this command; leave it out\n")]
     [InlineData("backup nwo", "'nwo' is not a command of 'mysqlha backup'.\n")]
     public async Task An_unknown_command_is_named(string words, string error)
