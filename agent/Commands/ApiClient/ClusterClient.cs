@@ -20,6 +20,9 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
 
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>Times the pauses and limits of a command that asks again and again. A single request always has real time.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <summary>Slightly longer than the API's own timeout.</summary>
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(130);
 
@@ -37,8 +40,11 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
     };
 
     /// <summary>Returns a new client that also asks the members of a view, in case the named node fails.</summary>
-    public ClusterClient WithMembers(ClusterView view) =>
-        new([.. addresses.Union(view.Members.Select(m => new PeerAddress(m.Address.Host, m.Address.HttpPort)))], access, connectSeconds);
+    public ClusterClient WithMembers(ClusterView view)
+    {
+        var members = view.Members.Select(m => new PeerAddress(m.Address.Host, m.Address.HttpPort));
+        return new([.. addresses.Union(members)], access, connectSeconds) { Clock = Clock };
+    }
 
     public void Dispose() => _http.Dispose();
 

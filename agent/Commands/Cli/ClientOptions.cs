@@ -169,6 +169,6 @@ internal static class ClientOptions
             parse.GetValue(RingKey),
             parse.GetValue(Plain),
             addresses);
-        return new ClusterClient(addresses, access);
+        return new ClusterClient(addresses, access) { Clock = TimedInvocation.ClockOf(parse) };
     }
 }

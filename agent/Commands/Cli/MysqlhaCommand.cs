@@ -128,7 +128,8 @@ public static class MysqlhaCommand
         IReadOnlyList<string> args,
         TextWriter output,
         TextWriter error,
-        bool isLinux)
+        bool isLinux,
+        TimeProvider? clock = null)
     {
         ParseResult parse;
         try
@@ -173,7 +174,7 @@ public static class MysqlhaCommand
             return ExitCodes.Usage;
         }
 
-        var configuration = new InvocationConfiguration
+        var configuration = new TimedInvocation(clock ?? TimeProvider.System)
         {
             Output = output,
             Error = error,

@@ -29,7 +29,7 @@ internal static class ProgressWait
     {
         _ = Times.TryParse(parse.GetValue(Timeout), out var limit);
         var messages = CommandOutput.Messages(parse);
-        var job = new TimedJob(limit, TimeProvider.System);
+        var job = new TimedJob(limit, client.Clock);
         WorkState? shown = null;
         while (true)
         {
@@ -57,7 +57,7 @@ internal static class ProgressWait
                 return ExitCodes.Unknown;
             }
 
-            await Task.Delay(Pause, cancellation);
+            await Task.Delay(Pause, client.Clock, cancellation);
         }
     }
 

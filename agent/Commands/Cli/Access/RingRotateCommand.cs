@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.CommandLine;
-using System.Diagnostics;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
@@ -141,7 +140,8 @@ internal static class RingRotateCommand
         {
             if (addresses is not null && step != RotationStep.Accept)
             {
-                await RequireMembersAsync(file, next, step, addresses, cancellation);
+                var clock = TimedInvocation.ClockOf(parse);
+                await RequireMembersAsync(file, next, step, addresses, clock, cancellation);
             }
 
             RingKeyFile.Replace(file, after);
@@ -161,10 +161,11 @@ internal static class RingRotateCommand
         RingKey next,
         RotationStep step,
         IReadOnlyList<PeerAddress> addresses,
+        TimeProvider clock,
         CancellationToken cancellation)
     {
         using var client = ClientOf(addresses, file);
-        var began = Stopwatch.GetTimestamp();
+        var began = clock.GetTimestamp();
         while (true)
         {
             var view = await client.ViewAsync(cancellation);
@@ -177,7 +178,7 @@ internal static class RingRotateCommand
                 return;
             }
 
-            if (Stopwatch.GetElapsedTime(began) >= Timeout)
+            if (clock.GetElapsedTime(began) >= Timeout)
             {
                 var why = string.Join("; ", missing.DefaultIfEmpty("no members are known yet"));
                 var previous = step == RotationStep.Use ? "accept" : "use";
@@ -187,7 +188,7 @@ internal static class RingRotateCommand
                     + "remove a member that is permanently lost, or pass --unchecked");
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(0.5), cancellation);
+            await Task.Delay(TimeSpan.FromSeconds(0.5), clock, cancellation);
         }
     }
 

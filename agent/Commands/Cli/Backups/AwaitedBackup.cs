@@ -108,7 +108,7 @@ internal sealed class AwaitedBackup(
     {
         for (var pauses = 1; ; pauses++)
         {
-            await Task.Delay(Pause, cancellation);
+            await Task.Delay(Pause, client.Clock, cancellation);
             var member = (await client.ViewAsync(cancellation)).Member(node.Id);
             var isAlive = member?.Liveness is MemberLiveness.Alive or MemberLiveness.Suspect;
             if (!isAlive || member is not { Activity.Length: > 0 })

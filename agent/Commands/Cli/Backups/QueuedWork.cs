@@ -34,7 +34,7 @@ internal static class QueuedWork
 
             await progress.WriteLineAsync($"waiting: {PlainText.OneLine(obstacle)}");
             var pause = TimeSpan.FromSeconds(Math.Min(round, LongestPauseSeconds));
-            await Task.Delay(pause, cancellation);
+            await Task.Delay(pause, client.Clock, cancellation);
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
@@ -93,7 +92,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     private async Task<RollingView?> BegunAsync(
         DateTimeOffset? last, CancellationToken cancellation)
     {
-        var until = DateTimeOffset.UtcNow + BeginTimeout;
+        var until = client.Clock.GetUtcNow() + BeginTimeout;
         while (true)
         {
             var view = await PollAsync(cancellation);
@@ -102,19 +101,19 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
                 return rolling;
             }
 
-            if (DateTimeOffset.UtcNow > until)
+            if (client.Clock.GetUtcNow() > until)
             {
                 return null;
             }
 
-            await Task.Delay(ProbeInterval, cancellation);
+            await Task.Delay(ProbeInterval, client.Clock, cancellation);
         }
     }
 
     private async Task<int> FollowAsync(RollingView rolling, CancellationToken cancellation)
     {
         var began = rolling.BegunAt;
-        var quorumSeen = Stopwatch.StartNew();
+        var quorumSeen = client.Clock.GetTimestamp();
         while (true)
         {
             // The view may come from another node, which is not up to date yet.
@@ -133,13 +132,13 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
                 return await StopAsync(ExitCodes.Unknown, Another);
             }
 
-            await Task.Delay(ProbeInterval, cancellation);
+            await Task.Delay(ProbeInterval, client.Clock, cancellation);
             var view = await PollAsync(cancellation);
             if (view.Election != ElectionStatus.NoQuorum)
             {
-                quorumSeen.Restart();
+                quorumSeen = client.Clock.GetTimestamp();
             }
-            else if (quorumSeen.Elapsed > QuorumTimeout)
+            else if (client.Clock.GetElapsedTime(quorumSeen) > QuorumTimeout)
             {
                 throw OutcomeUnknown(
                     $"no reachable node has had a majority for {QuorumTimeout.TotalSeconds:0} s");
@@ -154,20 +153,20 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     /// </summary>
     private async Task<ClusterView> PollAsync(CancellationToken cancellation)
     {
-        var until = DateTimeOffset.UtcNow + PollTimeout;
+        var until = client.Clock.GetUtcNow() + PollTimeout;
         while (true)
         {
             try
             {
                 return await client.ViewAsync(cancellation);
             }
-            catch (ClientException e) when (DateTimeOffset.UtcNow > until)
+            catch (ClientException e) when (client.Clock.GetUtcNow() > until)
             {
                 throw OutcomeUnknown(e.Message);
             }
             catch (ClientException)
             {
-                await Task.Delay(ProbeInterval, cancellation);
+                await Task.Delay(ProbeInterval, client.Clock, cancellation);
             }
         }
     }

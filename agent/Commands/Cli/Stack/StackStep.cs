@@ -109,7 +109,7 @@ internal sealed class StackStep(
     /// <summary>A rolling restart or reboot takes nodes out of service too. Waits for its end as long as it makes progress.</summary>
     public async Task AwaitEndOfRollingAsync()
     {
-        var job = new TimedJob(Patience, TimeProvider.System);
+        var job = new TimedJob(Patience, client.Clock);
         int? steps = null;
         while (true)
         {
@@ -140,7 +140,7 @@ internal sealed class StackStep(
                     + " changed: wait for its end, or stop it");
             }
 
-            await Task.Delay(PollInterval, cancellation);
+            await Task.Delay(PollInterval, client.Clock, cancellation);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
@@ -19,7 +18,9 @@ internal sealed class PromoteRun(
     private static readonly TimeSpan Pause = ProgressWait.Pause;
 
     private readonly HashSet<string> _said = new(StringComparer.Ordinal);
-    private readonly Stopwatch _clock = new();
+    private long _began;
+
+    private bool IsTimeUp => client.Clock.GetElapsedTime(_began) >= limit;
 
     public async Task<OperatorAnswer> RunAsync(StandbyRequest request)
     {
@@ -28,7 +29,7 @@ internal sealed class PromoteRun(
             return await client.AskAsync(request, cancellation);
         }
 
-        _clock.Restart();
+        _began = client.Clock.GetTimestamp();
         var isInDoubt = false;
         while (true)
         {
@@ -60,7 +61,7 @@ internal sealed class PromoteRun(
                 return result;
             }
 
-            if (!mayRepeat || _clock.Elapsed >= limit)
+            if (!mayRepeat || IsTimeUp)
             {
                 return isInDoubt ? answer with { Outcome = OperatorOutcome.Unknown } : answer;
             }
@@ -84,10 +85,10 @@ internal sealed class PromoteRun(
     /// <summary>Null: the time is up, or the cluster has been a standby with a leader for as long as <paramref name="steady"/>.</summary>
     private async Task<OperatorAnswer?> WatchAsync(TimeSpan steady)
     {
-        var unchanged = Stopwatch.StartNew();
+        var changedAt = client.Clock.GetTimestamp();
         do
         {
-            await Task.Delay(Pause, cancellation);
+            await Task.Delay(Pause, client.Clock, cancellation);
             var view = await ViewAsync();
             if (ResultIn(view) is { } result)
             {
@@ -98,10 +99,10 @@ internal sealed class PromoteRun(
             var isStandby = view?.Standby is { ReadOnly: true, Phase: not StandbyPhase.Promoting };
             if (!hasLeader || !isStandby)
             {
-                unchanged.Restart();
+                changedAt = client.Clock.GetTimestamp();
             }
         }
-        while (unchanged.Elapsed < steady && _clock.Elapsed < limit);
+        while (client.Clock.GetElapsedTime(changedAt) < steady && !IsTimeUp);
 
         return null;
     }

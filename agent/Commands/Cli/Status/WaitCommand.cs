@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
@@ -198,8 +197,8 @@ internal static class WaitCommand
         Action<string> say,
         CancellationToken cancellation)
     {
-        var job = new TimedJob(limit, TimeProvider.System);
-        var waiting = Stopwatch.StartNew();
+        var job = new TimedJob(limit, client.Clock);
+        var began = client.Clock.GetTimestamp();
         var said = new HashSet<string>(StringComparer.Ordinal);
         while (true)
         {
@@ -216,13 +215,14 @@ internal static class WaitCommand
                 return (false, $"{name} is not ready after {limit.TotalSeconds:0} s: {last}");
             }
 
-            if (waiting.Elapsed > Quiet && job.Doing is { } doing && !said.Contains(doing))
+            var isLong = client.Clock.GetElapsedTime(began) > Quiet;
+            if (isLong && job.Doing is { } doing && !said.Contains(doing))
             {
                 _ = said.Add(doing);
                 say(doing);
             }
 
-            await Task.Delay(Pause, cancellation);
+            await Task.Delay(Pause, client.Clock, cancellation);
         }
     }
 

@@ -276,7 +276,7 @@ public sealed class ConfigCommandTests
             await asked.Task;
             await api.DisposeAsync();
         });
-        var run = await CommandLineRun.AgainstAsync(api, "restart", "--rolling");
+        var run = await new SkippingClock().RunAgainstAsync(api, "restart", "--rolling");
         run.Expect(5);
         Assert.Contains("continues", run.Error, StringComparison.Ordinal);
         await gone;
@@ -289,7 +289,8 @@ public sealed class ConfigCommandTests
         api.Answer = Done("rolling-restart", "it begins");
         api.OnAsked = _ => api.View = View with { Rolling = Rolling(0, 1), Election = ElectionStatus.NoQuorum };
         PeerAddress[] addresses = [new(api.Address.Host, api.Address.Port)];
-        using var client = new ClusterClient(addresses, Credentials.Find(RunningApi.TokenFile, null, null, plain: false, addresses));
+        var access = Credentials.Find(RunningApi.TokenFile, null, null, plain: false, addresses);
+        using var client = new ClusterClient(addresses, access) { Clock = new SkippingClock() };
         var watch = new RollingWatch(client, TextWriter.Null, TextWriter.Null) { QuorumTimeout = TimeSpan.FromMilliseconds(600) };
         var request = new RollingRequest(0, All: false, DryRun: false);
         var gone = await Assert.ThrowsAsync<ClientException>(() => watch.RunAsync(request, CancellationToken.None));
@@ -308,7 +309,7 @@ public sealed class ConfigCommandTests
 
         // The rolling restart in the view predates this request.
         api.Answer = new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", "no answer"));
-        (await CommandLineRun.AgainstAsync(api, "restart", "--rolling")).Expect(5);
+        (await new SkippingClock().RunAgainstAsync(api, "restart", "--rolling")).Expect(5);
         api.Answer = Done("cancelled", "it ends");
         (await CommandLineRun.AgainstAsync(api, "restart", "--rolling", "--cancel", "--json")).Expect(0);
         Assert.Equal(new StopRollingRequest(0), api.Asked[^1]);

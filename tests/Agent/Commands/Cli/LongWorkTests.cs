@@ -44,20 +44,19 @@ public sealed class LongWorkTests
     public async Task A_waiting_command_returns_when_the_work_is_done(string command, string end)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower with { Link = Copying });
-        var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        api.OnAsked = _ => asked.SetResult();
-
-        var running = CommandLineRun.AgainstAsync(api, $"{command} --wait --json".Split(' '));
-        _ = await Task.WhenAny(asked.Task, running);
-        await Task.Delay(500);
-        Assert.False(running.IsCompleted);
-        api.View = api.View.With(SampleCluster.Id2, member => member with { MysqldPid = 999 }) with
+        var before = api.View;
+        var after = before.With(SampleCluster.Id2, member => member with { MysqldPid = 999 }) with
         {
             VotersExpected = 5,
             Link = Copying with { Phase = LinkPhase.Following, Summary = "the cluster follows" },
         };
-        var run = await running;
+        var clock = new SkippingClock();
+        var duration = TimeSpan.FromMilliseconds(500);
+        api.Changing = () => clock.Elapsed < duration ? before : after;
 
+        var run = await clock.RunAgainstAsync(api, $"{command} --wait --json".Split(' '));
+
+        Assert.True(clock.Elapsed >= duration, run.Error);
         run.Expect(0);
         Assert.EndsWith($"{end}\n", run.Error, StringComparison.Ordinal);
         Assert.Equal("done", (string?)JsonNode.Parse(run.Output)!["outcome"]);

@@ -102,7 +102,7 @@ public sealed class QueuedBackupTests
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
         var remaining = new Queue<OperatorAnswer>(answers);
         api.OnAsked = _ => api.Answer = remaining.Dequeue();
-        var run = await CommandLineRun.AgainstAsync(api, $"backup {command} --node 2".Split(' '));
+        var run = await new SkippingClock().RunAgainstAsync(api, $"backup {command} --node 2".Split(' '));
         Assert.Empty(remaining);
         return run;
     }

@@ -150,7 +150,7 @@ public sealed class RingRotateTests : IDisposable
         return CommandLineRun.OfAsync("step-down", "--address", api.Address.Authority, "--ring-key", KeyFile);
     }
 
-    private Task<CommandLineRun> RotateAsync(RunningApi api, string step, params string[] more) => CommandLineRun.OfAsync(
+    private Task<CommandLineRun> RotateAsync(RunningApi api, string step, params string[] more) => new SkippingClock().RunAsync(
     [
         "ring", "rotate", "--key", KeyFile, "--new", _directory.File("new.key"), "--step", step,
         "--address", api.Address.Authority, .. more,

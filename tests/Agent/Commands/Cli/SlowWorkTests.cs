@@ -15,6 +15,8 @@ public sealed class SlowWorkTests
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
+    private readonly SkippingClock _clock = new();
+
     [Theory]
     [InlineData(Rejoin, "the first follower is cloned")]
     [InlineData(Rejoin, "the first follower is cloned by an older agent")]
@@ -22,15 +24,13 @@ public sealed class SlowWorkTests
     [InlineData("wait --self", "the lag falls")]
     public async Task Work_is_waited_for_as_long_as_it_advances(string command, string work)
     {
-        await using var api = await StartAdvancingAsync(step => During(work, step));
-        var running = RunAsync(api, command);
+        var duration = Timeout * 2;
+        await using var api = await StartAdvancingAsync(step => During(work, _clock.Elapsed < duration ? step : 0));
 
-        await Task.Delay(Timeout * 2);
-        var hasWaited = !running.IsCompleted;
-        api.Changing = null;
+        var run = await RunAsync(api, command);
 
-        (await running).Expect(1);
-        Assert.True(hasWaited, (await running).Error);
+        run.Expect(1);
+        Assert.True(_clock.Elapsed > duration, run.Error);
     }
 
     [Fact]
@@ -44,8 +44,8 @@ public sealed class SlowWorkTests
         (await RunAsync(api, "wait --self").WaitAsync(TimeSpan.FromMinutes(1))).Expect(1);
     }
 
-    private static Task<CommandLineRun> RunAsync(RunningApi api, string command) =>
-        CommandLineRun.AgainstAsync(api, $"{command} --timeout {Timeout.TotalSeconds}".Split(' '));
+    private Task<CommandLineRun> RunAsync(RunningApi api, string command) =>
+        _clock.RunAgainstAsync(api, $"{command} --timeout {Timeout.TotalSeconds}".Split(' '));
 
     /// <summary>Each view shows more progress, however slowly the command asks.</summary>
     private static async Task<RunningApi> StartAdvancingAsync(Func<int, ClusterView> viewAt)

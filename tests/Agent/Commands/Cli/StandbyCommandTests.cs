@@ -276,6 +276,6 @@ public sealed class StandbyCommandTests : IDisposable
     private static Task<CommandLineRun> RunAsync(RunningApi api, string command, string? typed = null)
     {
         Confirmation.TerminalInput = () => typed is null ? null : new StringReader(typed + "\n");
-        return CommandLineRun.AgainstAsync(api, command.Split(' '));
+        return new SkippingClock().RunAgainstAsync(api, command.Split(' '));
     }
 }

@@ -56,18 +56,13 @@ public sealed class WaitCommandTests
     public async Task A_restart_loop_does_not_extend_the_timeout()
     {
         await using var api = await RunningApi.StartAsync(Unhealthy("critical"));
-        using var over = new CancellationTokenSource();
-        var turning = Task.Run(async () =>
+        var views = 0;
+        api.Changing = () =>
         {
-            for (var starts = false; !over.IsCancellationRequested; starts = !starts)
-            {
-                api.View = Unhealthy("critical").With(SampleCluster.Id2, m => m with { Activity = starts ? "starting mysqld" : "" });
-                await Task.Delay(150, CancellationToken.None);
-            }
-        });
-        var run = await CommandLineRun.AgainstAsync(api, "wait", "--timeout", "2");
-        await over.CancelAsync();
-        await turning;
+            var starts = Interlocked.Increment(ref views) % 2 == 0;
+            return Unhealthy("critical").With(SampleCluster.Id2, m => m with { Activity = starts ? "starting mysqld" : "" });
+        };
+        var run = await new SkippingClock().RunAgainstAsync(api, "wait", "--timeout", "2");
         run.Expect(1);
         Assert.Contains("db2 is not ready after 2 s", run.Error, StringComparison.Ordinal);
     }
