@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Api;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Sandbox;
@@ -33,7 +34,7 @@ public sealed class SandboxFaultsTests : IDisposable
             _sandbox.Run("vi", one.ConfigFile), _sandbox.Run("tail", "-f", one.LogFile)
         ];
         _ = await Faults.KillAsync(one, new KillTargets(Agent: true, Mysqld: true, Freeze: false));
-        await UntilAsync(() => hit.All(p => !p.Alive));
+        await Eventually.HoldsAsync("the processes have ended", () => hit.All(p => !p.Alive), seconds: 10);
         Assert.All(spared, p => Assert.True(p.Alive));
     }
 
@@ -43,7 +44,7 @@ public sealed class SandboxFaultsTests : IDisposable
         var node = _sandbox.Place.Nodes[0];
         var (agent, mysqld) = (_sandbox.Agent(node), _sandbox.Mysqld(node));
         _ = await Faults.KillAsync(node, new KillTargets(Agent: false, Mysqld: true, Freeze: false));
-        await UntilAsync(() => !mysqld.Alive);
+        await Eventually.HoldsAsync("mysqld has ended", () => !mysqld.Alive, seconds: 10);
         Assert.True(agent.Alive);
     }
 
@@ -54,7 +55,7 @@ public sealed class SandboxFaultsTests : IDisposable
         LiveProcess[] spared = [_sandbox.Agent(node), _sandbox.Mysqld(node)];
         var guard = _sandbox.Guard(node);
         _ = await Faults.KillAsync(node, new KillTargets(Agent: false, Mysqld: false, Freeze: false, Guard: true));
-        await UntilAsync(() => !guard.Alive);
+        await Eventually.HoldsAsync("the guard has ended", () => !guard.Alive, seconds: 10);
         Assert.All(spared, p => Assert.True(p.Alive));
     }
 
@@ -64,7 +65,8 @@ public sealed class SandboxFaultsTests : IDisposable
         var node = _sandbox.Place.Nodes[0];
         var (agent, mysqld, guard) = (_sandbox.Agent(node), _sandbox.Mysqld(node), _sandbox.Guard(node));
         _ = await Faults.KillAsync(node, new KillTargets(Agent: true, Mysqld: true, Freeze: true));
-        await UntilAsync(() => LiveProcess.Read(agent.Pid)!.Stopped && LiveProcess.Read(mysqld.Pid)!.Stopped);
+        await Eventually.HoldsAsync(
+            "both are frozen", () => LiveProcess.Read(agent.Pid)!.Stopped && LiveProcess.Read(mysqld.Pid)!.Stopped, seconds: 10);
         Assert.False(LiveProcess.Read(guard.Pid)!.Stopped);
     }
 
@@ -74,7 +76,7 @@ public sealed class SandboxFaultsTests : IDisposable
         var node = _sandbox.Place.Nodes[0];
         var (agent, mysqld) = (_sandbox.Agent(node), _sandbox.Mysqld(node));
         _ = await Faults.KillAsync(node, new KillTargets(Agent: true, Mysqld: false, Freeze: true));
-        await UntilAsync(() => LiveProcess.Read(agent.Pid)!.Stopped);
+        await Eventually.HoldsAsync("the agent is frozen", () => LiveProcess.Read(agent.Pid)!.Stopped, seconds: 10);
         Assert.False(LiveProcess.Read(mysqld.Pid)!.Stopped);
     }
 
@@ -159,14 +161,5 @@ public sealed class SandboxFaultsTests : IDisposable
         _ = await Faults.StartAsync(one, CancellationToken.None);
 
         Assert.Contains("; mysql.production: db1 leads (1a000000, ", _output.ToString(), StringComparison.Ordinal);
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        for (var tries = 0; !condition(); tries++)
-        {
-            Assert.True(tries < 500, "not within 10 seconds");
-            await Task.Delay(20);
-        }
     }
 }

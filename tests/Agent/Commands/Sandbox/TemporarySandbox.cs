@@ -33,22 +33,18 @@ internal sealed class TemporarySandbox : IDisposable
     public LiveProcess Run(params string[] words)
     {
         // A shell that waits for input is one process with any command line, and exits with this process.
-        var start = new ProcessStartInfo("/bin/sh") { RedirectStandardInput = true };
-        foreach (var word in new[] { "-c", "read -r _" }.Concat(words))
+        var start = new ProcessStartInfo("/bin/sh") { RedirectStandardInput = true, RedirectStandardOutput = true };
+        foreach (var word in new[] { "-c", "echo; read -r _" }.Concat(words))
         {
             start.ArgumentList.Add(word);
         }
 
         var process = Process.Start(start)!;
         _processes.Add(process);
-        var live = LiveProcess.Read(process.Id);
-        for (var tries = 0; tries < 500 && live?.Arguments.Contains(words[^1]) != true; tries++)
-        {
-            Thread.Sleep(10);
-            live = LiveProcess.Read(process.Id);
-        }
 
-        return live ?? throw new InvalidOperationException("the stand-in has ended");
+        // Once the shell answers, it has its command line.
+        _ = process.StandardOutput.ReadLine();
+        return LiveProcess.Read(process.Id) ?? throw new InvalidOperationException("the stand-in has ended");
     }
 
     public void Dispose()
