@@ -154,9 +154,17 @@ internal static class StopCommand
     private static LiveProcess? AgentOf(string file, MemberView? me)
     {
         var reported = me is { AgentPid: > 0 } ? LiveProcess.Read(me.AgentPid) : null;
-        return reported is not null && reported.Arguments.Contains("agent")
+        return reported is not null && IsAgent(reported)
             ? reported
             : WithArguments("agent", "--config", file).FirstOrDefault();
+    }
+
+    /// <summary>With the file of another machine, the reported id may be that of another product's agent here.</summary>
+    private static bool IsAgent(LiveProcess process)
+    {
+        var program = process.Arguments.TakeWhile(word => word != "agent");
+        var isOurs = program.Any(word => Path.GetFileName(word).StartsWith("mysqlha", StringComparison.Ordinal));
+        return isOurs && process.Arguments.Contains("agent");
     }
 
     private static LiveProcess? MysqldOf(string data) =>

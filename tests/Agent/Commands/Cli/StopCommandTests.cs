@@ -75,6 +75,20 @@ public sealed class StopCommandTests : IDisposable
         Assert.False(other.HasExited);
     }
 
+    [Fact]
+    public async Task Another_program_with_the_reported_process_id_is_left_alone()
+    {
+        var config = _directory.File("agent.yaml");
+        await File.WriteAllTextAsync(config, $"data: {_directory.File("data")}\n");
+        var other = Start("consul", "agent", "-server");
+        await using var api = await StartAsync(SampleCluster.SeenByFollower, other, config);
+
+        var run = await StopAsync(config);
+
+        Assert.Equal("the node is not running\n", run.Output);
+        Assert.False(other.HasExited);
+    }
+
     private static Task<CommandLineRun> StopAsync(string config) =>
         CommandLineRun.OfAsync("stop", "--config", config, "--token-file", RunningApi.TokenFile);
 
