@@ -24,7 +24,8 @@ public static class Greeting
         }
 
         using var socket = new Socket(to.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        return await WaitAsync(socket, new IPEndPoint(own, 0), new IPEndPoint(to, port), deadline, cancellation);
+        var server = new IPEndPoint(to, port);
+        return await WaitAsync(socket, new IPEndPoint(own, 0), server, deadline, cancellation);
     }
 
     /// <summary>The same from the address that the system chooses, as <c>CLONE</c> connects. The host may be a name.</summary>
@@ -40,7 +41,8 @@ public static class Greeting
     public static async Task<bool> WaitAsync(string path, TimeSpan deadline, CancellationToken cancellation)
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        return await WaitAsync(socket, null, new UnixDomainSocketEndPoint(path), deadline, cancellation);
+        var server = new UnixDomainSocketEndPoint(path);
+        return await WaitAsync(socket, null, server, deadline, cancellation);
     }
 
     private static async Task<bool> WaitAsync(

@@ -17,8 +17,7 @@ public static class Kills
     /// <param name="among">Only these sessions; null: all.</param>
     public static async Task<Nothing> AllAsync(DbConnection connection, string query, HashSet<long>? among = null)
     {
-        while ((await connection.QueryAsync(query)).Select(r => r.Number("id")).Where(id => among?.Contains(id) != false).ToList()
-            is { Count: > 0 } sessions)
+        while (await FindAsync() is { Count: > 0 } sessions)
         {
             foreach (var session in sessions)
             {
@@ -29,6 +28,13 @@ public static class Kills
         }
 
         return default;
+
+        async Task<List<long>> FindAsync()
+        {
+            var rows = await connection.QueryAsync(query);
+            var ids = rows.Select(row => row.Number("id"));
+            return [.. ids.Where(id => among is null || among.Contains(id))];
+        }
     }
 
     public static Task SessionAsync(DbConnection connection, long id) => EndAsync(connection, Sql(id));

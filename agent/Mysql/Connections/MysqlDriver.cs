@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net.Sockets;
 using MySqlConnector;
 using MySqlHa.Model;
 
@@ -33,12 +34,12 @@ public static class MysqlDriver
         return new MySqlConnection(text.ConnectionString) { RemoteCertificateValidationCallback = isTrusted };
     }
 
-    public static DbConnection To(ServerAccess access) => access.Remote is var (host, port)
+    internal static DbConnection To(ServerAccess access) => access.Remote is var (host, port)
         ? Remote(host, port, access.User, access.Password, access.Authority)
         : Local(access.Socket, access.User, access.Password);
 
     /// <summary>Gives a connection that is not open another destination.</summary>
-    public static void Redirect(DbConnection connection, ServerAccess access)
+    internal static void Redirect(DbConnection connection, ServerAccess access)
     {
         using var other = To(access);
         connection.ConnectionString = other.ConnectionString;
@@ -52,7 +53,7 @@ public static class MysqlDriver
     }
 
     /// <summary>The same, but it blocks the thread.</summary>
-    public static void Open(DbConnection connection)
+    internal static void Open(DbConnection connection)
     {
         connection.Close();
         connection.Open();
@@ -60,6 +61,10 @@ public static class MysqlDriver
 
     /// <summary>MySQL's error number; 0: the error is not from the server.</summary>
     public static int ErrorNumber(DbException e) => e is MySqlException mysql ? mysql.Number : 0;
+
+    /// <summary>Whether the driver throws this for an error of the server or the connection.</summary>
+    public static bool IsFailure(Exception e) =>
+        e is DbException or IOException or SocketException or TimeoutException;
 
     private static MySqlConnectionStringBuilder Common(string user, string password) => new()
     {

@@ -48,7 +48,9 @@ public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
         try
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            var connection = _last = _connection ??= MysqlDriver.To(access);
+            _connection ??= MysqlDriver.To(access);
+            _last = _connection;
+            var connection = _connection;
             // Runs on the thread pool, because a driver's "async" call that blocks would hold the caller past its deadline.
             var running = Task.Run(() => OpenAndWorkAsync(connection, work), CancellationToken.None);
             try
@@ -59,10 +61,7 @@ public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
             {
                 if (!running.IsCompleted)
                 {
-                    _connection = null;
-                    _ = Interlocked.Increment(ref _abandoned);
-                    _ = running.ContinueWith(_ =>
-                        CloseAbandoned(connection), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+                    Abandon(connection, running);
                 }
                 else if (e is DbException && !IsServersAnswer(e))
                 {
@@ -82,13 +81,22 @@ public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
     /// <summary>
     /// Whether the server sent this error and the connection is still usable. Any other error means that the connection is broken.
     /// </summary>
-    public static bool IsServersAnswer(Exception e) =>
-        e is DbException error && MysqlDriver.ErrorNumber(error) is var number
-        // Errors from 1000 to 1999 and from 3000 are the server's, those from 2000 to 2999 the client's. These few end the connection.
-        && ((number is >= 1001 and < 2000) || number >= 3000)
-        && number is not (1040 or 1041 or 1042 or 1043 or 1044 or 1045 or 1053 or 1077 or 1079 or 1129 or 1130 or 1152 or 1153 or 1158
-            or 1159 or 1160 or 1161 or 1184
-            or 1203 or 1226 or 1927 or 3032 or 3169 or 4031);
+    public static bool IsServersAnswer(Exception e)
+    {
+        if (e is not DbException error)
+        {
+            return false;
+        }
+
+        // Errors from 1000 to 1999 and from 3000 are the server's, those from 2000 to 2999 the client's.
+        var number = MysqlDriver.ErrorNumber(error);
+        var isServers = number is (>= 1001 and < 2000) or >= 3000;
+        var endsConnection = number
+            is 1040 or 1041 or 1042 or 1043 or 1044 or 1045 or 1053 or 1077 or 1079 or 1129 or 1130
+            or 1152 or 1153 or 1158 or 1159 or 1160 or 1161 or 1184 or 1203 or 1226 or 1927
+            or 3032 or 3169 or 4031;
+        return isServers && !endsConnection;
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -107,31 +115,49 @@ public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
     {
         if (connection.State != System.Data.ConnectionState.Open)
         {
-            try
-            {
-                await OpenAsync(connection);
-            }
-            catch (DbException e) when (MysqlDriver.ErrorNumber(e) == TooManyConnections && access.AdminPort() is { } port)
-            {
-                MysqlDriver.Redirect(connection, access with { Remote = (ServerAccess.AdminHost, port) });
-                await OpenAsync(connection);
-            }
-
-            try
-            {
-                await (Blocks
-                    ? Task.FromResult(connection.QueryAll(NewSession))
-                    : connection.ExecuteAsync(NewSession));
-                await OnOpen(connection);
-            }
-            catch
-            {
-                await connection.CloseAsync(); // otherwise the next call would treat the open connection as initialised
-                throw;
-            }
+            await LogInAsync(connection);
+            await InitialiseAsync(connection);
         }
 
         return await work(connection);
+    }
+
+    private async Task LogInAsync(DbConnection connection)
+    {
+        try
+        {
+            await OpenAsync(connection);
+        }
+        catch (DbException e)
+            when (MysqlDriver.ErrorNumber(e) == TooManyConnections && access.AdminPort() is { } port)
+        {
+            var administrative = access with { Remote = (ServerAccess.AdminHost, port) };
+            MysqlDriver.Redirect(connection, administrative);
+            await OpenAsync(connection);
+        }
+    }
+
+    private async Task InitialiseAsync(DbConnection connection)
+    {
+        try
+        {
+            if (Blocks)
+            {
+                _ = connection.QueryAll(NewSession);
+            }
+            else
+            {
+                await connection.ExecuteAsync(NewSession);
+            }
+
+            await OnOpen(connection);
+        }
+        catch
+        {
+            // Otherwise the next call would treat the open connection as initialised.
+            await connection.CloseAsync();
+            throw;
+        }
     }
 
     private Task OpenAsync(DbConnection connection)
@@ -143,6 +169,13 @@ public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
 
         MysqlDriver.Open(connection);
         return Task.CompletedTask;
+    }
+
+    private void Abandon(DbConnection connection, Task running)
+    {
+        _connection = null;
+        _ = Interlocked.Increment(ref _abandoned);
+        _ = running.ContinueWith(_ => CloseAbandoned(connection), TaskScheduler.Default);
     }
 
     private void CloseAbandoned(DbConnection connection)

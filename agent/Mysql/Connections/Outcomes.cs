@@ -8,6 +8,18 @@ public static class Outcomes
     public static Task<Outcome<T>> RunAsync<T>(MysqlSession session, Func<DbConnection, Task<T>> work, CancellationToken cancellation) =>
         OfAsync(() => session.UseAsync(work, cancellation), () => session.LastSql);
 
+    /// <summary>Runs statements that return nothing.</summary>
+    public static Task<Outcome<Nothing>> ExecuteAsync(MysqlSession session, string sql, CancellationToken cancellation)
+    {
+        return RunAsync(session, SendAsync, cancellation);
+
+        async Task<Nothing> SendAsync(DbConnection connection)
+        {
+            await connection.ExecuteAsync(sql);
+            return default;
+        }
+    }
+
     public static async Task<Outcome<T>> OfAsync<T>(Func<Task<T>> work, Func<string> lastAsked)
     {
         try
@@ -28,9 +40,10 @@ public static class Outcomes
         {
             return new Outcome<T>.Failed(MysqlDriver.ErrorNumber(e), e.Message);
         }
-        catch (Exception e) when (e is DbException or IOException or System.Net.Sockets.SocketException or TimeoutException)
+        catch (Exception e) when (MysqlDriver.IsFailure(e))
         {
-            return new Outcome<T>.Unknown($"The connection to the server broke: {e.GetBaseException().Message}");
+            var cause = e.GetBaseException().Message;
+            return new Outcome<T>.Unknown($"The connection to the server broke: {cause}");
         }
     }
 }

@@ -10,8 +10,9 @@ namespace MySqlHa.Connections;
 /// <summary>One row of a result: values by column name (in any case), as text.</summary>
 public sealed class Row(Dictionary<string, string?> values)
 {
-    public string? this[string column] =>
-        values.TryGetValue(column, out var value) ? value : throw new FormatException($"the answer has no column '{column}'");
+    public string? this[string column] => values.TryGetValue(column, out var value)
+        ? value
+        : throw new FormatException($"the answer has no column '{column}'");
 
     public string First => values.Values.First() ?? "";
 
@@ -19,10 +20,14 @@ public sealed class Row(Dictionary<string, string?> values)
 
     public string Text(string column) => this[column] ?? "";
 
-    public long Number(string column) =>
-        long.TryParse(this[column], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+    public long Number(string column)
+    {
+        var text = this[column];
+        var culture = CultureInfo.InvariantCulture;
+        return long.TryParse(text, NumberStyles.AllowLeadingSign, culture, out var number)
             ? number
-            : throw new FormatException($"{column} is '{this[column]}', not a number");
+            : throw new FormatException($"{column} is '{text}', not a number");
+    }
 
     public bool Flag(string column) => this[column] switch
     {
@@ -64,10 +69,16 @@ public static class Sql
     private static readonly ConditionalWeakTable<DbConnection, string> Last = [];
 
     /// <summary>The beginning of the last statement of a connection, without values, so without secrets. Empty: there was none.</summary>
-    public static string LastSql(this DbConnection connection) =>
-        Last.TryGetValue(connection, out var sql)
-            ? string.Join(' ', sql.Split(default(char[]), 4, StringSplitOptions.RemoveEmptyEntries).Take(3))
-            : "";
+    internal static string LastSql(this DbConnection connection)
+    {
+        if (!Last.TryGetValue(connection, out var sql))
+        {
+            return "";
+        }
+
+        var words = sql.Split(default(char[]), 4, StringSplitOptions.RemoveEmptyEntries);
+        return string.Join(' ', words.Take(3));
+    }
 
     private static DbCommand Command(DbConnection connection, string sql)
     {

@@ -8,7 +8,7 @@ public static class ServerCalls
     public static string Sentence<T>(Outcome<T> outcome) => outcome switch
     {
         Outcome<T>.Refused refused => refused.Refusal.Sentence,
-        Outcome<T>.Failed failed => $"MySQL's error {failed.ErrorNumber}: {Quoted.Of(MysqlWords.WithoutRows(failed.Sentence))}",
+        Outcome<T>.Failed failed => SentenceOf(failed.ErrorNumber, failed.Sentence),
         Outcome<T>.Unknown unknown => unknown.Sentence,
         _ => "done",
     };
@@ -28,12 +28,17 @@ public static class ServerCalls
         TimeSpan deadline, Func<TimeSpan, Task<bool>> isBusy, Func<CancellationToken, Task<T>> work, CancellationToken life)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(life);
-        var (running, spent, wasBusy) = (work(limit.Token), TimeSpan.Zero, false);
+        var running = work(limit.Token);
+        var spent = TimeSpan.Zero;
+        var wasBusy = false;
         while (await Task.WhenAny(running, Task.Delay(deadline, CancellationToken.None)) != running)
         {
+            spent += deadline;
+            var isBusyNow = await isBusy(spent);
             // The slow step may have ended only a moment ago.
-            (var before, wasBusy) = (wasBusy, await isBusy(spent += deadline));
-            if (!before && !wasBusy)
+            var isIdle = !wasBusy && !isBusyNow;
+            wasBusy = isBusyNow;
+            if (isIdle)
             {
                 await limit.CancelAsync();
             }
@@ -41,4 +46,7 @@ public static class ServerCalls
 
         return await running;
     }
+
+    private static string SentenceOf(int error, string said) =>
+        $"MySQL's error {error}: {Quoted.Of(MysqlWords.WithoutRows(said))}";
 }

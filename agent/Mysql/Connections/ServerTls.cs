@@ -25,7 +25,8 @@ public static class ServerTls
         {
             var present = await connection.RowAsync(
                 "SELECT @@global.ssl_cert AS certificate, @@global.ssl_key AS private_key, @@global.ssl_ca AS authority");
-            var isClusters = present["certificate"] == certificate || mayReplace(present.Text("certificate"));
+            var shown = present["certificate"];
+            var isClusters = shown == certificate || mayReplace(shown ?? "");
             if (isClusters)
             {
                 await connection.ExecuteAsync(
@@ -35,12 +36,19 @@ public static class ServerTls
 
             // If the new certificate cannot be used, this fails and the old one stays.
             await connection.ExecuteAsync("ALTER INSTANCE RELOAD TLS");
-            var until = (await connection.RowAsync("SHOW GLOBAL STATUS LIKE 'Ssl_server_not_after'")).Text("Value");
-            return new LoadedCertificate(
-                isClusters,
-                isClusters ? [] : [present.Text("certificate"), present.Text("private_key"), present.Text("authority")],
-                DateTimeOffset.TryParseExact(until, "MMM d HH:mm:ss yyyy 'GMT'", CultureInfo.InvariantCulture,
-                    DateTimeStyles.AllowInnerWhite | DateTimeStyles.AssumeUniversal, out var expires) ? expires : null);
+            var notAfter = await connection.RowAsync("SHOW GLOBAL STATUS LIKE 'Ssl_server_not_after'");
+            ImmutableArray<string> files = isClusters
+                ? []
+                : [shown ?? "", present.Text("private_key"), present.Text("authority")];
+            return new LoadedCertificate(isClusters, files, TimeOf(notAfter.Text("Value")));
         }, cancellation);
+    }
+
+    private static DateTimeOffset? TimeOf(string text)
+    {
+        const string Format = "MMM d HH:mm:ss yyyy 'GMT'";
+        const DateTimeStyles Styles = DateTimeStyles.AllowInnerWhite | DateTimeStyles.AssumeUniversal;
+        var culture = CultureInfo.InvariantCulture;
+        return DateTimeOffset.TryParseExact(text, Format, culture, Styles, out var time) ? time : null;
     }
 }
