@@ -88,12 +88,15 @@ public sealed class AccountGate(ServerAccess access) : IAsyncDisposable
                 {
                     await holding.ExecuteAsync(Close);
                     // This is not abandoned, because the holder's connection must not be closed while it is in use.
-                    return await watcher.UseAsync(
-                        watching => KeepClosedAsync(holding, watching, interrupted, opens), CancellationToken.None);
+                    return await watcher.UseAsync(WatchAsync, CancellationToken.None);
+
+                    Task<Nothing> WatchAsync(DbConnection watching) =>
+                        KeepClosedAsync(holding, watching, interrupted, opens);
                 }, opens);
             }
 
-            await Task.Delay(AfterFailure, opens).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var pause = Task.Delay(AfterFailure, opens);
+            await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -104,25 +107,61 @@ public sealed class AccountGate(ServerAccess access) : IAsyncDisposable
     private async Task<Nothing> KeepClosedAsync(
         DbConnection holding, DbConnection watching, Action<Reason> interrupted, CancellationToken opens)
     {
-        static bool IsHolder(Row session) => session.Flag("own") && !session.Flag("waits");
-        var query = (await watching.QueryAsync(Locks)).Any(IsHolder) ? Locks
-            : Waiting((await holding.RowAsync("SELECT CONNECTION_ID() AS id")).Number("id"));
-        while (!opens.IsCancellationRequested && await watching.QueryAsync(query) is var locks && locks.Any(IsHolder))
+        var query = await ChooseQueryAsync(holding, watching);
+        while (!opens.IsCancellationRequested)
         {
-            var waiting = locks.Where(l => l.Flag("waits")).ToLookup(l => l.Flag("own"));
-            var passes = waiting[true].Any();
-            foreach (var client in passes || _interrupts ? waiting[false] : [])
+            var locks = await watching.QueryAsync(query);
+            if (!locks.Any(IsHolder))
             {
-                await Kills.StatementAsync(watching, client.Number("id"));
-                interrupted(new Reason("statement-ended", $"an account statement of session {client.Number("id")} of"
-                    + $" {PlainText.OneLine(client.Text("account"))} was ended before it changed anything: it waited for followers, and"
-                    + " kept them from connecting"));
+                break;
+            }
+
+            var waiting = locks.Where(session => session.Flag("waits")).ToList();
+            var agentWaits = waiting.Exists(session => session.Flag("own"));
+            var clients = waiting.FindAll(session => !session.Flag("own"));
+            if (agentWaits || _interrupts)
+            {
+                foreach (var client in clients)
+                {
+                    await Kills.StatementAsync(watching, client.Number("id"));
+                    interrupted(Interruption(client));
+                }
             }
 
             // An interrupted statement must be gone before the lock is released, or it could still get it.
-            await (passes && !waiting[false].Any() ? holding.ExecuteAsync(Close) : Task.Delay(Every, opens));
+            if (agentWaits && clients.Count == 0)
+            {
+                await holding.ExecuteAsync(Close);
+            }
+            else
+            {
+                await Task.Delay(Every, opens);
+            }
         }
 
         return default;
+    }
+
+    private static async Task<string> ChooseQueryAsync(DbConnection holding, DbConnection watching)
+    {
+        var locks = await watching.QueryAsync(Locks);
+        if (locks.Any(IsHolder))
+        {
+            return Locks;
+        }
+
+        var holder = await holding.RowAsync("SELECT CONNECTION_ID() AS id");
+        return Waiting(holder.Number("id"));
+    }
+
+    private static bool IsHolder(Row session) => session.Flag("own") && !session.Flag("waits");
+
+    private static Reason Interruption(Row client)
+    {
+        var account = PlainText.OneLine(client.Text("account"));
+        return new Reason(
+            "statement-ended",
+            $"an account statement of session {client.Number("id")} of {account} was ended"
+            + " before it changed anything: it waited for followers, and kept them from connecting");
     }
 }

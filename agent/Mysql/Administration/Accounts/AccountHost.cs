@@ -11,9 +11,7 @@ internal static class AccountHost
     {
         if (host.Split('/') is [var network, var mask])
         {
-            var bits = byte.TryParse(mask, out var length) && length <= 32 ? (uint)(~0UL << (32 - length)) : NumberOf(mask);
-            return NumberOf(network) is not { } wanted || bits is null || (wanted & bits) != wanted ? null
-                : (NumberOf($"{address}") & bits) == wanted;
+            return IsInNetwork(network, mask, address);
         }
 
         if (host.AsSpan().ContainsAny(@"*?\"))
@@ -21,13 +19,42 @@ internal static class AccountHost
             return null;
         }
 
-        return host.Length == 0 || FileSystemName.MatchesSimpleExpression(host.Replace('%', '*').Replace('_', '?'), $"{address}") ? true
-            : !resolvesNames || host.Contains(':', StringComparison.Ordinal) || !host.Any(char.IsLetter) ? false
-            : host == "localhost" ? address.Equals(IPAddress.Loopback) || address.Equals(IPAddress.IPv6Loopback)
-            : null;
+        var pattern = host.Replace('%', '*').Replace('_', '?');
+        if (host.Length == 0 || FileSystemName.MatchesSimpleExpression(pattern, $"{address}"))
+        {
+            return true;
+        }
+
+        var isName = !host.Contains(':', StringComparison.Ordinal) && host.Any(char.IsLetter);
+        if (!resolvesNames || !isName)
+        {
+            return false;
+        }
+
+        var isLoopback = address.Equals(IPAddress.Loopback) || address.Equals(IPAddress.IPv6Loopback);
+        return host == "localhost" ? isLoopback : null;
     }
 
-    private static uint? NumberOf(string ip) => ip.Split('.') is { Length: 4 } parts && parts.All(p => byte.TryParse(p, out _))
-        ? parts.Select(byte.Parse).Aggregate(0U, (number, part) => (number << 8) | part)
-        : null;
+    private static bool? IsInNetwork(string network, string mask, IPAddress address)
+    {
+        var isPrefixLength = byte.TryParse(mask, out var length) && length <= 32;
+        var bits = isPrefixLength ? (uint)(~0UL << (32 - length)) : NumberOf(mask);
+        if (NumberOf(network) is not { } wanted || bits is null || (wanted & bits) != wanted)
+        {
+            return null;
+        }
+
+        return (NumberOf($"{address}") & bits) == wanted;
+    }
+
+    private static uint? NumberOf(string ip)
+    {
+        var parts = ip.Split('.');
+        if (parts.Length != 4 || !parts.All(part => byte.TryParse(part, out _)))
+        {
+            return null;
+        }
+
+        return parts.Select(byte.Parse).Aggregate(0U, (number, part) => (number << 8) | part);
+    }
 }

@@ -36,7 +36,7 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
     /// <summary>Checks the accounts once and corrects them. Returns notices for operators.</summary>
     public async Task<ImmutableArray<Reason>> ReconcileAsync(AccountOrder order, CancellationToken cancellation)
     {
-        var seen = await _session.UseAsync(connection => connection.RowAsync(AccountStatements.State), cancellation);
+        var seen = await RowAsync(AccountStatements.State, cancellation);
         if (seen.Flag("closed"))
         {
             return [];
@@ -48,35 +48,59 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
         }
 
         // The count of acknowledging followers included such readers.
-        var acknowledged = !await _session.UseAsync(readers.EndAsync, cancellation) && seen.Flag("acknowledged") && !order.IsStandby;
-        var notices = seen.Number("rights") >= Rights.Version
-            ? await _session.UseAsync(connection => CorrectAsync(connection, order, acknowledged), cancellation)
-            : acknowledged ? await UpgradeRightsAsync(order, cancellation) : [];
+        var endedReaders = await _session.UseAsync(readers.EndAsync, cancellation);
+        var acknowledged = !endedReaders && seen.Flag("acknowledged") && !order.IsStandby;
+        ImmutableArray<Reason> notices = [];
+        if (seen.Number("rights") >= Rights.Version)
+        {
+            notices = await _session.UseAsync(
+                connection => CorrectAsync(connection, order, acknowledged), cancellation);
+        }
+        else if (acknowledged)
+        {
+            notices = await UpgradeRightsAsync(order, cancellation);
+        }
+
         return notices.AddRange(readers.TakeNotices());
     }
 
     /// <summary>Uses the same connection, because it has all rights.</summary>
     public Task<OperatorAnswer> HandleUserAsync(UserRequest request, AccountOrder order, CancellationToken cancellation) =>
-        _session.UseAsync(async connection => request switch
-        {
-            AddUserRequest add => await ToolAccounts.AddAsync(connection, add, order.NewPassword()),
-            RemoveUserRequest remove => await ToolAccounts.RemoveAsync(connection, remove.Name),
-            UserPasswordRequest change => await ToolAccounts.ChangePasswordAsync(connection, change.Name, order.NewPassword()),
-            RepairUserRequest => await ToolAccounts.RepairAsync(connection, await ApplicationPassword.CurrentAsync(connection, order)),
-            RotatePasswordRequest => await ApplicationPassword.RotateAsync(connection, order),
-            FinishRotationRequest => await ApplicationPassword.FinishAsync(connection, order),
-            ListUsersRequest => await ToolAccounts.AnswerListAsync(connection),
-            _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
-        }, cancellation);
+        _session.UseAsync(connection => AnswerAsync(connection, request, order), cancellation);
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
+
+    private static async Task<OperatorAnswer> AnswerAsync(DbConnection connection, UserRequest request, AccountOrder order)
+    {
+        switch (request)
+        {
+            case AddUserRequest add:
+                return await ToolAccounts.AddAsync(connection, add, order.NewPassword());
+            case RemoveUserRequest remove:
+                return await ToolAccounts.RemoveAsync(connection, remove.Name);
+            case UserPasswordRequest change:
+                var password = order.NewPassword();
+                return await ToolAccounts.ChangePasswordAsync(connection, change.Name, password);
+            case RepairUserRequest:
+                var application = await ApplicationPassword.CurrentAsync(connection, order);
+                return await ToolAccounts.RepairAsync(connection, application);
+            case RotatePasswordRequest:
+                return await ApplicationPassword.RotateAsync(connection, order);
+            case FinishRotationRequest:
+                return await ApplicationPassword.FinishAsync(connection, order);
+            case ListUsersRequest:
+                return await ToolAccounts.AnswerListAsync(connection);
+            default:
+                throw new InvalidOperationException($"unknown request type {request.GetType().Name}");
+        }
+    }
 
     /// <summary>
     /// Gives the accounts of an older cluster the rights of this version, once. All of it is replicated, and may be repeated.
     /// </summary>
     private async Task<ImmutableArray<Reason>> UpgradeRightsAsync(AccountOrder order, CancellationToken cancellation)
     {
-        var known = await _session.UseAsync(connection => connection.RowAsync(AccountStatements.HasRights), cancellation);
+        var known = await RowAsync(AccountStatements.HasRights, cancellation);
         var able = known.Number("n") > 0;
         order = order with { OwnsRoot = order.OwnsRoot && known.Number("root") > 0 };
         var agent = AccountStatements.Account(order.Accounts.Agent.User, "localhost");
@@ -118,11 +142,13 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
     private static async Task<List<string>> StatementsAsync(DbConnection connection, AccountOrder order)
     {
         var statements = new List<string>();
-        var (cloning, election, application) = (order.Accounts.Cloning, order.Accounts.Election, order.Accounts.Application);
-        MysqlAccount?[] fixedOnes = [cloning, election, application];
-        foreach (var row in await connection.QueryAsync(AccountStatements.Named(fixedOnes.OfType<MysqlAccount>().Select(a => a.User))))
+        var application = order.Accounts.Application;
+        MysqlAccount?[] possible = [order.Accounts.Cloning, order.Accounts.Election, application];
+        var accounts = possible.OfType<MysqlAccount>().ToList();
+        var existing = AccountStatements.Named(accounts.Select(a => a.User));
+        foreach (var row in await connection.QueryAsync(existing))
         {
-            var account = fixedOnes.OfType<MysqlAccount>().First(a => a.User == row.Text("user"));
+            var account = accounts.First(a => a.User == row.Text("user"));
             var user = AccountStatements.Account(account.User, "%");
             if (account == application)
             {
@@ -130,11 +156,9 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
             }
             else if (!row.Flag("shielded"))
             {
-                statements.AddRange(
-                [
-                    $"ALTER USER {user} IDENTIFIED BY {Sql.Quoted(account.Password)}", $"ALTER USER {user} DISCARD OLD PASSWORD",
-                    Rights.Shield(user),
-                ]);
+                statements.Add($"ALTER USER {user} IDENTIFIED BY {Sql.Quoted(account.Password)}");
+                statements.Add($"ALTER USER {user} DISCARD OLD PASSWORD");
+                statements.Add(Rights.Shield(user));
             }
         }
 
@@ -147,10 +171,10 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
     }
 
     /// <summary>The administrators of an adopted server must not be altered or impersonated by the application's account.</summary>
-    public static async Task<IEnumerable<string>> ShieldsAsync(DbConnection connection, MysqlAccount? application) =>
+    internal static async Task<IEnumerable<string>> ShieldsAsync(DbConnection connection, MysqlAccount? application) =>
         from row in await connection.QueryAsync(AccountStatements.Administrators)
         where row.Text("user") != application?.User
-        select Rights.Shield(AccountStatements.Account(row.Text("user"), row.Text("host")));
+        select Rights.Shield(AccountStatements.Account(row));
 
     /// <summary>Nobody knows root's password, so the agent can set one, log in as root, and lock root again afterwards.</summary>
     private async Task AsRootAsync(AccountOrder order, IEnumerable<string> statements, CancellationToken cancellation)
@@ -161,7 +185,8 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
             await connection.UnloggedAsync($"ALTER USER {Root} IDENTIFIED BY {Sql.Quoted(password)} ACCOUNT UNLOCK");
             return default(Nothing);
         }, cancellation);
-        await using var root = new MysqlSession(access with { User = "root", Password = password });
+        var asRoot = access with { User = "root", Password = password };
+        await using var root = new MysqlSession(asRoot);
         foreach (var statement in statements)
         {
             await DoAsync(root, statement, cancellation);
@@ -191,27 +216,43 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
             }
         }
 
-        var answers = await connection.QueryAllAsync($"{AccountStatements.PatternGrants}; {AccountStatements.LimitedToAddresses}");
-        if (_patterns.Among(answers[0].Select(r => r.Text("name"))) is { } patterns)
+        const string Doubtful = $"{AccountStatements.PatternGrants}; {AccountStatements.LimitedToAddresses}";
+        var answers = await connection.QueryAllAsync(Doubtful);
+        var patterns = _patterns.Among(answers[0].Select(r => r.Text("name")));
+        if (patterns is not null)
         {
-            notices = notices.Add(
-                new Reason("grant-pattern", $"names of schemas are taken literally, so these grants match no others: {patterns}."
+            notices = notices.Add(new Reason(
+                "grant-pattern",
+                $"names of schemas are taken literally, so these grants match no others: {patterns}."
                 + @" Run GRANT … ON `NAME`.* for each schema, without \ and %, and revoke the pattern"));
         }
 
-        return _limited.Among(answers[1].Select(r => r.Text("name"))) is not { } limited ? notices : notices.Add(new Reason(
-            "account-address",
-            $"these accounts are limited to addresses, but through a proxy port MySQL sees the node's address: {limited}. One that matches"
-            + " a node is open to every client that knows its password, and any other is refused. Use '%' and a firewall, or"
-                + " REQUIRE X509"));
+        var limited = _limited.Among(answers[1].Select(r => r.Text("name")));
+        if (limited is not null)
+        {
+            notices = notices.Add(new Reason(
+                "account-address",
+                "these accounts are limited to addresses, but through a proxy port MySQL sees the node's"
+                + $" address: {limited}. One that matches a node is open to every client that knows its"
+                + " password, and any other is refused. Use '%' and a firewall, or REQUIRE X509"));
+        }
+
+        return notices;
     }
 
     /// <summary>For data of earlier versions. Each leader does this for itself.</summary>
     private async Task AllowComparisonsAsync(DbConnection connection, string user)
     {
-        if (!_allowsComparisons && (await connection.RowAsync(AccountStatements.MayCompare(user))).Number("n") == 0)
+        if (_allowsComparisons)
         {
-            await connection.UnloggedAsync([.. Rights.Comparing(AccountStatements.Account(user, "%"))]);
+            return;
+        }
+
+        var allowed = await connection.RowAsync(AccountStatements.MayCompare(user));
+        if (allowed.Number("n") == 0)
+        {
+            var account = AccountStatements.Account(user, "%");
+            await connection.UnloggedAsync([.. Rights.Comparing(account)]);
         }
 
         _allowsComparisons = true;
@@ -223,24 +264,39 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
         var strangers = await connection.QueryAsync(AccountStatements.Shadowing);
         foreach (var row in strangers.Where(r => r.Text("user") != order.Accounts.Application?.User))
         {
-            var account = AccountStatements.Account(row.Text("user"), row.Text("host"));
-            // This account may already lock followers out, and then no follower would acknowledge that it is dropped.
+            var account = AccountStatements.Account(row);
             var drop = AccountStatements.Drop(account);
-            await (acknowledged ? connection.ExecuteAsync(drop) : connection.UnloggedAsync(drop));
-            _ = acknowledged ? _droppedLocally.Remove(account) : _droppedLocally.Add(account);
+            if (acknowledged)
+            {
+                await connection.ExecuteAsync(drop);
+                _ = _droppedLocally.Remove(account);
+            }
+            else
+            {
+                // This account may already lock followers out, and then no follower would acknowledge that it is dropped.
+                await connection.UnloggedAsync(drop);
+                _ = _droppedLocally.Add(account);
+            }
+
             notices.Add(new Reason(
                 "account-dropped",
                 $"the account {PlainText.OneLine(account)} was dropped: it would match members when they log in, and lock them out"));
         }
 
-        foreach (var account in acknowledged ? _droppedLocally.ToList() : [])
+        if (acknowledged)
         {
-            await connection.ExecuteAsync(AccountStatements.Drop(account)); // on the followers too
-            _ = _droppedLocally.Remove(account);
+            foreach (var account in _droppedLocally.ToList())
+            {
+                await connection.ExecuteAsync(AccountStatements.Drop(account)); // on the followers too
+                _ = _droppedLocally.Remove(account);
+            }
         }
 
         return notices.ToImmutable();
     }
+
+    private Task<Row> RowAsync(string query, CancellationToken cancellation) =>
+        _session.UseAsync(connection => connection.RowAsync(query), cancellation);
 
     private static Task DoAsync(MysqlSession session, string statement, CancellationToken cancellation) =>
         session.UseAsync(async connection =>

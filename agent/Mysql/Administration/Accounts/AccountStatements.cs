@@ -10,7 +10,7 @@ public static class AccountStatements
         "EXISTS (SELECT 1 FROM mysql.global_grants g WHERE g.USER = u.User AND g.HOST = u.Host AND g.PRIV = 'SYSTEM_USER')";
 
     /// <summary>Checked first, because the server may no longer lead, and commits may be waiting.</summary>
-    public const string State =
+    internal const string State =
         """
         SELECT @@global.super_read_only AS closed, @@global.log_bin_trust_function_creators AS trusts_creators,
           NOT @@global.rpl_semi_sync_source_enabled OR CAST((SELECT VARIABLE_VALUE FROM performance_schema.global_status
@@ -20,48 +20,48 @@ public static class AccountStatements
             WHERE USER = SUBSTRING_INDEX(CURRENT_USER(), '@', 1) AND HOST = 'localhost') AS rights
         """;
 
-    public static string InForce(string agent) => $"ALTER USER {agent} ATTRIBUTE '{{\"rights\": {Rights.Version}}}'";
+    internal static string InForce(string agent) => $"ALTER USER {agent} ATTRIBUTE '{{\"rights\": {Rights.Version}}}'";
 
-    public const string TrustCreators = "SET GLOBAL log_bin_trust_function_creators = ON";
+    internal const string TrustCreators = "SET GLOBAL log_bin_trust_function_creators = ON";
 
     /// <summary>
     /// Accounts that MySQL would choose instead of the cluster's own when a node logs in. The cluster's accounts are for any host, and
     /// MySQL prefers accounts for a specific host. (An account with a node's full account name is handled when that node's account is
     /// created.)
     /// </summary>
-    public const string Shadowing =
+    internal const string Shadowing =
         $"""
         SELECT u.User AS user, u.Host AS host FROM mysql.user u
           WHERE u.Host <> '%' AND (u.User LIKE 'mysqlha\\_%' OR (u.User = '' AND u.Host <> 'localhost')) AND NOT {IsShielded}
         """;
 
     /// <summary>The schema's name in a row <c>d</c> of mysql.db has a percent sign or a backslash, in any sql_mode.</summary>
-    public const string IsPattern = "(INSTR(d.Db, '%') OR INSTR(d.Db, CHAR(92 USING ascii)))";
+    internal const string IsPattern = "(INSTR(d.Db, '%') OR INSTR(d.Db, CHAR(92 USING ascii)))";
 
     /// <summary>Grants that were meant as patterns. With partial_revokes MySQL takes them literally, and does not warn.</summary>
-    public const string PatternGrants =
+    internal const string PatternGrants =
         $"SELECT CONCAT(QUOTE(d.User), '@', QUOTE(d.Host), ' on `', d.Db, '`') AS name FROM mysql.db d WHERE {IsPattern}";
 
     /// <summary>Users' accounts that can log in only from some addresses.</summary>
-    public const string LimitedToAddresses =
+    internal const string LimitedToAddresses =
         """
         SELECT CONCAT(QUOTE(User), '@', QUOTE(Host)) AS name FROM mysql.user
         WHERE Host NOT IN ('%', '', 'localhost') AND account_locked = 'N' AND User NOT LIKE 'mysqlha\\_%'
         """;
 
     /// <summary>Whether the account has <see cref="Rights.Inspecting"/>. No row: it is missing, or the agent cannot grant them.</summary>
-    public static string MayInspect(string user) =>
+    internal static string MayInspect(string user) =>
         $"SELECT Show_db_priv = 'Y' AS granted FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%'"
         + $" AND EXISTS (SELECT 1 FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'SHOW DATABASES' AND {Mine})";
 
-    public static string MayCompare(string user) =>
+    internal static string MayCompare(string user) =>
         $"SELECT COUNT(*) AS n FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%' AND Create_tmp_table_priv = 'Y'";
 
     /// <summary>
     /// Accounts of an adopted server that have a right which the application's account must not obtain, and are not protected by
     /// SYSTEM_USER. Rights on tables count only if they also hold in the schema mysql.
     /// </summary>
-    public const string Administrators =
+    internal const string Administrators =
         $"""
         SELECT u.User AS user, u.Host AS host FROM mysql.user u
           WHERE NOT {IsShielded} AND (
@@ -79,12 +79,12 @@ public static class AccountStatements
         + $" AND u.User IN ({string.Join(", ", users.Select(Sql.Quoted))})";
 
     /// <summary>Those of these accounts that exist.</summary>
-    public static string Named(IEnumerable<string> users) =>
+    internal static string Named(IEnumerable<string> users) =>
         $"SELECT u.User AS user, {IsShielded} AS shielded, u.account_locked = 'Y' AS locked FROM mysql.user u WHERE u.Host = '%'"
         + $" AND u.User IN ({string.Join(", ", users.Select(Sql.Quoted))})";
 
     /// <summary>Objects that would run with an account's rights if an account of this name were created.</summary>
-    public static string DefinedBy(string user)
+    internal static string DefinedBy(string user)
     {
         var definer = Sql.Quoted($"{user}@%");
         return $"""
@@ -95,7 +95,7 @@ public static class AccountStatements
             """;
     }
 
-    public static string Drop(string account) => $"DROP USER IF EXISTS {account}";
+    internal static string Drop(string account) => $"DROP USER IF EXISTS {account}";
 
     private const string Mine =
         "GRANTEE = CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@', QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))";
@@ -104,21 +104,27 @@ public static class AccountStatements
     /// Whether the agent has all its rights, and so can grant others theirs (this is the last one that it gets), and whether there is a
     /// root account.
     /// </summary>
-    public const string HasRights =
+    internal const string HasRights =
         $"""
         SELECT COUNT(*) AS n, (SELECT COUNT(*) FROM information_schema.USER_ATTRIBUTES WHERE USER = 'root' AND HOST = 'localhost') AS root
           FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'ALLOW_NONEXISTENT_DEFINER' AND {Mine}
         """;
 
     /// <summary>Whether this account may grant SYSTEM_USER; in clusters of early versions it may not.</summary>
-    public const string MayShield =
+    internal const string MayShield =
         "SELECT COUNT(*) AS n FROM information_schema.USER_PRIVILEGES"
         + $" WHERE PRIVILEGE_TYPE = 'SYSTEM_USER' AND IS_GRANTABLE = 'YES' AND {Mine}";
 
-    public static string Account(string user, string host) => $"{Sql.Quoted(user)}@{Sql.Quoted(host)}";
+    public static string Account(string user, string host) =>
+        $"{Sql.Quoted(user)}@{Sql.Quoted(host)}";
+
+    internal static string Account(Row row) => Account(row.Text("user"), row.Text("host"));
 
     /// <summary>Not written to the binary log, because it is only for this server, and must not wait for an acknowledgement.</summary>
-    public static string LockAccounts(IEnumerable<string> users, bool locked) =>
-        $"SET SESSION sql_log_bin = 0; ALTER USER IF EXISTS {string.Join(", ", users.Select(u => $"{Sql.Quoted(u)}@'%'"))}"
-        + $" ACCOUNT {(locked ? "LOCK" : "UNLOCK")}; SET SESSION sql_log_bin = 1";
+    public static string LockAccounts(IEnumerable<string> users, bool locked)
+    {
+        var accounts = string.Join(", ", users.Select(user => Account(user, "%")));
+        var change = $"ALTER USER IF EXISTS {accounts} ACCOUNT {(locked ? "LOCK" : "UNLOCK")}";
+        return $"SET SESSION sql_log_bin = 0; {change}; SET SESSION sql_log_bin = 1";
+    }
 }

@@ -23,35 +23,46 @@ public sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt
 
     private const int ContradictsHistory = 3638;
 
-    public static ApplicationPassword Of(Row row) =>
-        new(row["number"] is null ? null : new PasswordRotation(row.Number("number"), row.Text("finished") == "true"), row.Text("salt"));
+    public static ApplicationPassword Of(Row row)
+    {
+        var rotation = row["number"] is null
+            ? null
+            : new PasswordRotation(row.Number("number"), Finished: row.Text("finished") == "true");
+        return new ApplicationPassword(rotation, row.Text("salt"));
+    }
 
     /// <summary>For data that a new cluster takes over: nothing remains of a former cluster's rotation.</summary>
-    public static string Reset(ClusterAccounts accounts) => Alter(accounts, "DISCARD OLD PASSWORD", "null");
+    public static string Reset(ClusterAccounts accounts) =>
+        Alter(accounts, "DISCARD OLD PASSWORD", "null");
 
-    public static async Task<MysqlAccount> CurrentAsync(DbConnection connection, AccountOrder order) =>
-        Of(await connection.RowAsync(Query)).AccountOf(order);
+    internal static async Task<MysqlAccount> CurrentAsync(DbConnection connection, AccountOrder order) =>
+        (await ReadAsync(connection)).AccountOf(order);
 
     /// <summary>MySQL keeps only two passwords, so a repeated request returns the same one and does not push the old one out.</summary>
     public static async Task<OperatorAnswer> RotateAsync(DbConnection connection, AccountOrder order)
     {
         await ToolAccounts.RequireAcknowledgementsAsync(connection);
-        var state = Of(await connection.RowAsync(Query));
+        var state = await ReadAsync(connection);
         var begins = state.Rotation is not { Finished: false };
         if (begins)
         {
-            var (number, salt) = ((state.Rotation?.Number ?? 0) + 1, RandomNumberGenerator.GetHexString(32));
+            var number = state.NextNumber();
+            var salt = RandomNumberGenerator.GetHexString(32);
             state = new ApplicationPassword(new PasswordRotation(number, Finished: false), salt);
-            await connection.ExecuteAsync(Alter(
-                order.Accounts, $"IDENTIFIED BY {Sql.Quoted(state.AccountOf(order).Password)} RETAIN CURRENT PASSWORD",
-                string.Create(CultureInfo.InvariantCulture, $$"""{"number": {{number}}, "salt": "{{salt}}", "finished": false}""")));
+            var next = Sql.Quoted(state.AccountOf(order).Password);
+            var change = $"IDENTIFIED BY {next} RETAIN CURRENT PASSWORD";
+            var rotation = string.Create(
+                CultureInfo.InvariantCulture,
+                $$"""{"number": {{number}}, "salt": "{{salt}}", "finished": false}""");
+            await connection.ExecuteAsync(Alter(order.Accounts, change, rotation));
         }
 
         var (user, password) = state.AccountOf(order);
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason(
-            "password-rotating",
-            $"the account '{user}' {(begins ? "has" : "already has")} a new password, and the old one still works."
-            + " Give the new one to all clients and let them reconnect, then run 'mysqlha user rotate --finish'"))
+        var has = begins ? "has" : "already has";
+        var text = $"the account '{user}' {has} a new password, and the old one still works."
+            + " Give the new one to all clients and let them reconnect,"
+            + " then run 'mysqlha user rotate --finish'";
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason("password-rotating", text))
         {
             User = user,
             Password = password,
@@ -64,18 +75,22 @@ public sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt
     public static async Task<Nothing> AdmitAsync(DbConnection connection, string user, string agent, string hash)
     {
         const string Set = "IDENTIFIED WITH caching_sha2_password AS 0x";
-        var (account, number) = (AccountStatements.Account(user, "%"), (Of(await connection.RowAsync(Query)).Rotation?.Number ?? 0) + 1);
+        var account = AccountStatements.Account(user, "%");
+        var number = (await ReadAsync(connection)).NextNumber();
         var own = await connection.RowAsync(
             $"SELECT HEX(authentication_string) FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%'");
-        await connection.ExecuteAsync($"ALTER USER {account} {Set}{hash}, {account} {Set}{own.First} RETAIN CURRENT PASSWORD,"
-            + Noted(agent, string.Create(CultureInfo.InvariantCulture, $$"""{"number": {{number}}, "finished": false}""")));
+        var change = $"{account} {Set}{hash}, {account} {Set}{own.First} RETAIN CURRENT PASSWORD";
+        var rotation = string.Create(
+            CultureInfo.InvariantCulture, $$"""{"number": {{number}}, "finished": false}""");
+        await connection.ExecuteAsync($"ALTER USER {change},{Noted(agent, rotation)}");
         return default;
     }
 
     public static async Task<OperatorAnswer> FinishAsync(DbConnection connection, AccountOrder order)
     {
         await ToolAccounts.RequireAcknowledgementsAsync(connection);
-        if (Of(await connection.RowAsync(Query)) is not { Rotation: { } rotation } state)
+        var state = await ReadAsync(connection);
+        if (state.Rotation is not { } rotation)
         {
             return new OperatorAnswer(
                 OperatorOutcome.Refused, new Reason("no-rotation", "the password was never rotated; run 'mysqlha user rotate' first"));
@@ -90,14 +105,16 @@ public sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt
         try
         {
             // A client may have set another password meanwhile, also the old one.
-            await connection.ExecuteAsync($"ALTER USER {AccountStatements.Account(user, "%")} IDENTIFIED BY {Sql.Quoted(password)}");
+            var account = AccountStatements.Account(user, "%");
+            await connection.ExecuteAsync($"ALTER USER {account} IDENTIFIED BY {Sql.Quoted(password)}");
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == ContradictsHistory)
         {
             // password_history refuses to set the current password again.
         }
 
-        await connection.ExecuteAsync(Alter(order.Accounts, "DISCARD OLD PASSWORD", """{"finished": true}"""));
+        var finish = Alter(order.Accounts, "DISCARD OLD PASSWORD", """{"finished": true}""");
+        await connection.ExecuteAsync(finish);
         return Finished($"the old password of '{user}' is refused from now on."
             + " Sessions that logged in with it stay open, but do not move to another leader");
 
@@ -108,12 +125,23 @@ public sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt
         };
     }
 
-    public MysqlAccount AccountOf(AccountOrder order) =>
-        Salt.Length == 0 ? order.Accounts.Application! : order.Accounts.Application! with { Password = order.SaltedPassword(Salt) };
+    public MysqlAccount AccountOf(AccountOrder order)
+    {
+        var first = order.Accounts.Application!;
+        return Salt.Length == 0 ? first : first with { Password = order.SaltedPassword(Salt) };
+    }
+
+    private static async Task<ApplicationPassword> ReadAsync(DbConnection connection) =>
+        Of(await connection.RowAsync(Query));
+
+    private long NextNumber() => (Rotation?.Number ?? 0) + 1;
 
     /// <summary>MySQL merges the attribute into those of both accounts. The application's copy is never read.</summary>
-    private static string Alter(ClusterAccounts accounts, string change, string rotation) =>
-        $"ALTER USER {AccountStatements.Account(accounts.Application!.User, "%")} {change},{Noted(accounts.Agent.User, rotation)}";
+    private static string Alter(ClusterAccounts accounts, string change, string rotation)
+    {
+        var application = AccountStatements.Account(accounts.Application!.User, "%");
+        return $"ALTER USER {application} {change},{Noted(accounts.Agent.User, rotation)}";
+    }
 
     private static string Noted(string agent, string rotation) =>
         $" {AccountStatements.Account(agent, "localhost")} ATTRIBUTE '{{\"rotation\": {rotation}}}'";

@@ -1,4 +1,3 @@
-using System.Text;
 using MySqlHa.Connections;
 
 namespace MySqlHa.Administration;
@@ -27,19 +26,14 @@ public static class BootstrapSql
     /// <summary>
     /// The schema with the leases of applications, if that is installed. The application's account can only call its procedures.
     /// </summary>
-    public const string ElectionSchema = "mysqlha_election";
+    internal const string ElectionSchema = "mysqlha_election";
 
     private const string Root = "'root'@'localhost'";
 
     public static string Render(ClusterAccounts accounts)
     {
-        var sql = new StringBuilder();
-        foreach (var statement in (string[])[.. Statements(accounts), Rights.NoProxy(Root), .. Rights.Root(Root)])
-        {
-            _ = sql.Append(statement).Append(";\n");
-        }
-
-        return sql.ToString();
+        string[] statements = [.. Statements(accounts), Rights.NoProxy(Root), .. Rights.Root(Root)];
+        return string.Concat(statements.Select(statement => $"{statement};\n"));
     }
 
     /// <summary>
@@ -48,46 +42,48 @@ public static class BootstrapSql
     /// </summary>
     public static IReadOnlyList<string> Statements(ClusterAccounts accounts)
     {
-        var agent = $"{Sql.Quoted(accounts.Agent.User)}@'localhost'";
-        var statements = new List<string>();
-        void Add(string statement) => statements.Add(statement);
-
-        Add("SET SESSION sql_log_bin = 0");
-        Add("SET SESSION sql_mode = 'STRICT_TRANS_TABLES'");
-        Add("CREATE SCHEMA IF NOT EXISTS mysqlha DEFAULT CHARACTER SET utf8mb4");
-        Add("CREATE TABLE IF NOT EXISTS mysqlha.marker (slot INT UNSIGNED NOT NULL PRIMARY KEY, epoch BIGINT UNSIGNED NOT NULL,"
-            + " written_at DATETIME(6) NOT NULL) ENGINE = InnoDB");
-        CreateUser($"{agent} IDENTIFIED BY {Sql.Quoted(accounts.Agent.Password)}").ForEach(Add);
-        statements.AddRange(Rights.Agent(agent));
-        Add(AccountStatements.InForce(agent));
-        ReplicationStatements(accounts.Replication).ForEach(Add);
-        CreateUser($"{Remote(accounts.Cloning)} REQUIRE SSL").ForEach(Add);
-        // CONNECTION_ADMIN: a donor may be closed to ordinary clients.
-        Add($"GRANT BACKUP_ADMIN, CONNECTION_ADMIN, SYSTEM_USER ON *.* TO {Anywhere(accounts.Cloning)}");
-        statements.AddRange(Rights.Comparing(Anywhere(accounts.Cloning)));
+        var agent = AccountStatements.Account(accounts.Agent.User, "localhost");
+        var cloning = Anywhere(accounts.Cloning);
+        List<string> statements =
+        [
+            "SET SESSION sql_log_bin = 0",
+            "SET SESSION sql_mode = 'STRICT_TRANS_TABLES'",
+            "CREATE SCHEMA IF NOT EXISTS mysqlha DEFAULT CHARACTER SET utf8mb4",
+            "CREATE TABLE IF NOT EXISTS mysqlha.marker (slot INT UNSIGNED NOT NULL PRIMARY KEY, epoch BIGINT UNSIGNED NOT NULL,"
+                + " written_at DATETIME(6) NOT NULL) ENGINE = InnoDB",
+            .. CreateUser($"{agent} IDENTIFIED BY {Sql.Quoted(accounts.Agent.Password)}"),
+            .. Rights.Agent(agent),
+            AccountStatements.InForce(agent),
+            .. ReplicationAccount(accounts.Replication),
+            .. CreateUser($"{Remote(accounts.Cloning)} REQUIRE SSL"),
+            // CONNECTION_ADMIN: a donor may be closed to ordinary clients.
+            $"GRANT BACKUP_ADMIN, CONNECTION_ADMIN, SYSTEM_USER ON *.* TO {cloning}",
+            .. Rights.Comparing(cloning),
+        ];
         if (accounts.Application is { } application)
         {
             statements.AddRange(ApplicationAccount(application));
             statements.AddRange(Rights.Inspecting(Anywhere(application)));
-            Add(ApplicationPassword.Reset(accounts));
+            statements.Add(ApplicationPassword.Reset(accounts));
         }
 
         if (accounts.Election is { } election)
         {
-            CreateUser($"{Remote(election)} REQUIRE SSL").ForEach(Add);
-            Add(Rights.Shield(Anywhere(election)));
-            Add(Rights.Schema(Anywhere(election), ElectionSchema));
+            statements.AddRange(CreateUser($"{Remote(election)} REQUIRE SSL"));
+            statements.Add(Rights.Shield(Anywhere(election)));
+            statements.Add(Rights.Schema(Anywhere(election), ElectionSchema));
         }
 
         return statements;
     }
 
     /// <summary>Creates the application's account, or restores its original rights.</summary>
-    public static IReadOnlyList<string> ApplicationAccount(MysqlAccount account) =>
+    internal static IReadOnlyList<string> ApplicationAccount(MysqlAccount account) =>
         [.. CreateUser(Remote(account)), .. Rights.Application(Anywhere(account))];
 
     /// <summary>The rights of the agent's own account. A new version of the agent may need more rights in an older cluster.</summary>
-    public static IReadOnlyList<string> AgentRights(MysqlAccount agent) => Rights.Agent(AccountStatements.Account(agent.User, "localhost"));
+    public static IReadOnlyList<string> AgentRights(MysqlAccount agent) =>
+        Rights.Agent(AccountStatements.Account(agent.User, "localhost"));
 
     /// <summary>The agent's account for the administrative interface, which has no Unix socket.</summary>
     public static IReadOnlyList<string> AdminAccount(MysqlAccount agent)
@@ -107,31 +103,36 @@ public static class BootstrapSql
     /// The account for a server that restores a backup. It can do everything that the log and the former cluster's accounts need, and is
     /// dropped at the end.
     /// </summary>
-    public static IReadOnlyList<string> RestoringAccount(MysqlAccount account) =>
-    [
-        $"CREATE USER IF NOT EXISTS {AccountStatements.Account(account.User, "localhost")} IDENTIFIED BY {Sql.Quoted(account.Password)}",
-        $"GRANT ALL ON *.* TO {AccountStatements.Account(account.User, "localhost")} WITH GRANT OPTION",
-    ];
+    public static IReadOnlyList<string> RestoringAccount(MysqlAccount account)
+    {
+        var user = AccountStatements.Account(account.User, "localhost");
+        return
+        [
+            $"CREATE USER IF NOT EXISTS {user} IDENTIFIED BY {Sql.Quoted(account.Password)}",
+            $"GRANT ALL ON *.* TO {user} WITH GRANT OPTION",
+        ];
+    }
 
     /// <summary>Sets the password of a replication account that may exist from an earlier cluster.</summary>
     public static string RenewReplicationAccount(MysqlAccount account) =>
         $"ALTER USER IF EXISTS {Remote(account)} REQUIRE SSL ACCOUNT UNLOCK";
 
     /// <summary>Creates another replication account. Run on the leader, it is replicated like any statement.</summary>
-    public static IReadOnlyList<string> ReplicationAccount(MysqlAccount account) => ReplicationStatements(account);
-
-    // CONNECTION_ADMIN: followers attach to a new leader before it is opened to clients, and stay attached while one is closed.
-    private static List<string> ReplicationStatements(MysqlAccount account) =>
+    public static IReadOnlyList<string> ReplicationAccount(MysqlAccount account) =>
     [
         $"CREATE USER IF NOT EXISTS {Remote(account)} REQUIRE SSL PASSWORD EXPIRE NEVER",
         Rights.Shield(Anywhere(account)),
         $"GRANT REPLICATION SLAVE ON *.* TO {Anywhere(account)}",
+        // Followers attach to a new leader before it is opened to clients, and stay attached while one is closed.
         $"GRANT CONNECTION_ADMIN ON *.* TO {Anywhere(account)}",
     ];
 
-    private static List<string> CreateUser(string user) => [$"CREATE USER IF NOT EXISTS {user}", $"ALTER USER {user} ACCOUNT UNLOCK"];
+    private static string[] CreateUser(string user) =>
+        [$"CREATE USER IF NOT EXISTS {user}", $"ALTER USER {user} ACCOUNT UNLOCK"];
 
-    private static string Anywhere(MysqlAccount account) => AccountStatements.Account(account.User, "%");
+    private static string Anywhere(MysqlAccount account) =>
+        AccountStatements.Account(account.User, "%");
 
-    private static string Remote(MysqlAccount account) => $"{Anywhere(account)} IDENTIFIED BY {Sql.Quoted(account.Password)}";
+    private static string Remote(MysqlAccount account) =>
+        $"{Anywhere(account)} IDENTIFIED BY {Sql.Quoted(account.Password)}";
 }

@@ -57,30 +57,35 @@ public sealed class ChangeReaders
             foreach (var user in readers.Select(r => r.Text("user")).Distinct())
             {
                 // Not logged yet: perhaps no member is attached, and none can log in while such a statement waits for one.
-                var accounts = $"SELECT USER AS user, HOST AS host FROM information_schema.USER_ATTRIBUTES WHERE USER = {Sql.Quoted(user)}";
-                await connection.UnloggedAsync([.. (await connection.QueryAsync(accounts)).Select(Revoke)]);
+                var accounts = await connection.QueryAsync(
+                    $"SELECT USER AS user, HOST AS host FROM information_schema.USER_ATTRIBUTES WHERE USER = {Sql.Quoted(user)}");
+                await connection.UnloggedAsync([.. accounts.Select(Revoke)]);
                 _revokedHere[user] = default;
             }
         }
         finally
         {
-            _ = await Kills.AllAsync(connection, Sessions, [.. readers.Select(r => r.Number("id"))]);
+            var ids = readers.Select(r => r.Number("id")).ToHashSet();
+            _ = await Kills.AllAsync(connection, Sessions, among: ids);
         }
 
-        var did = named || readers.Length == 1 ? "acknowledged" : "may be the reader that acknowledged";
-        foreach (var who in readers.Select(r => $"{PlainText.OneLine(r.Text("user"))}@{r.Text("host")}"))
+        var isCertain = named || readers.Length == 1;
+        var did = isCertain ? "acknowledged" : "may be the reader that acknowledged";
+        foreach (var reader in readers)
         {
-            _notices.Enqueue(
-                new Reason("reader-ended", $"{who} read the binary log and {did} commits as if it were a member: its connection"
-                + " was ended, and its account lost REPLICATION SLAVE. Switch its semi-sync off, and give it a new account with"
-                + " 'mysqlha user add'"));
+            var who = $"{PlainText.OneLine(reader.Text("user"))}@{reader.Text("host")}";
+            _notices.Enqueue(new Reason(
+                "reader-ended",
+                $"{who} read the binary log and {did} commits as if it were a member: its connection"
+                + " was ended, and its account lost REPLICATION SLAVE. Switch its semi-sync off,"
+                + " and give it a new account with 'mysqlha user add'"));
         }
 
         return true;
     }
 
     /// <summary>Takes the right away on the followers too. Call it only while members acknowledge commits.</summary>
-    public async Task ReplicateAsync(DbConnection connection)
+    internal async Task ReplicateAsync(DbConnection connection)
     {
         foreach (var user in _revokedHere.Keys)
         {
@@ -96,7 +101,7 @@ public sealed class ChangeReaders
     }
 
     /// <summary>Returns the notices that have not been reported yet.</summary>
-    public IEnumerable<Reason> TakeNotices()
+    internal IEnumerable<Reason> TakeNotices()
     {
         while (_notices.TryDequeue(out var reason))
         {
@@ -112,9 +117,11 @@ public sealed class ChangeReaders
     {
         var answers = await connection.QueryAllAsync(Reading);
         var counted = Math.Min(answers[0][0].Number("n"), answers[2][0].Number("n"));
-        return counted > answers[1].Count(r => r.Flag("known")) ? [.. answers[1].Where(r => !r.Flag("known"))] : [];
+        var sessions = answers[1];
+        var known = sessions.Count(r => r.Flag("known"));
+        return counted > known ? [.. sessions.Where(r => !r.Flag("known"))] : [];
     }
 
     private static string Revoke(Row account) =>
-        $"REVOKE REPLICATION SLAVE ON *.* FROM {AccountStatements.Account(account.Text("user"), account.Text("host"))} IGNORE UNKNOWN USER";
+        $"REVOKE REPLICATION SLAVE ON *.* FROM {AccountStatements.Account(account)} IGNORE UNKNOWN USER";
 }

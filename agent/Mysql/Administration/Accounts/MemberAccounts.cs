@@ -20,8 +20,10 @@ public static class MemberAccounts
         Dictionary<string, bool> isLocked;
         try
         {
-            isLocked = (await connection.QueryAsync(AccountStatements.Named(accounts.Select(a => a.User))))
-                .Where(r => r.Flag("shielded")).ToDictionary(r => r.Text("user"), r => r.Flag("locked"));
+            var users = accounts.Select(account => account.User);
+            var existing = await connection.QueryAsync(AccountStatements.Named(users));
+            var ours = existing.Where(r => r.Flag("shielded"));
+            isLocked = ours.ToDictionary(r => r.Text("user"), r => r.Flag("locked"));
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == AccessDenied)
         {
@@ -35,7 +37,8 @@ public static class MemberAccounts
         {
             var user = AccountStatements.Account(account.User, "%");
             await connection.UnloggedAsync(AccountStatements.Drop(user));
-            if (await connection.QueryAsync(AccountStatements.DefinedBy(account.User)) is [var first, ..])
+            var defined = await connection.QueryAsync(AccountStatements.DefinedBy(account.User));
+            if (defined is [var first, ..])
             {
                 problems.Add($"{user} is not created: {first.Text("name")} names it as its definer and would run with its rights."
                     + " Drop that, or change its definer");
@@ -46,13 +49,19 @@ public static class MemberAccounts
         }
 
         // Only if needed, because clients' statements wait while an account is changed.
-        await UnlockAsync(connection, [.. accounts.Where(a => isLocked.GetValueOrDefault(a.User, true))]);
+        var mayBeLocked = accounts.Where(a => isLocked.GetValueOrDefault(a.User, true));
+        await UnlockAsync(connection, [.. mayBeLocked]);
         return string.Join("; ", problems);
     }
 
-    private static Task UnlockAsync(DbConnection connection, IReadOnlyList<MysqlAccount> accounts) => accounts.Count == 0
-        ? Task.CompletedTask
-        : connection.ExecuteAsync(AccountStatements.LockAccounts(accounts.Select(a => a.User), locked: false));
+    private static async Task UnlockAsync(DbConnection connection, IReadOnlyList<MysqlAccount> accounts)
+    {
+        if (accounts.Count > 0)
+        {
+            var users = accounts.Select(account => account.User);
+            await connection.ExecuteAsync(AccountStatements.LockAccounts(users, locked: false));
+        }
+    }
 
     /// <summary>
     /// An earlier version created the cluster, and its agent may not read accounts yet. So an existing account gets the member's password.
@@ -62,9 +71,10 @@ public static class MemberAccounts
         var protects = (await connection.RowAsync(AccountStatements.MayShield)).Number("n") > 0;
         foreach (var account in accounts)
         {
-            var user = AccountStatements.Account(account.User, "%");
-            var statements = BootstrapSql.ReplicationAccount(account).Where(s => protects || s != Rights.Shield(user));
-            await connection.UnloggedAsync([BootstrapSql.RenewReplicationAccount(account), .. statements]);
+            var shield = Rights.Shield(AccountStatements.Account(account.User, "%"));
+            var renew = BootstrapSql.RenewReplicationAccount(account);
+            var create = BootstrapSql.ReplicationAccount(account).Where(s => protects || s != shield);
+            await connection.UnloggedAsync([renew, .. create]);
         }
     }
 

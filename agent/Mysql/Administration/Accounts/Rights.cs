@@ -24,7 +24,7 @@ public static class Rights
     private const string PerformanceWrites = "INSERT, UPDATE, DELETE, DROP, LOCK TABLES";
 
     /// <summary>The version of these rights, which an attribute of the agent's account names when they are in force.</summary>
-    public const int Version = 2;
+    internal const int Version = 2;
 
     private const string Election = BootstrapSql.ElectionSchema;
 
@@ -40,7 +40,7 @@ public static class Rights
     /// that somebody created under one of the cluster's names, and used as the definer of an object, could not be dropped.
     /// </summary>
     /// <param name="user">Quoted, with its host, as in all of these.</param>
-    public static IReadOnlyList<string> Agent(string user) =>
+    internal static IReadOnlyList<string> Agent(string user) =>
     [
         $"GRANT {Data}, CREATE USER, PROCESS, RELOAD, REPLICATION CLIENT, REPLICATION SLAVE, SHOW DATABASES ON *.* TO {user}"
             + " WITH GRANT OPTION",
@@ -54,7 +54,7 @@ public static class Rights
     /// The rights of the application's account, for people, installers and migrations. What it may not do in the cluster's and the system's
     /// schemas, the accounts that it creates may not do either, because the restriction is passed on with the right.
     /// </summary>
-    public static IReadOnlyList<string> Application(string user) =>
+    internal static IReadOnlyList<string> Application(string user) =>
     [
         $"GRANT {Data}, CREATE USER, PROCESS, REPLICATION CLIENT ON *.* TO {user} WITH GRANT OPTION",
         $"GRANT FLUSH_PRIVILEGES, FLUSH_TABLES, SHOW_ROUTINE, XA_RECOVER_ADMIN ON *.* TO {user} WITH GRANT OPTION",
@@ -65,13 +65,14 @@ public static class Rights
     ];
 
     /// <summary>More rights of the application's account. The last one shows that all were granted.</summary>
-    public static IReadOnlyList<string> Inspecting(string user) => [.. SystemTables(user), $"GRANT SHOW DATABASES ON *.* TO {user}"];
+    internal static IReadOnlyList<string> Inspecting(string user) =>
+        [.. SystemTables(user), $"GRANT SHOW DATABASES ON *.* TO {user}"];
 
     /// <summary>
     /// root is locked and has only an application's rights, so objects of a dump with <c>DEFINER=root@localhost</c> run, and can do no
     /// harm.
     /// </summary>
-    public static IReadOnlyList<string> Root(string user) =>
+    internal static IReadOnlyList<string> Root(string user) =>
     [
         $"ALTER USER {user} IDENTIFIED BY RANDOM PASSWORD ACCOUNT LOCK",
         $"REVOKE ALL PRIVILEGES, GRANT OPTION FROM {user}",
@@ -80,19 +81,19 @@ public static class Rights
     ];
 
     /// <summary>Only root, or a server without password checks, can revoke this from root. It would let root act as any account.</summary>
-    public static string NoProxy(string user) => $"REVOKE PROXY ON ''@'' FROM {user}";
+    internal static string NoProxy(string user) => $"REVOKE PROXY ON ''@'' FROM {user}";
 
     /// <summary>
     /// Lets the account for clones, which can copy all data anyway, read it for comparisons. MySQL shows triggers and events only to
     /// accounts that could create them, and the exact labels of an ENUM only in a temporary table.
     /// </summary>
-    public static IReadOnlyList<string> Comparing(string user) =>
+    internal static IReadOnlyList<string> Comparing(string user) =>
     [
         $"GRANT UPDATE ON performance_schema.threads TO {user}",
         $"GRANT SELECT, LOCK TABLES, SHOW VIEW, TRIGGER, EVENT, CREATE TEMPORARY TABLES ON *.* TO {user}",
     ];
 
-    public static IReadOnlyList<string> Exporter(string user) =>
+    internal static IReadOnlyList<string> Exporter(string user) =>
     [
         $"GRANT PROCESS, REPLICATION CLIENT, SHOW VIEW ON *.* TO {user}",
         $"GRANT SELECT ON performance_schema.* TO {user}",
@@ -100,7 +101,7 @@ public static class Rights
         .. Without("SHOW VIEW", user, "mysql", "mysqlha"),
     ];
 
-    public static IReadOnlyList<string> ChangeReader(string user) =>
+    internal static IReadOnlyList<string> ChangeReader(string user) =>
     [
         $"GRANT SELECT, LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO {user}",
         $"GRANT FLUSH_TABLES ON *.* TO {user}",
@@ -108,7 +109,7 @@ public static class Rights
     ];
 
     /// <summary>One statement for the tables: gh-ost looks for ten names in one line of SHOW GRANTS.</summary>
-    public static IReadOnlyList<string> SchemaChange(string user) =>
+    internal static IReadOnlyList<string> SchemaChange(string user) =>
     [
         $"GRANT SELECT, {TableWrites}, PROCESS, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO {user}",
         .. Without($"SELECT, {TableWrites}", user, "mysql", "mysqlha"),
@@ -117,14 +118,14 @@ public static class Rights
     ];
 
     /// <summary>Includes the schema <c>mysql</c>, because a dump of all databases is empty without it.</summary>
-    public static IReadOnlyList<string> Backup(string user) =>
+    internal static IReadOnlyList<string> Backup(string user) =>
     [
         $"GRANT SELECT, LOCK TABLES, SHOW VIEW, EVENT, TRIGGER, PROCESS, REPLICATION CLIENT ON *.* TO {user}",
         $"GRANT FLUSH_TABLES, SHOW_ROUTINE ON *.* TO {user}",
         .. Without("SELECT, LOCK TABLES, SHOW VIEW, EVENT, TRIGGER", user, "mysqlha"),
     ];
 
-    public static IReadOnlyList<string> Operator(string user) =>
+    internal static IReadOnlyList<string> Operator(string user) =>
     [
         $"GRANT {Data}, PROCESS, REPLICATION CLIENT ON *.* TO {user}",
         $"GRANT FLUSH_PRIVILEGES, FLUSH_STATUS, FLUSH_TABLES, FLUSH_USER_RESOURCES, SHOW_ROUTINE, XA_RECOVER_ADMIN ON *.* TO {user}",
@@ -135,13 +136,14 @@ public static class Rights
     ];
 
     /// <summary>Accounts without SYSTEM_USER can neither alter this account nor act as it.</summary>
-    public static string Shield(string user) => $"GRANT SYSTEM_USER ON *.* TO {user}";
+    internal static string Shield(string user) => $"GRANT SYSTEM_USER ON *.* TO {user}";
 
     /// <summary>All rights on data in one schema.</summary>
-    public static string Schema(string user, string schema) => $"GRANT {Data} ON {Sql.Name(schema)}.* TO {user}";
+    internal static string Schema(string user, string schema) =>
+        $"GRANT {Data} ON {Sql.Name(schema)}.* TO {user}";
 
     /// <summary>Monitoring tools that explain statements create procedures there.</summary>
-    public static string Procedures(string user, string schema) =>
+    internal static string Procedures(string user, string schema) =>
         $"GRANT EXECUTE, CREATE TEMPORARY TABLES ON {Sql.Name(schema)}.* TO {user}";
 
     /// <summary>The global privileges that an account of an application may have.</summary>
@@ -151,15 +153,22 @@ public static class Rights
     /// <param name="held">The account's global privileges; null: all on data.</param>
     public static IEnumerable<string> Restrictions(string user, IEnumerable<string>? held = null)
     {
-        return [.. Held(Data, "mysql", "mysqlha"), .. Held(Writes, Election, "sys"), .. Held(PerformanceWrites, "performance_schema")];
+        return
+        [
+            .. Held(Data, "mysql", "mysqlha"),
+            .. Held(Writes, Election, "sys"),
+            .. Held(PerformanceWrites, "performance_schema"),
+        ];
 
-        IEnumerable<string> Held(string privileges, params string[] schemas) =>
-            string.Join(", ", privileges.Split(", ").Intersect(held ?? OfApplications)) is { Length: > 0 } some
-                ? Without(some, user, schemas)
-                : [];
+        IEnumerable<string> Held(string privileges, params string[] schemas)
+        {
+            var some = string.Join(", ", privileges.Split(", ").Intersect(held ?? OfApplications));
+            return some.Length > 0 ? Without(some, user, schemas) : [];
+        }
     }
 
-    private static IEnumerable<string> SystemTables(string user) => ReadableTables.Select(t => $"GRANT SELECT ON mysql.{t} TO {user}");
+    private static IEnumerable<string> SystemTables(string user) =>
+        ReadableTables.Select(table => $"GRANT SELECT ON mysql.{table} TO {user}");
 
     /// <summary>Partial revokes (https://dev.mysql.com/doc/refman/8.4/en/partial-revokes.html).</summary>
     private static IEnumerable<string> Without(string privileges, string user, params string[] schemas) =>

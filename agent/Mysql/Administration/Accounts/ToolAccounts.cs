@@ -25,16 +25,18 @@ internal static class ToolAccounts
     private static string Sessions(string user) =>
         $"SELECT ID AS id FROM information_schema.PROCESSLIST WHERE USER = {Sql.Quoted(user)}";
 
-    public static async Task<ImmutableArray<UserView>> ListAsync(DbConnection connection) =>
-    [
-        .. (await connection.QueryAsync(All)).Where(IsOurs).Select(r => new UserView(r.Text("user"), r.Text("purpose"), r["schema"]))
-            .OrderBy(u => u.Name, StringComparer.Ordinal),
-    ];
+    public static async Task<ImmutableArray<UserView>> ListAsync(DbConnection connection)
+    {
+        var ours = (await connection.QueryAsync(All)).Where(IsOurs);
+        var users = ours.Select(r => new UserView(r.Text("user"), r.Text("purpose"), r["schema"]));
+        return [.. users.OrderBy(user => user.Name, StringComparer.Ordinal)];
+    }
 
     public static async Task<OperatorAnswer> AnswerListAsync(DbConnection connection)
     {
         var all = await ListAsync(connection);
-        return Done("users", string.Create(CultureInfo.InvariantCulture, $"{all.Length} accounts of tools")) with { Users = all };
+        var text = string.Create(CultureInfo.InvariantCulture, $"{all.Length} accounts of tools");
+        return Done("users", text) with { Users = all };
     }
 
     /// <summary>Restores the account in client.cnf as in a new cluster.</summary>
@@ -47,36 +49,39 @@ internal static class ToolAccounts
         }
 
         await AllowInspectingAsync(connection, application.User, always: true);
-        return Done(
-            "user-repaired", $"the account {Shown(application.User)} has its rights and the password in client.cnf again") with
-        {
-            User = application.User,
-        };
+        var name = application.User;
+        var text = $"the account {Shown(name)} has its rights and the password in client.cnf again";
+        return Done("user-repaired", text) with { User = name };
     }
 
     /// <summary>In a cluster of an earlier version, the agent can grant these rights after the next start of its mysqld.</summary>
     /// <param name="always">Also if the account seems to have them.</param>
     public static async Task AllowInspectingAsync(DbConnection connection, string application, bool always)
     {
-        if (await connection.QueryAsync(AccountStatements.MayInspect(application)) is [var row] && (always || !row.Flag("granted")))
+        var answer = await connection.QueryAsync(AccountStatements.MayInspect(application));
+        if (answer is [var row] && (always || !row.Flag("granted")))
         {
-            await connection.ExecuteAsync(string.Join("; ", Rights.Inspecting(AccountStatements.Account(application, "%"))));
+            var grants = Rights.Inspecting(AccountStatements.Account(application, "%"));
+            await connection.ExecuteAsync(string.Join("; ", grants));
         }
     }
 
     /// <summary>The account is locked until it has all its rights, so that an incomplete one is recognised and created again.</summary>
     public static async Task<OperatorAnswer> AddAsync(DbConnection connection, AddUserRequest add, string password)
     {
-        if ((UserRules.AgainstName(add.Name) ?? UserRules.AgainstSchema(add.Schema, add.For)) is { } wrong)
+        var wrong = UserRules.AgainstName(add.Name) ?? UserRules.AgainstSchema(add.Schema, add.For);
+        if (wrong is not null)
         {
             return Refused("bad-user", wrong);
         }
 
         await RequireAcknowledgementsAsync(connection);
         var user = AccountStatements.Account(add.Name, "%");
-        if ((await connection.QueryAsync(All)).FirstOrDefault(r => r.Text("user") == add.Name) is { } there)
+        var all = await connection.QueryAsync(All);
+        if (all.FirstOrDefault(r => r.Text("user") == add.Name) is { } there)
         {
-            if (!IsOurs(there) || there.Text("locked") != "Y")
+            var isIncomplete = IsOurs(there) && there.Text("locked") == "Y";
+            if (!isIncomplete)
             {
                 var purpose = IsOurs(there) ? $", for {there.Text("purpose")}" : "";
                 return Refused("user-exists", $"there is an account {Shown(add.Name)} already{purpose}; nothing was changed");
@@ -92,8 +97,8 @@ internal static class ToolAccounts
                 $"{first.Text("name")} names {Shown(add.Name)} as its definer and would run with its rights; choose another name");
         }
 
-        var mark = JsonSerializer.Serialize(
-            new Dictionary<string, ToolMark> { ["mysqlha"] = new(add.For, add.Schema) }, ToolJson.Default.DictionaryStringToolMark);
+        var marks = new Dictionary<string, ToolMark> { ["mysqlha"] = new(add.For, add.Schema) };
+        var mark = JsonSerializer.Serialize(marks, ToolJson.Default.DictionaryStringToolMark);
         await connection.ExecuteAsync(
             $"CREATE USER {user} IDENTIFIED BY {Sql.Quoted(password)} PASSWORD EXPIRE NEVER ACCOUNT LOCK ATTRIBUTE {Sql.Quoted(mark)}");
         foreach (var statement in StatementsOf(add, user))
@@ -102,7 +107,8 @@ internal static class ToolAccounts
         }
 
         await connection.ExecuteAsync($"ALTER USER {user} ACCOUNT UNLOCK");
-        return Done("user-added", $"the account {Shown(add.Name)} for {add.For} was created") with { User = add.Name, Password = password };
+        var text = $"the account {Shown(add.Name)} for {add.For} was created";
+        return Done("user-added", text) with { User = add.Name, Password = password };
     }
 
     public static async Task<OperatorAnswer> RemoveAsync(DbConnection connection, string name)
@@ -126,12 +132,10 @@ internal static class ToolAccounts
             return missing;
         }
 
-        await connection.ExecuteAsync($"ALTER USER {AccountStatements.Account(name, "%")} IDENTIFIED BY {Sql.Quoted(password)}");
-        return Done("user-password", $"the account {Shown(name)} has a new password; the old one is refused") with
-        {
-            User = name,
-            Password = password,
-        };
+        var user = AccountStatements.Account(name, "%");
+        await connection.ExecuteAsync($"ALTER USER {user} IDENTIFIED BY {Sql.Quoted(password)}");
+        var text = $"the account {Shown(name)} has a new password; the old one is refused";
+        return Done("user-password", text) with { User = name, Password = password };
     }
 
     /// <summary>The statements that grant an account the privileges for its tool.</summary>
@@ -147,9 +151,14 @@ internal static class ToolAccounts
             _ => throw new RefusedException(
                 RefusalReason.Unfit, $"there are no accounts for {add.For}; allowed: {string.Join(", ", UserRules.Purposes)}"),
         };
-        string[] schema = add.Schema is not { } name ? []
-            : [add.For == UserRules.Exporter ? Rights.Procedures(user, name) : Rights.Schema(user, name)];
-        return [Rights.Shield(user), .. rights, .. schema];
+        List<string> statements = [Rights.Shield(user), .. rights];
+        if (add.Schema is { } schema)
+        {
+            var isExporter = add.For == UserRules.Exporter;
+            statements.Add(isExporter ? Rights.Procedures(user, schema) : Rights.Schema(user, schema));
+        }
+
+        return statements;
     }
 
     /// <summary>
@@ -173,8 +182,15 @@ internal static class ToolAccounts
     private static async Task<OperatorAnswer?> MissingAsync(DbConnection connection, string name)
     {
         var all = await ListAsync(connection);
+        if (all.Any(user => user.Name == name))
+        {
+            return null;
+        }
+
         var there = all.IsEmpty ? "none" : string.Join(", ", all.Select(u => Shown(u.Name)));
-        return all.Any(u => u.Name == name) ? null : Refused("no-such-user", $"no tool has an account {Shown(name)}; there are: {there}."
+        return Refused(
+            "no-such-user",
+            $"no tool has an account {Shown(name)}; there are: {there}."
             + " For the application's password use 'mysqlha user rotate'");
     }
 
@@ -182,7 +198,9 @@ internal static class ToolAccounts
 
     private static string Shown(string name) => $"'{PlainText.OneLine(name)}'";
 
-    private static OperatorAnswer Done(string code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
+    private static OperatorAnswer Done(string code, string text) =>
+        new(OperatorOutcome.Done, new Reason(code, text));
 
-    private static OperatorAnswer Refused(string code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));
+    private static OperatorAnswer Refused(string code, string text) =>
+        new(OperatorOutcome.Refused, new Reason(code, text));
 }

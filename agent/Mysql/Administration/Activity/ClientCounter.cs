@@ -34,18 +34,24 @@ public sealed class ClientCounter(ServerAccess access) : IAsyncDisposable
     /// <summary>Null: the server does not answer, or performance_schema is off.</summary>
     public async Task<ClientCount?> CountAsync(CancellationToken cancellation)
     {
-        (var before, _sent) = (_sent, null);
+        var before = _sent;
+        _sent = null;
         // While a query hangs, each further one would cost the server a thread.
-        if (_session.Abandoned > 0
-            || await Outcomes.RunAsync(_session, connection => Task.FromResult(connection.QueryAll(Counts)[0][0]), cancellation)
-                is not Outcome<Row>.Done { Value: var row }
-            || !row.Flag("counts"))
+        if (_session.Abandoned > 0)
+        {
+            return null;
+        }
+
+        var read = await Outcomes.RunAsync(
+            _session, connection => Task.FromResult(connection.QueryAll(Counts)[0][0]), cancellation);
+        if (read is not Outcome<Row>.Done { Value: var row } || !row.Flag("counts"))
         {
             return null;
         }
 
         _sent = row.Number("sent");
-        return new ClientCount((int)row.Number("sessions"), _sent >= before ? _sent - before : null);
+        var rows = _sent >= before ? _sent - before : null;
+        return new ClientCount((int)row.Number("sessions"), rows);
     }
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();

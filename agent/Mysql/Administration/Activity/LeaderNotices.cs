@@ -37,7 +37,8 @@ public static class LeaderNotices
     public static async Task<ImmutableArray<string>> BinlogReadersAsync(DbConnection connection)
     {
         var readers = await connection.QueryAsync(Readers);
-        var names = readers.Select(r => PlainText.OneLine($"{r.Text("user")}@{WithoutPort(r.Text("host"))}"));
+        var accounts = readers.Select(r => $"{r.Text("user")}@{WithoutPort(r.Text("host"))}");
+        var names = accounts.Select(account => PlainText.OneLine(account));
         return [.. names.Distinct().Order(StringComparer.Ordinal).Take(MostNamed)];
     }
 
@@ -53,12 +54,20 @@ public static class LeaderNotices
             from session in busy
             join row in held on session.Id equals row.Number("id")
             select new BlockedTable(
-                PlainText.OneLine(row.Text("name")), row.Number("waiting"), session.Id, PlainText.OneLine(session.Account),
+                PlainText.OneLine(row.Text("name")),
+                row.Number("waiting"),
+                session.Id,
+                PlainText.OneLine(session.Account),
                 PlainText.OneLine(session.Doing));
         return blocked.FirstOrDefault();
     }
 
-    public static Reason EventOf(BlockedTable blocked) => new Reason("table-blocked", blocked.Describe());
+    public static Reason EventOf(BlockedTable blocked) =>
+        new Reason("table-blocked", blocked.Describe());
 
-    private static string WithoutPort(string host) => host.LastIndexOf(':') is >= 0 and var colon ? host[..colon] : host;
+    private static string WithoutPort(string host)
+    {
+        var colon = host.LastIndexOf(':');
+        return colon >= 0 ? host[..colon] : host;
+    }
 }

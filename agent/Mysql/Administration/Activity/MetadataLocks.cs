@@ -8,7 +8,7 @@ public static class MetadataLocks
     /// Therefore a table that stays locked from one statement to the next counts as locked against writers. The statements are read
     /// before the tables, so that the next statement of an ordinary reader is not taken for such a lock.
     /// </summary>
-    public const string Granted =
+    internal const string Granted =
         """
         (SELECT OWNER_THREAD_ID, OBJECT_TYPE, OBJECT_SCHEMA, OBJECT_NAME, LOCK_TYPE FROM performance_schema.metadata_locks
             WHERE LOCK_STATUS = 'GRANTED'

@@ -26,18 +26,29 @@ public sealed class ReadLockWatch
 
     public async Task<ImmutableArray<Reason>> EndAsync(DbConnection connection, TimeSpan limit)
     {
-        var holders = (await connection.QueryAsync(Holders)).DistinctBy(r => r.Number("id")).ToDictionary(r => r.Number("id"));
-        _since = holders.Keys.ToDictionary(id => id, id => _since.GetValueOrDefault(id, Stopwatch.GetTimestamp()));
+        var rows = await connection.QueryAsync(Holders);
+        var holders = rows.DistinctBy(r => r.Number("id")).ToDictionary(r => r.Number("id"));
+        _since = holders.Keys.ToDictionary(id => id, FirstSeen);
         var notices = ImmutableArray.CreateBuilder<Reason>();
-        foreach (var (id, holder) in holders.Where(h => h.Value.Flag("blocks") && Stopwatch.GetElapsedTime(_since[h.Key]) >= limit))
+        foreach (var (id, holder) in holders)
         {
+            if (!holder.Flag("blocks") || Stopwatch.GetElapsedTime(_since[id]) < limit)
+            {
+                continue;
+            }
+
             await Kills.SessionAsync(connection, id);
             _ = _since.Remove(id);
-            notices.Add(new Reason("session-ended", $"session {id} of {PlainText.OneLine(holder.Text("user"))}@{holder.Text("host")} was"
-                + $" ended: its global read lock was older than {limit.TotalSeconds:0} s and blocked all writes. Dump from a follower, or"
-                + " with --single-transaction"));
+            var who = $"{PlainText.OneLine(holder.Text("user"))}@{holder.Text("host")}";
+            notices.Add(new Reason(
+                "session-ended",
+                $"session {id} of {who} was ended: its global read lock was older than {limit.TotalSeconds:0} s"
+                + " and blocked all writes. Dump from a follower, or with --single-transaction"));
         }
 
         return notices.ToImmutable();
     }
+
+    private long FirstSeen(long session) =>
+        _since.GetValueOrDefault(session, Stopwatch.GetTimestamp());
 }

@@ -65,14 +65,20 @@ public sealed class ServerActivity
     /// <param name="turns">A period of the <see cref="StatementWindow"/> is over.</param>
     public Task KeepRecentAsync(DbConnection connection, bool turns) => WithWindowAsync(async () =>
     {
-        if (await connection.QueryAsync(LostKinds) is [var row])
+        if (await connection.QueryAsync(LostKinds) is not [var lost])
         {
-            await (turns ? _window.TurnAsync(connection) : Task.CompletedTask);
-            if (row.Number("n") != _lost)
-            {
-                await _window.MakeRoomAsync(connection);
-                _lost = (await connection.RowAsync(LostKinds)).Number("n");
-            }
+            return default;
+        }
+
+        if (turns)
+        {
+            await _window.TurnAsync(connection);
+        }
+
+        if (lost.Number("n") != _lost)
+        {
+            await _window.MakeRoomAsync(connection);
+            _lost = (await connection.RowAsync(LostKinds)).Number("n");
         }
 
         return default(Nothing);
@@ -83,8 +89,8 @@ public sealed class ServerActivity
     {
         var settings = await connection.RowAsync(SlowLogSettings);
         var log = new FileInfo(PathOf(settings));
-        if (!settings.Flag("enabled") || !log.FullName.StartsWith(settings.Text("folder"), StringComparison.Ordinal)
-            || (log.Exists && log.Length < longest))
+        var isOurs = log.FullName.StartsWith(settings.Text("folder"), StringComparison.Ordinal);
+        if (!settings.Flag("enabled") || !isOurs || (log.Exists && log.Length < longest))
         {
             return;
         }
@@ -97,16 +103,19 @@ public sealed class ServerActivity
         await connection.ExecuteAsync("FLUSH NO_WRITE_TO_BINLOG SLOW LOGS");
     }
 
-    private static string PathOf(Row settings) => Path.Combine(settings.Text("folder"), settings.Text("path"));
+    private static string PathOf(Row settings) =>
+        Path.Combine(settings.Text("folder"), settings.Text("path"));
 
     private static async Task<OperatorAnswer> SlowLogAsync(DbConnection connection, int most)
     {
         var settings = await connection.RowAsync(SlowLogSettings);
-        var (entries, more) = SlowLogFile.Newest(PathOf(settings), Math.Clamp(most, 1, ServerLoad.MaxStatements));
+        var path = PathOf(settings);
+        var (entries, more) = SlowLogFile.Newest(path, Math.Clamp(most, 1, ServerLoad.MaxStatements));
         var threshold = double.Parse(settings.Text("threshold"), CultureInfo.InvariantCulture);
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason("slow-log", $"{entries.Count} slow statements"))
+        var text = $"{entries.Count} slow statements";
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason("slow-log", text))
         {
-            SlowLog = new SlowLog(settings.Flag("enabled"), threshold, PathOf(settings), entries, more),
+            SlowLog = new SlowLog(settings.Flag("enabled"), threshold, path, entries, more),
         };
     }
 
@@ -114,7 +123,8 @@ public sealed class ServerActivity
     private async Task<T> WithWindowAsync<T>(Func<Task<T>> work)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Interlocked.Exchange(ref _windowFree, done.Task);
+        var earlier = Interlocked.Exchange(ref _windowFree, done.Task);
+        await earlier;
         try
         {
             return await work();
@@ -127,7 +137,8 @@ public sealed class ServerActivity
 
     private async Task<OperatorAnswer> ReportAsync(DbConnection connection, QueriesRequest asked)
     {
-        if (!(await connection.RowAsync("SELECT @@performance_schema AS counts")).Flag("counts"))
+        var server = await connection.RowAsync("SELECT @@performance_schema AS counts");
+        if (!server.Flag("counts"))
         {
             return new OperatorAnswer(OperatorOutcome.Refused, new Reason(
                 "not-counted",
@@ -149,18 +160,18 @@ public sealed class ServerActivity
             Blocked = blocked,
             BlockedCount = waits.Length < MaxSessions ? blocked.Length : waits[0].Number("n"),
         };
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason("queries", string.Create(
+        var text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{load.Statements.Count} kinds of statements; {load.BlockedCount} sessions wait for another one")))
-        {
-            Load = load,
-        };
+            $"{load.Statements.Count} kinds of statements; {load.BlockedCount} sessions wait for another one");
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason("queries", text)) { Load = load };
     }
 
-    private static SessionView RunningOf(Row row) => SessionOf(row) with
+    private static SessionView RunningOf(Row row)
     {
-        Doing = row.Text("command") == "Sleep" ? "idle in a transaction" : row["text"] ?? row.Text("command"),
-    };
+        var command = row.Text("command");
+        var doing = command == "Sleep" ? "idle in a transaction" : row["text"] ?? command;
+        return SessionOf(row) with { Doing = doing };
+    }
 
     private static async Task<ImmutableArray<BlockedSession>> BlockedAsync(DbConnection connection, ImmutableArray<Row> waits)
     {
@@ -169,51 +180,54 @@ public sealed class ServerActivity
             return [];
         }
 
-        var threads = waits.SelectMany(w => new[] { w.Number("waits"), w.Number("blocks") }).Distinct();
-        var sessions = (await connection.QueryAsync(
+        var threads = waits.SelectMany(w => new[] { w.Number("waits"), w.Number("blocks") });
+        var rows = await connection.QueryAsync(
             $"SELECT t.THREAD_ID AS thread, {SessionQueries.Columns} {SessionQueries.OfAll}"
-            + $" WHERE t.THREAD_ID IN ({string.Join(", ", threads)})"))
-            .ToDictionary(r => r.Number("thread"), SessionOf);
+            + $" WHERE t.THREAD_ID IN ({string.Join(", ", threads.Distinct())})");
+        var sessions = rows.ToDictionary(r => r.Number("thread"), SessionOf);
 
         // Sessions that have ended meanwhile block nobody.
         return
         [
             .. from wait in waits
-               let both = (
-                   Waits: sessions.GetValueOrDefault(wait.Number("waits")), Blocks: sessions.GetValueOrDefault(wait.Number("blocks")))
-               where both.Waits is not null && both.Blocks is not null
-               orderby both.Waits.Milliseconds descending
-               select new BlockedSession(both.Waits, both.Blocks, wait.Text("locked")),
+               let waiter = sessions.GetValueOrDefault(wait.Number("waits"))
+               let blocker = sessions.GetValueOrDefault(wait.Number("blocks"))
+               where waiter is not null && blocker is not null
+               orderby waiter.Milliseconds descending
+               select new BlockedSession(waiter, blocker, wait.Text("locked")),
         ];
     }
 
     private static SessionView SessionOf(Row row) => new(
         row["id"] is null ? 0 : row.Number("id"),
         row["user"] is { Length: > 0 } user ? $"{user}@{row.Text("host")}" : "replication",
-        row.Text("command") == "Sleep" ? "idle" : row.Text("digest") is { Length: > 0 } digest ? digest : row.Text("command"),
+        row.Text("command") == "Sleep" ? "idle" : ServerSession.StatementOf(row),
         Math.Max(0, row.Number("age")));
 
     private static async Task<OperatorAnswer> KillAsync(DbConnection connection, long id)
     {
         // This works without performance_schema too.
-        if (await connection.QueryAsync(string.Create(
-            CultureInfo.InvariantCulture, $"SELECT USER AS user, HOST AS host FROM information_schema.PROCESSLIST WHERE ID = {id}"))
-            is not [var session])
+        var query = string.Create(
+            CultureInfo.InvariantCulture,
+            $"SELECT USER AS user, HOST AS host FROM information_schema.PROCESSLIST WHERE ID = {id}");
+        if (await connection.QueryAsync(query) is not [var session])
         {
             return Refused("no-session", $"this server has no session {id}");
         }
 
-        var who = $"{PlainText.OneLine(session.Text("user"))}@{session.Text("host")}";
-        if (session.Text("user") is "system user" or "event_scheduler"
-            || session.Text("user").StartsWith("mysqlha", StringComparison.Ordinal))
+        var user = session.Text("user");
+        var who = $"{PlainText.OneLine(user)}@{session.Text("host")}";
+        var isServers = user is "system user" or "event_scheduler";
+        if (isServers || user.StartsWith("mysqlha", StringComparison.Ordinal))
         {
             return Refused("not-a-client", $"session {id} ({who}) is the cluster's own; it is left alone");
         }
 
         await Kills.SessionAsync(connection, id);
-        return new OperatorAnswer(
-            OperatorOutcome.Done, new Reason("killed", $"session {id} ({who}) was ended; its uncommitted changes are rolled back"));
+        var text = $"session {id} ({who}) was ended; its uncommitted changes are rolled back";
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason("killed", text));
     }
 
-    private static OperatorAnswer Refused(string code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));
+    private static OperatorAnswer Refused(string code, string text) =>
+        new(OperatorOutcome.Refused, new Reason(code, text));
 }

@@ -20,11 +20,15 @@ public sealed record ServerFacts(bool IsOpen, bool HasTimeZones, ApplicationPass
     public static async Task<ServerFacts> ReadAsync(DbConnection connection)
     {
         var answers = await connection.QueryAllAsync(Query);
-        return new ServerFacts(
-            !answers[0][0].Flag("closed"), answers[0][0].Flag("zones"), ApplicationPassword.Of(answers[1][0]),
-            answers[2] is [var row] ? new TlsRefusals(row.Number("n"), DateTimeOffset.FromUnixTimeSeconds(row.Number("seen"))) : null);
+        var server = answers[0][0];
+        var password = ApplicationPassword.Of(answers[1][0]);
+        var refusals = answers[2] is [var row] ? RefusalsOf(row) : null;
+        return new ServerFacts(!server.Flag("closed"), server.Flag("zones"), password, refusals);
     }
 
     public static async Task<GtidSet> ExecutedAsync(DbConnection connection) =>
         (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
+
+    private static TlsRefusals RefusalsOf(Row row) =>
+        new(row.Number("n"), DateTimeOffset.FromUnixTimeSeconds(row.Number("seen")));
 }

@@ -50,10 +50,13 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
     public static ServerSession Of(Row row) => new(
         row.Number("id"),
         $"{row.Text("user")}@{row.Text("host")}",
-        row.Text("command") == "Sleep" ? "idle, with locks or a transaction"
-            : row.Text("digest") is { Length: > 0 } digest ? digest : row.Text("command"),
+        row.Text("command") == "Sleep" ? "idle, with locks or a transaction" : StatementOf(row),
         Math.Max(0, row.Number("age")),
         row.Has("keeps_writable") && row.Flag("keeps_writable"));
+
+    /// <summary>The digest, or the command if MySQL has no digest.</summary>
+    internal static string StatementOf(Row row) =>
+        row.Text("digest") is { Length: > 0 } digest ? digest : row.Text("command");
 
     /// <summary>
     /// On a writable server: sessions that have written, held locks or been in a transaction for at least this time, longest first.
@@ -61,28 +64,35 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
     public static async Task<ImmutableArray<ServerSession>> AtWorkAsync(DbConnection connection, TimeSpan atLeast)
     {
         var rows = await connection.QueryAsync(SessionQueries.ClientsAtWork);
-        return [.. rows.Select(Of).Where(s => s.Milliseconds >= atLeast.TotalMilliseconds)
-            .OrderByDescending(s => s.Milliseconds).Take(Limit)];
+        return Longest(rows.Select(Of).Where(s => s.Milliseconds >= atLeast.TotalMilliseconds));
     }
 
     /// <summary>
     /// On a leader: applier threads that have been in one transaction for at least this time, or for half a second. A demotion would wait.
     /// Unlike a client's statement, one that is noticed too late cannot be ended.
     /// </summary>
-    public static async Task<ImmutableArray<ServerSession>> AppliersAsync(DbConnection connection, TimeSpan atLeast) =>
-    [
-        .. from row in await connection.QueryAsync(Appliers)
-           where row.Number("age") >= Math.Min(atLeast.TotalMilliseconds, LongApplyingMilliseconds)
-           select new ServerSession(row.Number("id"), "the applier", "a long transaction", row.Number("age"), KeepsWritable: true),
-    ];
+    public static async Task<ImmutableArray<ServerSession>> AppliersAsync(DbConnection connection, TimeSpan atLeast)
+    {
+        var least = Math.Min(atLeast.TotalMilliseconds, LongApplyingMilliseconds);
+        return
+        [
+            .. from row in await connection.QueryAsync(Appliers)
+               let age = row.Number("age")
+               where age >= least
+               select new ServerSession(row.Number("id"), "the applier", "a long transaction", age, KeepsWritable: true),
+        ];
+    }
 
     /// <summary>Sessions that lock tables or the server, or whose statement or transaction is a second old, longest first.</summary>
     public static async Task<ImmutableArray<ServerSession>> BusyAsync(DbConnection connection) =>
-        [.. (await connection.QueryAsync(Busy)).Select(Of).OrderByDescending(s => s.Milliseconds).Take(Limit)];
+        Longest((await connection.QueryAsync(Busy)).Select(Of));
 
     /// <summary>On a writable server: the session that is committing the most rows, at least 100,000; null: none.</summary>
-    public static async Task<(ServerSession Session, long Rows)?> CommittingAsync(DbConnection connection) =>
-        await connection.QueryAsync(LargestCommit) is [var row] ? (Of(row), row.Number("changed")) : null;
+    public static async Task<(ServerSession Session, long Rows)?> CommittingAsync(DbConnection connection)
+    {
+        var largest = await connection.QueryAsync(LargestCommit);
+        return largest is [var row] ? (Of(row), row.Number("changed")) : null;
+    }
 
     /// <summary>
     /// While SET GLOBAL super_read_only waits in another session: repeatedly ends the sessions that delay it, except commits that wait for
@@ -93,12 +103,11 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
         var ended = new Dictionary<long, ServerSession>();
         while (!until.IsCompleted)
         {
-            foreach (var writer in (await AtWorkAsync(connection, TimeSpan.Zero)).Where(s => s.KeepsWritable))
+            var atWork = await AtWorkAsync(connection, TimeSpan.Zero);
+            foreach (var writer in atWork.Where(s => s.KeepsWritable && !ended.ContainsKey(s.Id)))
             {
-                if (ended.TryAdd(writer.Id, writer))
-                {
-                    await Kills.SessionAsync(connection, writer.Id);
-                }
+                ended[writer.Id] = writer;
+                await Kills.SessionAsync(connection, writer.Id);
             }
 
             _ = await Task.WhenAny(until, Task.Delay(50));
@@ -106,4 +115,7 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
 
         return [.. ended.Values];
     }
+
+    private static ImmutableArray<ServerSession> Longest(IEnumerable<ServerSession> sessions) =>
+        [.. sessions.OrderByDescending(session => session.Milliseconds).Take(Limit)];
 }

@@ -15,7 +15,7 @@ public static class SessionQueries
               0) AS age
         """;
 
-    public const string OfAll =
+    internal const string OfAll =
         """
         FROM performance_schema.threads t
           LEFT JOIN performance_schema.events_statements_current s ON s.THREAD_ID = t.THREAD_ID AND s.NESTING_EVENT_LEVEL = 0
@@ -29,7 +29,7 @@ public static class SessionQueries
     /// Clients' sessions that write, hold table locks, or are in a transaction that has written or locked something. SET GLOBAL
     /// super_read_only waits for those that intend to write. Commits that only wait for their acknowledgement are left out.
     /// </summary>
-    public const string ClientsAtWork =
+    internal const string ClientsAtWork =
         $"""
         SELECT * FROM (SELECT {Columns}, COALESCE(t.PROCESSLIST_STATE, '') AS state,
             t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks

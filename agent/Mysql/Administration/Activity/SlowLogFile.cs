@@ -13,16 +13,21 @@ internal static partial class SlowLogFile
     /// <summary>Only this many bytes at the end of a file are read.</summary>
     private const long LongestTail = 64 << 20;
 
+    /// <summary>The last of the three lines with which a server begins its part of the log.</summary>
+    private const string Titles = "Time                 Id Command    Argument";
+
     /// <summary>The newest entries of clients in the file and in its rotated predecessor, newest first.</summary>
     public static (List<SlowStatement> Entries, bool More) Newest(string path, int most)
     {
         var found = new List<SlowStatement>();
-        foreach (var name in new[] { path, $"{path}.1" }.Where(n => new FileInfo(n) is { Exists: true, Length: > 0 }))
+        string[] names = [path, $"{path}.1"];
+        foreach (var name in names.Where(n => new FileInfo(n) is { Exists: true, Length: > 0 }))
         {
-            using var file = new FileStream(name, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+            using var file = new FileStream(name, FileMode.Open, FileAccess.Read, Shared);
             var skipped = file.Seek(Math.Max(0, file.Length - LongestTail), SeekOrigin.Begin);
             using var text = new StreamReader(file, Encoding.UTF8, detectEncodingFromByteOrderMarks: false, 1 << 16);
-            found.AddRange(Read(text).Where(e => !e.Account.StartsWith("mysqlha_", StringComparison.Ordinal)).TakeLast(most + 1).Reverse());
+            found.AddRange(Read(text).Where(IsOfClient).TakeLast(most + 1).Reverse());
             if (found.Count > most || skipped > 0)
             {
                 return ([.. found.Take(most)], true);
@@ -35,8 +40,11 @@ internal static partial class SlowLogFile
     /// <summary>The log does not escape statements, so an entry ends only where a complete header of three lines begins.</summary>
     public static IEnumerable<SlowStatement> Read(TextReader log)
     {
-        var (ahead, text) = (new List<string>(), new StringBuilder());
-        var (entry, schema, inText) = (default(SlowStatement), default(string), false);
+        var ahead = new List<string>();
+        var text = new StringBuilder();
+        SlowStatement? entry = null;
+        string? schema = null;
+        var inText = false;
         while (true)
         {
             while (ahead.Count < 3 && ReadLine(log) is { } read)
@@ -45,11 +53,12 @@ internal static partial class SlowLogFile
             }
 
             var next = HeaderOf(ahead);
-            if (next is not null || ahead is [] or [_, _, "Time                 Id Command    Argument"])
+            if (next is not null || ahead is [] or [_, _, Titles])
             {
                 if (entry is not null && text.Length > 0)
                 {
-                    yield return entry with { Schema = schema, Text = Cut(text.ToString(0, text.Length - 1)) };
+                    var statement = Cut(text.ToString(0, text.Length - 1));
+                    yield return entry with { Schema = schema, Text = statement };
                 }
 
                 if (ahead is [])
@@ -57,7 +66,9 @@ internal static partial class SlowLogFile
                     yield break;
                 }
 
-                (entry, schema, inText) = (next, next is null ? null : schema, false);
+                entry = next;
+                schema = next is null ? null : schema;
+                inText = false;
                 _ = text.Clear();
                 ahead.Clear();
                 continue;
@@ -77,13 +88,25 @@ internal static partial class SlowLogFile
         }
     }
 
-    private static string Cut(string text) => text.Length <= LongestText ? text
-        : string.Concat(text.AsSpan(0, LongestText - (char.IsLowSurrogate(text[LongestText - 1]) ? 2 : 1)), "…");
+    private static bool IsOfClient(SlowStatement entry) =>
+        !entry.Account.StartsWith("mysqlha_", StringComparison.Ordinal);
+
+    private static string Cut(string text)
+    {
+        if (text.Length <= LongestText)
+        {
+            return text;
+        }
+
+        var wouldSplitPair = char.IsLowSurrogate(text[LongestText - 1]);
+        var kept = LongestText - (wouldSplitPair ? 2 : 1);
+        return string.Concat(text.AsSpan(0, kept), "…");
+    }
 
     private static string? ReadLine(TextReader log)
     {
         var line = new StringBuilder();
-        for (int c; (c = log.Read()) >= 0;)
+        for (var c = log.Read(); c >= 0; c = log.Read())
         {
             if (c == '\n')
             {
@@ -101,16 +124,27 @@ internal static partial class SlowLogFile
 
     private static SlowStatement? HeaderOf(List<string> lines)
     {
-        if (lines is not [['#', ..], _, _] || Header().Match(string.Join('\n', lines)) is not { Success: true, Groups: var found }
-            || !DateTimeOffset.TryParse(found["at"].ValueSpan, CultureInfo.InvariantCulture, out var at))
+        if (lines is not [['#', ..], _, _])
         {
             return null;
         }
 
-        decimal Number(string name) => decimal.Parse(found[name].ValueSpan, CultureInfo.InvariantCulture);
+        var culture = CultureInfo.InvariantCulture;
+        var header = Header().Match(string.Join('\n', lines));
+        var found = header.Groups;
+        if (!header.Success || !DateTimeOffset.TryParse(found["at"].ValueSpan, culture, out var at))
+        {
+            return null;
+        }
+
+        long Count(string name) => long.Parse(found[name].ValueSpan, culture);
+        double Milliseconds(string name) =>
+            (double)(decimal.Parse(found[name].ValueSpan, culture) * 1000);
+
+        var host = found["ip"].Length > 0 ? found["ip"] : found["host"];
         return new SlowStatement(
-            at, $"{found["user"]}@{found[found["ip"].Length > 0 ? "ip" : "host"]}", (long)Number("id"), null,
-            (double)(Number("time") * 1000), (double)(Number("lock") * 1000), (long)Number("examined"), (long)Number("sent"), "");
+            at, $"{found["user"]}@{host}", Count("id"), null,
+            Milliseconds("time"), Milliseconds("lock"), Count("examined"), Count("sent"), "");
     }
 
     [GeneratedRegex(@"\A# Time: (?<at>\S+)\n# User@Host: [^\[\n]*\[(?<user>.*)\] @ (?<host>\S*) \[(?<ip>\S*)\] +Id: +(?<id>[0-9]{1,18})\n"

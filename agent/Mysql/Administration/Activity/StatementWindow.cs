@@ -45,26 +45,32 @@ internal sealed class StatementWindow
     public async Task CollectAsync(DbConnection connection)
     {
         var whole = await connection.RowAsync(Whole);
-        var period = _current ??= new Period(DateTimeOffset.UtcNow.AddSeconds(-whole.Number("uptime")));
+        _current ??= new Period(DateTimeOffset.UtcNow.AddSeconds(-whole.Number("uptime")));
+        var period = _current;
         var total = whole.Number("total") / 1000.0;
         period.Milliseconds += Math.Max(0, total - _readMilliseconds);
         _readMilliseconds = total;
         var present = new HashSet<(string?, string)>();
         await foreach (var row in connection.StreamAsync(Kinds))
         {
-            var (key, since, now) = ((row["schema"], row.Text("digest")), row.Number("since"), CostOf(row));
+            var key = (row["schema"], row.Text("digest"));
+            var since = row.Number("since");
+            var now = CostOf(row);
             // A row with another beginning was made anew after the table was emptied.
-            var added = _read.TryGetValue(key, out var before) && before.Since == since ? Sum(now, before.Cost, -1) : now;
+            var continues = _read.TryGetValue(key, out var before) && before.Since == since;
+            var added = continues ? Sum(now, before.Cost, -1) : now;
             _read[key] = (since, now with { Text = "" });
             _ = present.Add(key);
             if (added.Count > 0)
             {
-                period.Kinds[key] = period.Kinds.TryGetValue(key, out var known) ? Sum(added, known) : added;
+                var known = period.Kinds.GetValueOrDefault(key);
+                period.Kinds[key] = known is null ? added : Sum(added, known);
             }
         }
 
         _read = _read.Where(r => present.Contains(r.Key)).ToDictionary();
-        period.Kinds = period.Kinds.OrderByDescending(k => k.Value.TotalMilliseconds).Take(MostKinds).ToDictionary();
+        var costliestFirst = period.Kinds.OrderByDescending(k => k.Value.TotalMilliseconds);
+        period.Kinds = costliestFirst.Take(MostKinds).ToDictionary();
     }
 
     /// <summary>Empties MySQL's table, which takes no new kind of statement once it is full.</summary>
@@ -78,38 +84,49 @@ internal sealed class StatementWindow
     public async Task TurnAsync(DbConnection connection)
     {
         await CollectAsync(connection);
-        (_previous, _current) = (_current, new Period(DateTimeOffset.UtcNow));
+        _previous = _current;
+        _current = new Period(DateTimeOffset.UtcNow);
     }
 
     public ServerLoad Report(string by, int most)
     {
         var periods = new[] { _current, _previous }.OfType<Period>().ToList();
-        var kinds = periods.SelectMany(p => p.Kinds).GroupBy(k => k.Key, k => k.Value).Select(same => same.Aggregate((a, b) => Sum(a, b)))
-            .OrderByDescending(k => by switch
-            {
-                "mean" => k.MeanMilliseconds,
-                "count" => k.Count,
-                "rows" => k.RowsExamined,
-                _ => k.TotalMilliseconds,
-            }).ToList();
+        var byKind = periods.SelectMany(p => p.Kinds).GroupBy(k => k.Key, k => k.Value);
+        var sums = byKind.Select(same => same.Aggregate((a, b) => Sum(a, b)));
+        var kinds = sums.OrderByDescending(kind => Measure(kind, by)).ToList();
         var itemised = kinds.Sum(k => k.TotalMilliseconds);
         var whole = Math.Max(itemised, periods.Sum(p => p.Milliseconds));
-        return whole == 0 ? new ServerLoad(null, [], [])
-            : new ServerLoad(periods[^1].Since, [.. kinds.Take(most).Select(k => k with { Share = k.TotalMilliseconds / whole })], [])
-            {
-                OtherShare = kinds.Skip(most).Sum(k => k.TotalMilliseconds) / whole,
-                UnlistedShare = 1 - (itemised / whole),
-            };
+        if (whole == 0)
+        {
+            return new ServerLoad(null, [], []);
+        }
+
+        var listed = kinds.Take(most).Select(k => k with { Share = k.TotalMilliseconds / whole });
+        return new ServerLoad(periods[^1].Since, [.. listed], [])
+        {
+            OtherShare = kinds.Skip(most).Sum(k => k.TotalMilliseconds) / whole,
+            UnlistedShare = 1 - (itemised / whole),
+        };
     }
 
+    private static double Measure(StatementCost kind, string by) => by switch
+    {
+        "mean" => kind.MeanMilliseconds,
+        "count" => kind.Count,
+        "rows" => kind.RowsExamined,
+        _ => kind.TotalMilliseconds,
+    };
+
     private static StatementCost CostOf(Row row) => new(
-        row["schema"], row.Text("text"), row.Number("count"), Share: 0, row.Number("total") / 1000.0, row.Number("slow") / 1000.0,
+        row["schema"], row.Text("text"), row.Number("count"), Share: 0,
+        row.Number("total") / 1000.0, row.Number("slow") / 1000.0,
         row.Number("examined"), row.Number("sent"), row.Number("errors"), row.Number("unindexed"));
 
     private static StatementCost Sum(StatementCost newer, StatementCost older, int sign = 1) => newer with
     {
         Count = newer.Count + (sign * older.Count),
-        TotalMilliseconds = Math.Max(0, newer.TotalMilliseconds + (sign * older.TotalMilliseconds)), // MySQL's sum can wrap around
+        // MySQL's sum can wrap around.
+        TotalMilliseconds = Math.Max(0, newer.TotalMilliseconds + (sign * older.TotalMilliseconds)),
         RowsExamined = newer.RowsExamined + (sign * older.RowsExamined),
         RowsSent = newer.RowsSent + (sign * older.RowsSent),
         Errors = newer.Errors + (sign * older.Errors),

@@ -61,7 +61,8 @@ public static class Adopting
         }
 
         await connection.ExecuteAsync("SET SESSION sql_log_bin = 0");
-        await connection.ExecuteAsync("FLUSH PRIVILEGES"); // a server without password checks has not loaded its accounts yet
+        // A server without password checks has not loaded its accounts yet.
+        await connection.ExecuteAsync("FLUSH PRIVILEGES");
         foreach (var statement in statements)
         {
             await connection.ExecuteAsync(statement);
@@ -72,7 +73,8 @@ public static class Adopting
             await connection.ExecuteAsync(shield);
         }
 
-        await connection.ExecuteAsync(string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL gtid_purged = '+{mark:D}:1'"));
+        var addMark = string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL gtid_purged = '+{mark:D}:1'");
+        await connection.ExecuteAsync(addMark);
         return default;
     }
 
@@ -100,9 +102,7 @@ public static class Adopting
             problems.Add($"{prepared.Length} prepared XA transactions are open; commit them or roll them back");
         }
 
-        var account = $"{Sql.Quoted(clientUser)} AND Host = '%'";
-        if ((await connection.RowAsync(OwnSchema)).Number("there") == 0
-            && (await connection.QueryAsync($"SELECT User AS name FROM mysql.user WHERE User = {account} AND {NotRestored}")).Length > 0)
+        if (await IsOwnersAccountAsync(connection, clientUser))
         {
             problems.Add($"it has an account '{clientUser}'@'%', but the cluster creates an account of that name (key client-user);"
                 + " choose another name");
@@ -110,7 +110,23 @@ public static class Adopting
 
         return problems;
 
-        string Some(ImmutableArray<Row> rows) =>
-            string.Join(", ", rows.Take(most).Select(r => r.Text("name"))) + (rows.Length > most ? $" and {rows.Length - most} more" : "");
+        string Some(ImmutableArray<Row> rows)
+        {
+            var first = string.Join(", ", rows.Take(most).Select(r => r.Text("name")));
+            return rows.Length > most ? $"{first} and {rows.Length - most} more" : first;
+        }
+    }
+
+    private static async Task<bool> IsOwnersAccountAsync(DbConnection connection, string user)
+    {
+        var wasAttempted = (await connection.RowAsync(OwnSchema)).Number("there") > 0;
+        if (wasAttempted)
+        {
+            return false;
+        }
+
+        var accounts = await connection.QueryAsync(
+            $"SELECT User AS name FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%' AND {NotRestored}");
+        return accounts.Length > 0;
     }
 }

@@ -27,40 +27,65 @@ public sealed record AdoptionCheck(ImmutableArray<string> Problems, ImmutableArr
         try
         {
             await MysqlDriver.OpenAsync(connection);
-            return await UserSchemas.SeesAllAsync(connection)
-                ? new Outcome<AdoptionCheck>.Done(await ReadAsync(connection, clientUser, isOwned))
-                : new Outcome<AdoptionCheck>.Failed(0, "the account does not see all tables and events; use an administrator's account");
+            if (!await UserSchemas.SeesAllAsync(connection))
+            {
+                return new Outcome<AdoptionCheck>.Failed(
+                    0, "the account does not see all tables and events; use an administrator's account");
+            }
+
+            return new Outcome<AdoptionCheck>.Done(await ReadAsync(connection, clientUser, isOwned));
         }
-        catch (Exception e) when (e is DbException or IOException or System.Net.Sockets.SocketException or TimeoutException)
+        catch (Exception e) when (MysqlDriver.IsFailure(e))
         {
-            return new Outcome<AdoptionCheck>.Failed(e is DbException error ? MysqlDriver.ErrorNumber(error) : 0, e.Message);
+            var number = e is DbException error ? MysqlDriver.ErrorNumber(error) : 0;
+            return new Outcome<AdoptionCheck>.Failed(number, e.Message);
         }
     }
 
     private static async Task<AdoptionCheck> ReadAsync(DbConnection connection, string clientUser, Func<string, bool> isOwned)
     {
         var version = (await connection.RowAsync("SELECT @@version AS version")).Text("version");
-        if (version.Contains("MariaDB", StringComparison.Ordinal) || !Version.TryParse(version.Split('-')[0], out var number)
-            || number < Oldest)
+        if (!IsSupported(version))
         {
             return new([$"its version is {version}; upgrade it to MySQL {Oldest} first, or load a dump instead"], []);
         }
 
-        return new(
-            [.. await Adopting.ProblemsAsync(connection, clientUser, int.MaxValue)],
-            [.. await AdoptionNotes.CollectAsync(connection, ownOptions: true), .. await SettingsAsync(connection, isOwned)]);
+        var problems = await Adopting.ProblemsAsync(connection, clientUser, int.MaxValue);
+        var notes = await AdoptionNotes.CollectAsync(connection, ownOptions: true);
+        var settings = await SettingsAsync(connection, isOwned);
+        return new([.. problems], [.. notes, .. settings]);
+    }
+
+    private static bool IsSupported(string version) =>
+        !version.Contains("MariaDB", StringComparison.Ordinal)
+        && Version.TryParse(version.Split('-')[0], out var number)
+        && number >= Oldest;
+
+    private static (string Fate, string Remedy) FateOf(Row setting, Func<string, bool> isOwned)
+    {
+        if (isOwned(setting.Text("name")))
+        {
+            return ("get the agent's values", "none, because the cluster depends on them");
+        }
+
+        return setting.Flag("later")
+            ? ("were set while the server ran, perhaps only for a session", "compare their global values afterwards")
+            : ("are not taken over", "give those that you need under 'settings' on every node");
     }
 
     /// <summary>Names only, because values may be secrets.</summary>
     private static async Task<List<string>> SettingsAsync(DbConnection connection, Func<string, bool> isOwned)
     {
-        var notes = (await connection.QueryAsync(Changed))
-            .GroupBy(r => isOwned(r.Text("name")) ? ("get the agent's values", "none, because the cluster depends on them")
-                : r.Flag("later") ? ("were set while the server ran, perhaps only for a session", "compare their global values afterwards")
-                : ("are not taken over", "give those that you need under 'settings' on every node"))
-            .Select(g => $"these settings {g.Key.Item1}: {string.Join(", ", g.Select(r => r.Text("name")))}. Remedy: {g.Key.Item2}")
-            .ToList();
-        if (!(await connection.RowAsync("SELECT @@global.require_secure_transport AS tls")).Flag("tls"))
+        var changed = await connection.QueryAsync(Changed);
+        var notes = new List<string>();
+        foreach (var names in changed.GroupBy(r => FateOf(r, isOwned), r => r.Text("name")))
+        {
+            var (fate, remedy) = names.Key;
+            notes.Add($"these settings {fate}: {string.Join(", ", names)}. Remedy: {remedy}");
+        }
+
+        var server = await connection.RowAsync("SELECT @@global.require_secure_transport AS tls");
+        if (!server.Flag("tls"))
         {
             notes.Add("clients without TLS cannot log in. Remedy: let them encrypt, or turn require_secure_transport off under 'settings'");
         }

@@ -90,7 +90,7 @@ public static class AdoptionNotes
 
     /// <summary>Changes nothing.</summary>
     /// <param name="ownOptions">The server runs with its owner's options; false: with the cluster's.</param>
-    public static async Task<ImmutableArray<string>> CollectAsync(DbConnection connection, bool ownOptions)
+    internal static async Task<ImmutableArray<string>> CollectAsync(DbConnection connection, bool ownOptions)
     {
         var notes = ImmutableArray.CreateBuilder<string>();
         foreach (var (query, remedy) in All(ownOptions))
@@ -99,8 +99,11 @@ public static class AdoptionNotes
             notes.AddRange(found.Select(row => $"{row.Text("note")}. Remedy: {remedy}"));
         }
 
-        var failing = await OtherEngines.FindAsync(connection);
-        notes.AddRange(failing.Select(code => $"the {code} will fail: the cluster refuses its engine. Remedy: {OtherEngines.Remedy}"));
+        foreach (var code in await OtherEngines.FindAsync(connection))
+        {
+            notes.Add($"the {code} will fail: the cluster refuses its engine. Remedy: {OtherEngines.Remedy}");
+        }
+
         if (await UserSchemas.WithoutKeyAsync(connection) is { IsEmpty: false } tables)
         {
             notes.Add(KeyAdvice.For(NewNames.List([.. tables.Select(t => t.ToString())])));

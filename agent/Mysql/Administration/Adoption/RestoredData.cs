@@ -12,7 +12,7 @@ namespace MySqlHa.Administration;
 public static class RestoredData
 {
     /// <summary>An attribute of the former cluster's application account, which the next cluster may take over under this name.</summary>
-    public const string Mark = "mysqlha_restored";
+    internal const string Mark = "mysqlha_restored";
 
     /// <summary>
     /// Applications use terms as fencing tokens, so no term may be repeated, and the former cluster may have continued to count.
@@ -64,14 +64,14 @@ public static class RestoredData
         await connection.ExecuteAsync("DROP SCHEMA IF EXISTS mysqlha");
         foreach (var row in await connection.QueryAsync(ApplicationAccounts))
         {
-            var account = AccountStatements.Account(row.Text("user"), row.Text("host"));
+            var account = AccountStatements.Account(row);
             await connection.ExecuteAsync($"ALTER USER {account} ATTRIBUTE '{{\"{Mark}\": true}}'");
         }
 
         await connection.ExecuteAsync("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
         foreach (var row in await connection.QueryAsync(OwnAccounts))
         {
-            await connection.ExecuteAsync(AccountStatements.Drop(AccountStatements.Account(row.Text("user"), row.Text("host"))));
+            await connection.ExecuteAsync(AccountStatements.Drop(AccountStatements.Account(row)));
         }
 
         return notes.ToImmutable();
@@ -85,7 +85,7 @@ public static class RestoredData
     {
         var former = (await connection.QueryAsync(OwnAccounts))
             .Where(row => row.Text("user").Split('_') is [_, "r" or "restore", _])
-            .Select(row => AccountStatements.Drop(AccountStatements.Account(row.Text("user"), row.Text("host"))))
+            .Select(row => AccountStatements.Drop(AccountStatements.Account(row)))
             .ToList();
         foreach (var statement in former.SkipLast(1).Concat(own).Append(former[^1]))
         {
@@ -108,7 +108,9 @@ public static class RestoredData
     /// <summary>As XA ROLLBACK expects it: both parts in hex, and the format number.</summary>
     public static string Branch(Row row)
     {
-        var (hex, first) = (row.Text("data")["0x".Length..], (int)row.Number("gtrid_length") * 2);
-        return string.Create(CultureInfo.InvariantCulture, $"X'{hex[..first]}',X'{hex[first..]}',{row.Number("formatID")}");
+        var hex = row.Text("data")["0x".Length..];
+        var split = (int)row.Number("gtrid_length") * 2;
+        var format = row.Number("formatID").ToString(CultureInfo.InvariantCulture);
+        return $"X'{hex[..split]}',X'{hex[split..]}',{format}";
     }
 }

@@ -12,8 +12,11 @@ namespace MySqlHa.Administration;
 public sealed class ElectionSession : IAsyncDisposable
 {
     /// <summary>The privileges that an account needs to install elections.</summary>
-    public const string InstallerRights =
+    internal const string InstallerRights =
         "SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, CREATE VIEW, SHOW VIEW, CREATE ROUTINE, ALTER ROUTINE, EXECUTE";
+
+    private const int SchemaDenied = 1044;
+    private const int LoginDenied = 1045;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -21,7 +24,11 @@ public sealed class ElectionSession : IAsyncDisposable
     private readonly DbConnection _connection;
     private readonly string _user;
 
-    private ElectionSession(DbConnection connection, string user) => (_connection, _user) = (connection, user);
+    private ElectionSession(DbConnection connection, string user)
+    {
+        _connection = connection;
+        _user = user;
+    }
 
     public static async Task<ElectionSession> OpenAsync(string host, int port, string user, string password)
     {
@@ -29,7 +36,8 @@ public sealed class ElectionSession : IAsyncDisposable
         try
         {
             // On the thread pool, because a driver's asynchronous call may block.
-            await Task.Run(() => MysqlDriver.OpenAsync(session._connection)).WaitAsync(ConnectTimeout);
+            var opening = Task.Run(() => MysqlDriver.OpenAsync(session._connection));
+            await opening.WaitAsync(ConnectTimeout);
             _ = await session.AskAsync(MysqlSession.NewSession);
             return session;
         }
@@ -38,8 +46,9 @@ public sealed class ElectionSession : IAsyncDisposable
             await session.DisposeAsync();
             if (IsDriverError(e))
             {
-                throw new ElectionException(e is DbException error && MysqlDriver.ErrorNumber(error) == 1045
-                    ? $"the account '{user}' cannot log in: {error.Message}"
+                var isDenied = e is DbException error && MysqlDriver.ErrorNumber(error) == LoginDenied;
+                throw new ElectionException(isDenied
+                    ? $"the account '{user}' cannot log in: {e.Message}"
                     : $"mysqld on {host}:{port} does not answer: {e.Message}");
             }
 
@@ -48,11 +57,11 @@ public sealed class ElectionSession : IAsyncDisposable
     }
 
     /// <summary>The installed version; 0: none, or an installation that was not completed.</summary>
-    public async Task<int> VersionAsync()
+    internal async Task<int> VersionAsync()
     {
-        var tables = (await AskAsync(
-            $"SELECT table_name AS name FROM information_schema.tables WHERE table_schema = '{ElectionSql.Schema}'"))
-            .Select(r => r.Text("name")).ToList();
+        var rows = await AskAsync(
+            $"SELECT table_name AS name FROM information_schema.tables WHERE table_schema = '{ElectionSql.Schema}'");
+        var tables = rows.Select(r => r.Text("name")).ToList();
         if (tables.Except(["version", "lease", "leaders"]).FirstOrDefault() is { } foreign)
         {
             throw new ElectionException(
@@ -60,8 +69,13 @@ public sealed class ElectionSession : IAsyncDisposable
                 + "move that table to another schema");
         }
 
-        return tables.Contains("version")
-            && (await AskAsync($"SELECT version FROM {ElectionSql.Schema}.version")) is [{ } row] ? (int)row.Number("version") : 0;
+        if (!tables.Contains("version"))
+        {
+            return 0;
+        }
+
+        var versions = await AskAsync($"SELECT version FROM {ElectionSql.Schema}.version");
+        return versions is [var row] ? (int)row.Number("version") : 0;
     }
 
     /// <summary>
@@ -69,7 +83,8 @@ public sealed class ElectionSession : IAsyncDisposable
     /// </summary>
     public async Task<bool> InstallAsync()
     {
-        if ((await AskAsync($"SELECT GET_LOCK('{ElectionSql.Schema}', 10) AS got"))[0]["got"] != "1")
+        var locking = await AskAsync($"SELECT GET_LOCK('{ElectionSql.Schema}', 10) AS got");
+        if (locking[0]["got"] != "1")
         {
             throw new ElectionException("another session is still installing elections: try again later");
         }
@@ -107,30 +122,33 @@ public sealed class ElectionSession : IAsyncDisposable
     {
         var which = service is null ? "" : $" WHERE service = CONVERT({Sql.Quoted(service)} USING utf8mb4)";
         // The same rule as in the procedure _look: a lease from another server, or with more time left than its length, starts again.
-        return
-        [
-            .. (await AskAsync(
-                "SELECT service, IF(anew OR left_ms > 0, holder, NULL) AS leader, term, lease_ms, "
-                + "GREATEST(0, IF(anew, lease_ms, left_ms)) AS left_ms, closing + 0 AS closing, anew + 0 AS anew, "
-                + "DATE_FORMAT(elected_utc, '%Y-%m-%dT%H:%i:%s.%fZ') AS elected FROM (SELECT leaders.*, "
-                + "holder IS NOT NULL AND (server <> @@server_uuid OR left_ms > lease_ms) AS anew "
-                + $"FROM {ElectionSql.Schema}.leaders{which}) AS judged ORDER BY service"))
-                .Select(r => new ServiceLease(
-                    r.Text("service"), r["leader"], r.Number("term"), r.Number("lease_ms"), r.Number("left_ms"), r.Flag("closing"),
-                    r.Flag("anew"), r["elected"])),
-        ];
+        var rows = await AskAsync(
+            "SELECT service, IF(anew OR left_ms > 0, holder, NULL) AS leader, term, lease_ms, "
+            + "GREATEST(0, IF(anew, lease_ms, left_ms)) AS left_ms, closing + 0 AS closing, anew + 0 AS anew, "
+            + "DATE_FORMAT(elected_utc, '%Y-%m-%dT%H:%i:%s.%fZ') AS elected FROM (SELECT leaders.*, "
+            + "holder IS NOT NULL AND (server <> @@server_uuid OR left_ms > lease_ms) AS anew "
+            + $"FROM {ElectionSql.Schema}.leaders{which}) AS judged ORDER BY service");
+        return [.. rows.Select(LeaseOf)];
+
+        static ServiceLease LeaseOf(Row row) => new(
+            row.Text("service"), row["leader"], row.Number("term"), row.Number("lease_ms"),
+            row.Number("left_ms"), row.Flag("closing"), row.Flag("anew"), row["elected"]);
     }
 
     public async Task<ForcedLeader> ForceAsync(string service, string candidate, TimeSpan lease)
     {
-        var row = (await CallAsync($"force_leader({Sql.Quoted(service)}, {Sql.Quoted(candidate)}, {(long)lease.TotalMilliseconds})"))[0];
-        return new ForcedLeader(row.Text("service"), row.Text("leader"), row.Number("term"), row["former"], row.Number("former_left_ms"));
+        var milliseconds = (long)lease.TotalMilliseconds;
+        var call = $"force_leader({Sql.Quoted(service)}, {Sql.Quoted(candidate)}, {milliseconds})";
+        var row = (await CallAsync(call))[0];
+        return new ForcedLeader(
+            row.Text("service"), row.Text("leader"), row.Number("term"),
+            row["former"], row.Number("former_left_ms"));
     }
 
-    public async Task ReelectAsync(string service) => _ = await CallAsync($"reelect({Sql.Quoted(service)})");
+    public Task ReelectAsync(string service) => CallAsync($"reelect({Sql.Quoted(service)})");
 
-    public async Task ResignAsync(string service, string candidate, long term) =>
-        _ = await CallAsync($"resign({Sql.Quoted(service)}, {Sql.Quoted(candidate)}, {term})");
+    public Task ResignAsync(string service, string candidate, long term) =>
+        CallAsync($"resign({Sql.Quoted(service)}, {Sql.Quoted(candidate)}, {term})");
 
     // Not awaited, because closing a connection to a server that hangs may block.
     public ValueTask DisposeAsync()
@@ -139,17 +157,23 @@ public sealed class ElectionSession : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    private Task<ImmutableArray<Row>> CallAsync(string call) => AskAsync($"CALL {ElectionSql.Schema}.{call}");
+    private Task<ImmutableArray<Row>> CallAsync(string call) =>
+        AskAsync($"CALL {ElectionSql.Schema}.{call}");
 
-    private async Task<bool> IsCompleteAsync() =>
-        (await AskAsync($"SELECT routine_name AS name FROM information_schema.routines WHERE routine_schema = '{ElectionSql.Schema}'"))
-            .Select(r => r.Text("name")).Order().SequenceEqual(ElectionSql.Procedures.Order());
+    private async Task<bool> IsCompleteAsync()
+    {
+        var routines = await AskAsync(
+            $"SELECT routine_name AS name FROM information_schema.routines WHERE routine_schema = '{ElectionSql.Schema}'");
+        var installed = routines.Select(r => r.Text("name")).Order();
+        return installed.SequenceEqual(ElectionSql.Procedures.Order());
+    }
 
     // The procedures read the clock from the time in UUID(). If a server's UUID() has no correct time, they would not work there.
     private async Task CheckClockAsync()
     {
         const string Clock = "CAST(CONV(SUBSTR(HEX(UUID_TO_BIN(UUID(), 1)), 2, 15), 16, 10) AS SIGNED) DIV 10 - 12219292800000000";
-        var apart = (await AskAsync($"SELECT CAST(ABS(({Clock}) DIV 1000000 - UNIX_TIMESTAMP()) AS SIGNED) AS apart"))[0].Number("apart");
+        const string Apart = $"SELECT CAST(ABS(({Clock}) DIV 1000000 - UNIX_TIMESTAMP()) AS SIGNED) AS apart";
+        var apart = (await AskAsync(Apart))[0].Number("apart");
         if (apart > 2)
         {
             throw new ElectionException(
@@ -164,11 +188,14 @@ public sealed class ElectionSession : IAsyncDisposable
             var answers = await Task.Run(() => _connection.QueryAllAsync(sql)).WaitAsync(Timeout);
             return answers.Length == 0 ? [] : answers[0];
         }
+        catch (DbException e)
+            when (MysqlSession.IsServersAnswer(e) || MysqlDriver.ErrorNumber(e) == SchemaDenied)
+        {
+            throw new ElectionException(DescribeError(e, MysqlDriver.ErrorNumber(e)));
+        }
         catch (Exception e) when (IsDriverError(e))
         {
-            throw e is DbException error && (MysqlSession.IsServersAnswer(e) || MysqlDriver.ErrorNumber(error) == 1044)
-                ? new ElectionException(DescribeError(error, MysqlDriver.ErrorNumber(error)))
-                : new ElectionException($"the leader's mysqld did not answer the request: {e.Message}", unknown: true);
+            throw new ElectionException($"the leader's mysqld did not answer the request: {e.Message}", unknown: true);
         }
     }
 
@@ -182,6 +209,7 @@ public sealed class ElectionSession : IAsyncDisposable
         _ => $"mysqld refused: {e.Message}",
     };
 
-    private static bool IsDriverError(Exception e) =>
-        e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException or SocketException;
+    private static bool IsDriverError(Exception e) => e
+        is DbException or TimeoutException or IOException or SocketException
+        or InvalidOperationException or NullReferenceException;
 }

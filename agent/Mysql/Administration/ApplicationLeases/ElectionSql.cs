@@ -14,9 +14,10 @@ public static partial class ElectionSql
     private static readonly Lazy<string> File = new(Read);
 
     /// <summary>The statements in order, without delimiters; the last one writes the version.</summary>
-    public static IReadOnlyList<string> Statements => Split(File.Value);
+    internal static IReadOnlyList<string> Statements => Split(File.Value);
 
-    public static IReadOnlyList<string> Procedures => [.. Procedure().Matches(File.Value).Select(m => m.Groups[1].Value)];
+    internal static IReadOnlyList<string> Procedures =>
+        [.. Procedure().Matches(File.Value).Select(m => m.Groups[1].Value)];
 
     /// <summary>
     /// Splits the text into statements. A statement ends at a line that ends with the delimiter; comment lines between statements are left
@@ -25,10 +26,12 @@ public static partial class ElectionSql
     internal static IReadOnlyList<string> Split(string text)
     {
         var statements = new List<string>();
-        var (delimiter, statement) = (";", new StringBuilder());
+        var delimiter = ";";
+        var statement = new StringBuilder();
         foreach (var line in text.Split('\n'))
         {
-            if (statement.Length == 0 && (line.Trim().Length == 0 || line.StartsWith("--", StringComparison.Ordinal)))
+            var isComment = line.StartsWith("--", StringComparison.Ordinal);
+            if (statement.Length == 0 && (isComment || string.IsNullOrWhiteSpace(line)))
             {
                 continue;
             }
@@ -48,9 +51,12 @@ public static partial class ElectionSql
             }
         }
 
-        return statement.Length == 0
-            ? statements
-            : throw new FormatException($"election.sql: the last statement has no '{delimiter}': {statement}");
+        if (statement.Length > 0)
+        {
+            throw new FormatException($"election.sql: the last statement has no '{delimiter}': {statement}");
+        }
+
+        return statements;
     }
 
     private static string Read()

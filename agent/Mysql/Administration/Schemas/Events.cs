@@ -69,13 +69,19 @@ public static class Events
         HashSet<(string Schema, string Name)> written = state.Flag("kept")
             ? [.. (await connection.QueryAsync(Written)).Select(NameOf)]
             : [];
-        var (disabled, enabled, failed) = (new HashSet<(string, string)>(), 0, new List<string>());
+        var disabled = new HashSet<(string, string)>();
+        var enabled = 0;
+        var failed = new List<string>();
         var off = await connection.QueryAsync($"{All} WHERE STATUS <> 'ENABLED'");
         foreach (var row in off)
         {
-            var (schema, name) = (row.Text("event_schema"), row.Text("event_name"));
+            var (schema, name) = NameOf(row);
             var stays = row.Flag("disabled") || written.Contains((schema, name));
-            _ = stays && disabled.Add((schema, name));
+            if (stays)
+            {
+                _ = disabled.Add((schema, name));
+            }
+
             if (row.Flag("disabled"))
             {
                 continue;
@@ -88,7 +94,8 @@ public static class Events
             }
             catch (DbException e) when (MysqlSession.IsServersAnswer(e))
             {
-                failed.Add($"{schema}.{name} (error {MysqlDriver.ErrorNumber(e)})"); // the others do not wait for it
+                // The others do not wait for it.
+                failed.Add($"{schema}.{name} (error {MysqlDriver.ErrorNumber(e)})");
             }
         }
 
@@ -98,8 +105,13 @@ public static class Events
         }
 
         await WriteAsync(connection, disabled, written);
-        return failed.Count == 0 ? enabled
-            : throw new RefusedException(RefusalReason.Unfit, $"These events could not be switched on: {string.Join(", ", failed)}.");
+        if (failed.Count > 0)
+        {
+            var names = string.Join(", ", failed);
+            throw new RefusedException(RefusalReason.Unfit, $"These events could not be switched on: {names}.");
+        }
+
+        return enabled;
     }
 
     /// <summary>Adds rows of <see cref="All"/> to the events that users disabled, and removes others.</summary>
@@ -111,14 +123,18 @@ public static class Events
     }
 
     /// <summary>It changes the session's character set.</summary>
-    public static string Switch(Row row, bool on) =>
-        WithCharacterSetOf(row, Switch(row.Text("event_schema"), row.Text("event_name"), row.Text("definer"), on));
+    public static string Switch(Row row, bool on)
+    {
+        var (schema, name) = NameOf(row);
+        return WithCharacterSetOf(row, Switch(schema, name, row.Text("definer"), on));
+    }
 
     internal static string Switch(string schema, string name, string definer, bool on)
     {
         var at = definer.LastIndexOf('@');
-        return $"ALTER DEFINER = {Sql.Quoted(definer[..at])}@{Sql.Quoted(definer[(at + 1)..])} EVENT {Sql.Name(schema)}.{Sql.Name(name)}"
-            + (on ? " ENABLE" : " DISABLE");
+        var account = AccountStatements.Account(definer[..at], definer[(at + 1)..]);
+        var change = on ? "ENABLE" : "DISABLE";
+        return $"ALTER DEFINER = {account} EVENT {Sql.Name(schema)}.{Sql.Name(name)} {change}";
     }
 
     /// <summary>
@@ -128,16 +144,19 @@ public static class Events
     /// </summary>
     private static string WithCharacterSetOf(Row row, string statement)
     {
-        var (characterSet, collation) = (Ascii.IsValid(statement) ? row.Text("character_set") : "utf8mb4", row.Text("collation"));
+        var characterSet = Ascii.IsValid(statement) ? row.Text("character_set") : "utf8mb4";
+        var collation = row.Text("collation");
         return $"SET character_set_client = {Sql.Quoted(characterSet)}, collation_connection = {Sql.Quoted(collation)}; {statement}";
     }
 
-    private static (string Schema, string Name) NameOf(Row row) => (row.Text("event_schema"), row.Text("event_name"));
+    private static (string Schema, string Name) NameOf(Row row) =>
+        (row.Text("event_schema"), row.Text("event_name"));
 
     private static async Task WriteAsync(
         DbConnection connection, HashSet<(string Schema, string Name)> disabled, HashSet<(string Schema, string Name)> written)
     {
-        var (more, less) = (disabled.Except(written).ToList(), written.Except(disabled).ToList());
+        var more = disabled.Except(written).ToList();
+        var less = written.Except(disabled).ToList();
         try
         {
             if (more.Count > 0)
@@ -158,6 +177,7 @@ public static class Events
             // The agent still has the rights of an earlier version for a moment.
         }
 
-        static string Row((string Schema, string Name) of) => $"({Sql.Quoted(of.Schema)}, {Sql.Quoted(of.Name)})";
+        static string Row((string Schema, string Name) of) =>
+            $"({Sql.Quoted(of.Schema)}, {Sql.Quoted(of.Name)})";
     }
 }

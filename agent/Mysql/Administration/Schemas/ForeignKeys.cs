@@ -33,7 +33,8 @@ public static class ForeignKeys
         var tables = await TablesAsync(server, cancellation);
         var connections = Math.Min(Environment.ProcessorCount, MaxConnections);
         var shares = tables.Chunk((tables.Count / connections) + 1);
-        var broken = await Task.WhenAll(shares.Select(share => OpenAsync(server, share, cancellation)));
+        var opening = shares.Select(share => OpenAsync(server, share, cancellation));
+        var broken = await Task.WhenAll(opening);
         return [.. broken.SelectMany(names => names)];
     }
 
@@ -49,7 +50,10 @@ public static class ForeignKeys
     }
 
     private static TableName[] EndsOf(Row key) =>
-        [new(key.Text("parent_schema"), key.Text("parent")), new(key.Text("child_schema"), key.Text("child"))];
+    [
+        new(key.Text("parent_schema"), key.Text("parent")),
+        new(key.Text("child_schema"), key.Text("child")),
+    ];
 
     private static async Task<List<string>> OpenAsync(ServerAccess server, TableName[] tables, CancellationToken cancellation)
     {
@@ -59,7 +63,8 @@ public static class ForeignKeys
         {
             try
             {
-                _ = await session.UseAsync(connection => connection.CountAsync($"SELECT 1 FROM {Sql.Name(table)} LIMIT 0"), cancellation);
+                var open = $"SELECT 1 FROM {Sql.Name(table)} LIMIT 0";
+                _ = await session.UseAsync(connection => connection.CountAsync(open), cancellation);
             }
             catch (DbException e) when (MysqlDriver.ErrorNumber(e) is NoSuchSchema or NoSuchTable)
             {

@@ -31,8 +31,12 @@ public static partial class OtherEngines
             Query("'event'", "EVENTS", "EVENT", "EVENT_DEFINITION"),
         ];
         var answers = await connection.QueryAllAsync(string.Join("; ", queries));
-        var failing = answers.SelectMany(rows => rows).Where(row => FailsIn(row.Text("code"), row.Text("SQL_MODE")));
-        return [.. failing.Select(row => $"{row.First} {new TableName(row.Text("in_schema"), row.Text("name"))}")];
+        var candidates = answers.SelectMany(rows => rows);
+        var failing = candidates.Where(row => FailsIn(row.Text("code"), row.Text("SQL_MODE")));
+        return [.. failing.Select(NameOf)];
+
+        static string NameOf(Row row) =>
+            $"{row.First} {new TableName(row.Text("in_schema"), row.Text("name"))}";
 
         static string Query(string kind, string view, string prefix, string code) =>
             $"SELECT {kind}, {prefix}_SCHEMA AS in_schema, {prefix}_NAME AS name, {code} AS code, SQL_MODE FROM information_schema.{view}"

@@ -17,9 +17,11 @@ public static class UserSchemas
         ["mysql", "sys", "information_schema", "performance_schema", "mysqlha", BootstrapSql.ElectionSchema];
 
     /// <summary>An SQL condition on a column with a schema's name.</summary>
-    public static string Condition(string column) => $"{column} NOT IN ({string.Join(", ", OwnSchemas.Select(Sql.Quoted))})";
+    public static string Condition(string column) =>
+        $"{column} NOT IN ({string.Join(", ", OwnSchemas.Select(Sql.Quoted))})";
 
-    public static TableName TableOf(Row row) => new(row.Text("TABLE_SCHEMA"), row.Text("TABLE_NAME"));
+    public static TableName TableOf(Row row) =>
+        new(row.Text("TABLE_SCHEMA"), row.Text("TABLE_NAME"));
 
     public static bool Include(string schema) => !OwnSchemas.Contains(schema);
 

@@ -27,12 +27,15 @@ public sealed class PreparedBranches
     {
         var rows = await connection.QueryAsync(List);
         var now = Stopwatch.GetTimestamp();
-        _since = rows.Select(RestoredData.Branch).Distinct().ToDictionary(xid => xid, xid => _since.GetValueOrDefault(xid, now));
-        return
-        [
-            .. _since.OrderBy(b => b.Value).Select(b => (b.Key, Age: Stopwatch.GetElapsedTime(b.Value, now)))
-                .Where(b => b.Age >= atLeast).Take(Limit).Select(b => (b.Key, (long)b.Age.TotalMilliseconds)),
-        ];
+        var branches = rows.Select(RestoredData.Branch).Distinct();
+        _since = branches.ToDictionary(xid => xid, xid => _since.GetValueOrDefault(xid, now));
+        var old =
+            from branch in _since
+            let age = Stopwatch.GetElapsedTime(branch.Value, now)
+            where age >= atLeast
+            orderby branch.Value
+            select (branch.Key, (long)age.TotalMilliseconds);
+        return [.. old.Take(Limit)];
     }
 
     /// <summary>
@@ -42,15 +45,9 @@ public sealed class PreparedBranches
     /// </summary>
     public static async Task<ImmutableArray<string>> EndReadersAsync(DbConnection connection, LoggedBranches logged)
     {
-        var all = (await connection.QueryAsync(List)).Select(RestoredData.Branch).ToImmutableHashSet(StringComparer.OrdinalIgnoreCase);
-        if (all.IsEmpty || await WritersAsync(connection) is not { } count || count >= all.Count
-            || logged(all, count) is var writers && writers.Count != count)
-        {
-            return [];
-        }
-
         var ended = ImmutableArray.CreateBuilder<string>();
-        foreach (var reader in all.Except(writers).Order(StringComparer.Ordinal))
+        var readers = await ProvenReadersAsync(connection, logged);
+        foreach (var reader in readers.Order(StringComparer.Ordinal))
         {
             try
             {
@@ -64,6 +61,32 @@ public sealed class PreparedBranches
         }
 
         return ended.ToImmutable();
+    }
+
+    private static async Task<ImmutableHashSet<string>> ProvenReadersAsync(DbConnection connection, LoggedBranches logged)
+    {
+        var branches = (await connection.QueryAsync(List)).Select(RestoredData.Branch);
+        var prepared = branches.ToImmutableHashSet(StringComparer.OrdinalIgnoreCase);
+        if (prepared.IsEmpty)
+        {
+            return [];
+        }
+
+        // InnoDB tells how many may have written. Only if more are prepared must there be a reader.
+        var counted = await WritersAsync(connection);
+        if (counted is not { } writerCount || writerCount >= prepared.Count)
+        {
+            return [];
+        }
+
+        // The binary log tells which have written. Unless it names them all, any other may be a writer.
+        var writers = logged(prepared, writerCount);
+        if (writers.Count != writerCount)
+        {
+            return [];
+        }
+
+        return prepared.Except(writers);
     }
 
     /// <summary>How many transactions of InnoDB wrote or have no session. Null: MySQL's list is older than this query.</summary>

@@ -9,35 +9,50 @@ namespace MySqlHa.Administration;
 /// <summary>What session proxies need to know from a server, and may not read with their clients' accounts.</summary>
 public static class ProxyQueries
 {
+    private const string AllApplied =
+        "SELECT 1 AS applied FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = '' AND SERVICE_STATE = 'ON'"
+        + " AND WAIT_FOR_EXECUTED_GTID_SET(RECEIVED_TRANSACTION_SET, 1) = 0";
+
     /// <summary>
     /// If the same accounts match both addresses, the server chooses the same one for both. Null: this follower's accounts may be outdated.
     /// </summary>
     public static async Task<Admission?> AdmitAsync(DbConnection connection, AdmissionQuestion question, bool leads)
     {
-        if (!leads && await connection.QueryAsync(
-            "SELECT 1 AS applied FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = '' AND SERVICE_STATE = 'ON'"
-            + " AND WAIT_FOR_EXECUTED_GTID_SET(RECEIVED_TRANSACTION_SET, 1) = 0") is [])
+        if (!leads && await connection.QueryAsync(AllApplied) is [])
         {
             return null;
         }
 
         // The server converts a name from the client's character set, so one that is not ASCII may stand for any other.
-        var users = Ascii.IsValid(question.User) ? $"User = {Sql.Quoted(question.User)}" : "LENGTH(User) <> CHAR_LENGTH(User)";
-        var answers = await connection.QueryAllAsync("SELECT @@require_secure_transport AS secure, @@skip_name_resolve AS numeric_only;"
+        var users = Ascii.IsValid(question.User)
+            ? $"User = {Sql.Quoted(question.User)}"
+            : "LENGTH(User) <> CHAR_LENGTH(User)";
+        var answers = await connection.QueryAllAsync(
+            "SELECT @@require_secure_transport AS secure, @@skip_name_resolve AS numeric_only;"
             + $" SELECT Host AS host, ssl_type AS tls FROM mysql.user WHERE User = '' OR {users}");
-        if (!IPAddress.TryParse(question.Client, out var client) || !IPAddress.TryParse(question.Proxy, out var proxy)
+        if (!IPAddress.TryParse(question.Client, out var client)
+            || !IPAddress.TryParse(question.Proxy, out var proxy)
             || !IsPlain(question.User))
         {
             return new Admission(SameAccount: false, NeedsTls: true);
         }
 
+        var server = answers[0][0];
+        var candidates = answers[1].Where(MayMatchEither).ToList();
+        var isSame = client.Equals(proxy) || candidates.All(TreatsBothAlike);
+        var needsTls = server.Flag("secure") || candidates.Any(a => a.Text("tls").Length > 0);
+        return new Admission(isSame, needsTls);
+
         bool? Matches(Row account, IPAddress address) =>
-            AccountHost.Matches(account.Text("host"), address, !answers[0][0].Flag("numeric_only"));
-        var candidates = answers[1].Where(a => Matches(a, client) != false || Matches(a, proxy) != false).ToList();
-        return new Admission(
-            client.Equals(proxy)
-                || candidates.All(a => Matches(a, client) == true && Matches(a, proxy) == true && a.Text("tls") is "" or "ANY"),
-            answers[0][0].Flag("secure") || candidates.Any(a => a.Text("tls").Length > 0));
+            AccountHost.Matches(account.Text("host"), address, !server.Flag("numeric_only"));
+
+        bool MayMatchEither(Row account) =>
+            Matches(account, client) != false || Matches(account, proxy) != false;
+
+        bool TreatsBothAlike(Row account) =>
+            Matches(account, client) == true
+            && Matches(account, proxy) == true
+            && account.Text("tls") is "" or "ANY";
     }
 
     /// <summary>Also returns the hashes of the accounts that use mysql_native_password.</summary>
@@ -48,7 +63,8 @@ public static class ProxyQueries
             + " max_connections + max_user_connections + @@global.max_user_connections + LENGTH(@@init_connect) = 0 AS is_free,"
             + $" User_attributes ->> '$.additional_password' AS retained FROM mysql.user WHERE User = {Sql.Quoted(user)}");
         var native = accounts.Where(account => account.Flag("is_native")).ToList();
-        var hashes = native.SelectMany(account => new[] { account.Text("hash"), account.Text("retained") })
+        var hashes = native
+            .SelectMany(account => new[] { account.Text("hash"), account.Text("retained") })
             .Where(hash => hash.Length == 41 && hash.Skip(1).All(char.IsAsciiHexDigit))
             .Select(hash => Convert.FromHexString(hash.AsSpan(1)));
         var areNative = native.Count > 0 && native.Count == accounts.Length;
@@ -58,14 +74,15 @@ public static class ProxyQueries
     }
 
     public static async Task<GtidSet?> ExecutedAsync(DbConnection connection) =>
-        (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
+        await ServerFacts.ExecutedAsync(connection);
 
     /// <summary>Whether each insert leaves an AUTO_INCREMENT column to the server. A trigger that names the column may set it.</summary>
     public static async Task<bool?> GenerateIdsAsync(DbConnection connection, IReadOnlyList<InsertTarget> inserts)
     {
         foreach (var insert in inserts)
         {
-            var (schema, table) = (Sql.Quoted(insert.Schema), Sql.Quoted(insert.Table));
+            var schema = Sql.Quoted(insert.Schema);
+            var table = Sql.Quoted(insert.Table);
             var answers = await connection.QueryAllAsync(
                 $"""
                 SELECT COLUMN_NAME AS name, EXTRA LIKE '%auto_increment%' AS generates, EXTRA LIKE '%INVISIBLE%' AS hidden,
@@ -83,7 +100,8 @@ public static class ProxyQueries
             var name = id.Text("name");
             var isGiven = insert.Given.Contains(name, StringComparer.OrdinalIgnoreCase)
                 || (!id.Flag("hidden") && insert.Given.Contains($"#{id.Text("place")}"));
-            var isTriggered = answers[1].Any(trigger => trigger.Text("body").Contains($"NEW.{name}", StringComparison.OrdinalIgnoreCase));
+            var bodies = answers[1].Select(trigger => trigger.Text("body"));
+            var isTriggered = bodies.Any(b => b.Contains($"NEW.{name}", StringComparison.OrdinalIgnoreCase));
             if (isGiven || isTriggered || !Ascii.IsValid(name))
             {
                 return false;
@@ -121,17 +139,20 @@ public static class ProxyQueries
 
         var held = locks.Where(row => row.Flag("is_held")).ToList();
         var unnamed = held.Where(row => !row.Flag("is_named"));
-        return new HiddenState(server.Text("uuid"), [.. held.Select(Id)], [.. objects.Concat(unnamed).Select(Id)], NamesById(variables))
+        var awaited = locks.Where(row => !row.Flag("is_held"));
+        var owners = objects.Concat(unnamed).Select(Id);
+        return new HiddenState(server.Text("uuid"), [.. held.Select(Id)], [.. owners], NamesById(variables))
         {
             LockNames = NamesById(held.Where(row => row.Flag("is_named"))),
-            AwaitedLocks = [.. locks.Where(row => !row.Flag("is_held")).Select(row => row.Text("name"))],
+            AwaitedLocks = [.. awaited.Select(row => row.Text("name"))],
         };
     }
 
     private static uint Id(Row row) => (uint)row.Number("id");
 
-    private static Dictionary<uint, string[]> NamesById(IEnumerable<Row> rows) =>
-        rows.GroupBy(Id, row => row.Text("name")).ToDictionary(names => names.Key, names => names.ToArray());
+    private static Dictionary<uint, string[]> NamesById(IEnumerable<Row> rows) => rows
+        .GroupBy(Id, row => row.Text("name"))
+        .ToDictionary(names => names.Key, names => names.ToArray());
 
     /// <summary>The server drops quotes around a name and cuts a long one, so these could stand for another account.</summary>
     private static bool IsPlain(string user) => user.Length <= 32 && !user.StartsWith('\'');

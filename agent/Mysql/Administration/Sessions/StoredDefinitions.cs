@@ -36,7 +36,8 @@ public sealed class StoredDefinitions
     /// <summary>Null: nothing has changed since the last call.</summary>
     public async Task<List<StoredDefinition>?> ReadIfChangedAsync(DbConnection connection)
     {
-        var counts = string.Join(' ', (await connection.QueryAsync(Counters)).Select(row => row.Text("Value")));
+        var counters = await connection.QueryAsync(Counters);
+        var counts = string.Join(' ', counters.Select(row => row.Text("Value")));
         if (_read == (connection, counts))
         {
             return null;
@@ -52,9 +53,9 @@ public sealed class StoredDefinitions
         var originals = new Dictionary<StoredDefinition, StoredDefinition>();
         foreach (var row in answers.Skip(1).SelectMany(rows => rows))
         {
-            var kind = Enum.Parse<StoredKind>(row.Text("kind"), ignoreCase: true);
-            var listed = new StoredDefinition(row.Text("db"), row.Text("used_as"), kind, row.Text("mode"), row.Text("body"));
-            originals[listed] = _originals.GetValueOrDefault(listed) ?? listed with { Text = await OriginalAsync(connection, row) };
+            var listed = Listed(row);
+            originals[listed] = _originals.GetValueOrDefault(listed)
+                ?? listed with { Text = await OriginalAsync(connection, row) };
         }
 
         _originals = originals;
@@ -62,10 +63,17 @@ public sealed class StoredDefinitions
         return [.. originals.Values];
     }
 
+    private static StoredDefinition Listed(Row row)
+    {
+        var kind = Enum.Parse<StoredKind>(row.Text("kind"), ignoreCase: true);
+        return new(row.Text("db"), row.Text("used_as"), kind, row.Text("mode"), row.Text("body"));
+    }
+
     /// <summary>information_schema drops the escapes in the strings of routines and triggers, so their ends cannot be found.</summary>
     private static async Task<string> OriginalAsync(DbConnection connection, Row listed)
     {
-        var (kind, body) = (listed.Text("kind"), listed.Text("body"));
+        var kind = listed.Text("kind");
+        var body = listed.Text("body");
         if (kind == "VIEW" || !body.AsSpan().ContainsAny('\'', '"'))
         {
             return body;
@@ -73,7 +81,8 @@ public sealed class StoredDefinitions
 
         try
         {
-            var shown = await connection.RowAsync($"SHOW CREATE {kind} {Sql.Name(listed.Text("db"))}.{Sql.Name(listed.Text("name"))}");
+            var name = $"{Sql.Name(listed.Text("db"))}.{Sql.Name(listed.Text("name"))}";
+            var shown = await connection.RowAsync($"SHOW CREATE {kind} {name}");
             return shown.Text(kind switch
             {
                 "TRIGGER" => "SQL Original Statement",

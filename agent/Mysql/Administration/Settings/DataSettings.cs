@@ -23,12 +23,15 @@ public static class DataSettings
     }.ToDictionary(s => s.Key.Split('.')[1], s => (s.Key, s.Value));
 
     /// <summary>The columns of a query for <see cref="Of"/>.</summary>
-    public static string Columns { get; } = string.Join(", ", Defaults.Select(s => $"CONCAT({s.Value.Variable}) AS {s.Key}"));
+    public static string Columns { get; } =
+        string.Join(", ", Defaults.Select(s => $"CONCAT({s.Value.Variable}) AS {s.Key}"));
 
     public static bool Has(string name) => Defaults.ContainsKey(name);
 
     /// <summary>Returns those that differ from MySQL's defaults.</summary>
-    public static ImmutableSortedDictionary<string, string> Of(Row row) =>
-        Defaults.Keys.Where(name => (row[name] ?? "") != Defaults[name].Value)
-        .ToImmutableSortedDictionary(name => name, row.Text, StringComparer.Ordinal);
+    public static ImmutableSortedDictionary<string, string> Of(Row row)
+    {
+        var changed = Defaults.Keys.Where(name => row.Text(name) != Defaults[name].Value);
+        return changed.ToImmutableSortedDictionary(name => name, row.Text, StringComparer.Ordinal);
+    }
 }

@@ -17,8 +17,12 @@ public sealed record RedoSync(bool IsSkipped, string? Obstacle)
 
     private static readonly (string Name, string Value)[] Required =
     [
-        ("sync_binlog", "1"), ("binlog_order_commits", "1"), ("binlog_checksum", "CRC32"), ("binlog_encryption", "0"),
-        ("binlog_transaction_compression", "0"), ("innodb_log_group_home_dir", "./"),
+        ("sync_binlog", "1"),
+        ("binlog_order_commits", "1"),
+        ("binlog_checksum", "CRC32"),
+        ("binlog_encryption", "0"),
+        ("binlog_transaction_compression", "0"),
+        ("innodb_log_group_home_dir", "./"),
     ];
 
     private static readonly string Query =
@@ -42,12 +46,14 @@ public sealed record RedoSync(bool IsSkipped, string? Obstacle)
 
     private static string? ObstacleIn(Row row)
     {
-        if (!ProvedSeries.Contains(row.Text("series")))
+        var series = row.Text("series");
+        if (!ProvedSeries.Contains(series))
         {
-            return $"it needs MySQL {string.Join(" or ", ProvedSeries)}, and this is {row.Text("series")}";
+            return $"it needs MySQL {string.Join(" or ", ProvedSeries)}, and this is {series}";
         }
 
         var differing = Required.Where(setting => row.Text(setting.Name) != setting.Value);
-        return differing.Select(setting => $"it needs {setting.Name} = {setting.Value}").FirstOrDefault();
+        var needs = differing.Select(setting => $"it needs {setting.Name} = {setting.Value}");
+        return needs.FirstOrDefault();
     }
 }

@@ -34,8 +34,8 @@ public static partial class Settings
     public static async Task<SettingsOutcome> ApplyAsync(DbConnection connection, IReadOnlyDictionary<string, string?> values)
     {
         await connection.ExecuteAsync(Strictly);
-        var (atStart, notTaken) =
-            (ImmutableArray.CreateBuilder<string>(), ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal));
+        var atStart = ImmutableArray.CreateBuilder<string>();
+        var notTaken = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in values)
         {
             switch (await SetAsync(connection, name, value, ""))
@@ -61,13 +61,13 @@ public static partial class Settings
     public static async Task<SettingsOutcome> CheckAsync(DbConnection connection, IReadOnlyDictionary<string, string> values)
     {
         await connection.ExecuteAsync(Strictly);
-        var (atStart, notTaken) =
-            (ImmutableArray.CreateBuilder<string>(), ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal));
+        var atStart = ImmutableArray.CreateBuilder<string>();
+        var notTaken = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in values)
         {
             switch (await SetAsync(connection, name, value, $", GLOBAL {Sentinel} = 'mysqlha'"))
             {
-                case (WrongType, var why) when why.Contains($"'{Sentinel}'", StringComparison.Ordinal):
+                case (WrongType, var why) when Names(why, Sentinel):
                     break;
                 case (ReadOnlyVariable, _):
                     atStart.Add(name);
@@ -92,7 +92,8 @@ public static partial class Settings
             return (ReadOnlyVariable, ""); // an option without a variable
         }
 
-        name = name == "default_time_zone" ? "time_zone" : name; // the option and the variable have different names
+        // The option and the variable have different names.
+        name = name == "default_time_zone" ? "time_zone" : name;
 
         // For these, DEFAULT means the value with which the server was started.
         value ??= name switch
@@ -101,12 +102,20 @@ public static partial class Settings
             "time_zone" => "SYSTEM",
             _ => null,
         };
-        var (error, why) = await TryAsync(
-            connection, $"SET GLOBAL {Sql.Name(name)} = {(value is null ? "DEFAULT" : Literal(value))}{suffix}");
-        return error == WrongType && why.Contains($"'{name}'", StringComparison.Ordinal) && value is not null && Literal(value)[0] != '\''
-            ? await TryAsync(connection, $"SET GLOBAL {Sql.Name(name)} = {Sql.Quoted(value)}{suffix}")
-            : (error, why);
+        var set = $"SET GLOBAL {Sql.Name(name)} = ";
+        var literal = value is null ? "DEFAULT" : Literal(value);
+        var (error, why) = await TryAsync(connection, set + literal + suffix);
+        var hasWrongType = error == WrongType && Names(why, name);
+        if (hasWrongType && value is not null && !literal.StartsWith('\''))
+        {
+            return await TryAsync(connection, set + Sql.Quoted(value) + suffix);
+        }
+
+        return (error, why);
     }
+
+    private static bool Names(string message, string variable) =>
+        message.Contains($"'{variable}'", StringComparison.Ordinal);
 
     private static async Task<(int Error, string Why)> TryAsync(DbConnection connection, string sql)
     {
@@ -134,11 +143,12 @@ public static partial class Settings
             return Sql.Quoted(value);
         }
 
-        var power = "KMGTPE".IndexOf(char.ToUpperInvariant(sized.Groups["unit"].Value[0]), StringComparison.Ordinal) + 1;
-        return (UInt128.Parse(sized.Groups["number"].Value, CultureInfo.InvariantCulture) << (10 * power)) is var bytes
-            && bytes <= ulong.MaxValue
-            ? bytes.ToString(CultureInfo.InvariantCulture)
-            : Sql.Quoted(value);
+        var unit = char.ToUpperInvariant(sized.Groups["unit"].Value[0]);
+        var power = "KMGTPE".IndexOf(unit, StringComparison.Ordinal) + 1;
+        var number = UInt128.Parse(sized.Groups["number"].Value, CultureInfo.InvariantCulture);
+        var bytes = number << (10 * power);
+        var fits = bytes <= ulong.MaxValue;
+        return fits ? bytes.ToString(CultureInfo.InvariantCulture) : Sql.Quoted(value);
     }
 
     private static async Task<string> AllowedAsync(DbConnection connection, string name)

@@ -33,13 +33,15 @@ internal sealed record StoredZone(long Id, string Digest, bool IsAgents, string 
         await connection.ExecuteAsync("SET SESSION group_concat_max_len = 1048576");
         var ownerCanWrite = (await connection.RowAsync(OwnerCanWrite)).Flag("can");
         var rows = await connection.QueryAsync(Query);
-        return rows.ToDictionary(row => row.Text("name"), row => Of(row, ownerCanWrite), StringComparer.OrdinalIgnoreCase);
+        return rows.ToDictionary(
+            row => row.Text("name"), row => Of(row, ownerCanWrite), StringComparer.OrdinalIgnoreCase);
     }
 
     private static StoredZone Of(Row row, bool ownerCanWrite)
     {
         var digest = row.Text("digest");
         var isAgents = row["recorded"] is { } recorded ? recorded == digest : !ownerCanWrite;
-        return new StoredZone(row.Number("id"), digest, isAgents, isAgents ? row.Text("tzdata") : "");
+        var release = isAgents ? row.Text("tzdata") : "";
+        return new StoredZone(row.Number("id"), digest, isAgents, release);
     }
 }

@@ -45,7 +45,8 @@ public static class TimeZones
         var stamp = Sql.Quoted(files.Stamp);
         var theseFiles = $"stamp = {stamp} AND zones = {Count}";
         var hasRecords = await AnyAsync(connection, HasRecords);
-        if (hasRecords && await AnyAsync(connection, $"SELECT 1 FROM mysqlha.loaded_zone_files WHERE {theseFiles}"))
+        var loadedBefore = $"SELECT 1 FROM mysqlha.loaded_zone_files WHERE {theseFiles}";
+        if (hasRecords && await AnyAsync(connection, loadedBefore))
         {
             return ZonesLoaded.None;
         }
@@ -92,7 +93,8 @@ public static class TimeZones
         var replaced = times.Number("replaced");
         var started = times.Number("now") - answers[0][0].Number("Value");
         var appliedSinceStart = !answers[1].IsEmpty;
-        return replaced > started || appliedSinceStart ? DateTimeOffset.FromUnixTimeSeconds(replaced) : null;
+        var isSinceStart = replaced > started || appliedSinceStart;
+        return isSinceStart ? DateTimeOffset.FromUnixTimeSeconds(replaced) : null;
     }
 
     private static async Task<ZonesLoaded> MergeAsync(DbConnection connection, List<ZoneScript> zones, ZoneFiles files)
@@ -136,9 +138,11 @@ public static class TimeZones
         await connection.ExecuteAsync($"DELETE FROM time_zone_name WHERE Name = {Sql.Quoted(name)}");
         if (!await AnyAsync(connection, $"SELECT 1 FROM time_zone_name WHERE Time_zone_id = {id}"))
         {
-            await connection.ExecuteAsync(string.Join(';', TablesOfRules.Select(t => $"DELETE FROM {t} WHERE Time_zone_id = {id}")));
+            var deletes = TablesOfRules.Select(t => $"DELETE FROM {t} WHERE Time_zone_id = {id}");
+            await connection.ExecuteAsync(string.Join(';', deletes));
         }
     }
 
-    private static async Task<bool> AnyAsync(DbConnection connection, string query) => !(await connection.QueryAsync(query)).IsEmpty;
+    private static async Task<bool> AnyAsync(DbConnection connection, string query) =>
+        !(await connection.QueryAsync(query)).IsEmpty;
 }

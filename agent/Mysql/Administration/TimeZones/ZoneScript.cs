@@ -16,14 +16,16 @@ internal sealed partial record ZoneScript(string Name, string Digest, string Sta
         .. from text in output.Split(Start).Skip(1)
            let name = NamePattern().Match(text).Groups[1].Value
            where name.Split('/')[0] is not ("" or "posix" or "right")
-           select new ZoneScript(name, DigestOf(text), Start + text.Replace("COMMIT;", "", StringComparison.Ordinal).TrimEnd()),
+           let inserts = text.Replace("COMMIT;", "", StringComparison.Ordinal).TrimEnd()
+           select new ZoneScript(name, DigestOf(text), Start + inserts),
     ];
 
     private static string DigestOf(string text)
     {
         var leapSeconds = text.StartsWith(" VALUES ('Y')", StringComparison.Ordinal) ? "Y" : "N";
         var rows = RowPattern().Matches(text).Select(row => row.Groups[1].Value);
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(',', rows.Prepend(leapSeconds)))));
+        var content = Encoding.UTF8.GetBytes(string.Join(',', rows.Prepend(leapSeconds)));
+        return Convert.ToHexStringLower(SHA256.HashData(content));
     }
 
     [GeneratedRegex(@"\('([^'\n]+)', @time_zone_id\)")]
