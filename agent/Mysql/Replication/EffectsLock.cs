@@ -14,14 +14,23 @@ internal sealed class EffectsLock
     private ImmutableHashSet<long> _ownConnections = [];
     private volatile bool _isClaimed;
 
+    /// <param name="undone">What did not happen, like "Not cloned".</param>
+    public static RefusedException Lost(string undone) =>
+        new(RefusalReason.LockLost, $"{undone}: another agent holds the effects lock of this mysqld.");
+
     /// <summary>From now on this agent takes the lock whenever its connection is opened.</summary>
     public void Claim() => _isClaimed = true;
 
     /// <summary>
     /// Takes the lock for a new connection. Once this agent has had the lock, it must not take it from another agent here.
     /// </summary>
-    public Task RetakeAsync(DbConnection connection) =>
-        _isClaimed ? TakeAsync(connection, fromAnyone: _ownConnections.IsEmpty) : Task.CompletedTask;
+    public async Task RetakeAsync(DbConnection connection)
+    {
+        if (_isClaimed)
+        {
+            await TakeAsync(connection, fromAnyone: _ownConnections.IsEmpty);
+        }
+    }
 
     /// <summary>Takes the lock, and kills the connection that holds it.</summary>
     /// <param name="fromAnyone">Also from another agent, not only from an earlier connection of this one.</param>

@@ -8,12 +8,12 @@ using static MySqlHa.Connections.Outcomes;
 namespace MySqlHa.Replication;
 
 /// <summary>
-/// Everything that the agent does to its own mysqld by SQL. Effects use one connection that holds the effects lock. A new agent kills the
-/// holder of the lock, so late statements of an old agent find the lock gone. Status queries, demotions and markers have their own
-/// connections and never wait for an effect that hangs. Every effect may be repeated. A cancelled call returns
-/// <see cref="Outcome{T}.Unknown"/> at once, and leaves its connection to the server.
+/// The agent's connections to its own mysqld, and the operations that change the server's role. Effects use one connection that holds the
+/// effects lock. A new agent kills the holder of the lock, so late statements of an old agent find the lock gone. Status queries,
+/// demotions and markers have their own connections and never wait for an effect that hangs. Every effect may be repeated. A cancelled call
+/// returns <see cref="Outcome{T}.Unknown"/> at once, and leaves its connection to the server.
 /// </summary>
-public sealed class LocalServer : IAsyncDisposable
+public sealed partial class LocalServer : IAsyncDisposable
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(100);
     private readonly ServerAccess _access;
@@ -39,8 +39,13 @@ public sealed class LocalServer : IAsyncDisposable
     {
         _access = access;
         _effects = new MysqlSession(access) { OnOpen = _lock.RetakeAsync };
-        (_demotion, _slow, _settings) = (new(access), new(access), new(access));
-        (_clients, _busy, _inspections, _errant) = (new(access), new(access), new(access), new(access));
+        _demotion = new MysqlSession(access);
+        _slow = new MysqlSession(access);
+        _settings = new MysqlSession(access);
+        _clients = new MysqlSession(access);
+        _busy = new MysqlSession(access);
+        _inspections = new MysqlSession(access);
+        _errant = new MysqlSession(access);
         _probe = new Probe(access);
         var readers = new ChangeReaders();
         _markers = new Markers(access, readers);
@@ -48,10 +53,6 @@ public sealed class LocalServer : IAsyncDisposable
         _accounts = new AccountKeeper(access, readers);
         AccountGate = new AccountGate(access);
     }
-
-    public AccountGate AccountGate { get; }
-
-    public ServerActivity Activity { get; } = new();
 
     /// <summary>MySQL waits for each client's thread in turn, which takes long on a busy machine.</summary>
     public bool IsDisconnectingClients => _effects.LastSql == "SET GLOBAL offline_mode";
@@ -75,21 +76,31 @@ public sealed class LocalServer : IAsyncDisposable
     }
 
     /// <summary>Queries the server's status, on a connection of its own.</summary>
-    public Task<ProbeOutcome> ProbeAsync(CancellationToken cancellation) => _probe.RunAsync(cancellation);
+    public Task<ProbeOutcome> ProbeAsync(CancellationToken cancellation) =>
+        _probe.RunAsync(cancellation);
 
     /// <summary>
     /// R1: stops receiving, then returns everything that the server holds. The caller makes the promise durable before it sends it. A
     /// server that led is killed before it promises.
     /// </summary>
-    public Task<Outcome<GtidSet>> PromiseAsync(CancellationToken cancellation) => RunAsync(_effects, Receiving.PromiseAsync, cancellation);
+    public Task<Outcome<GtidSet>> PromiseAsync(CancellationToken cancellation) =>
+        RunAsync(_effects, Receiving.PromiseAsync, cancellation);
 
     /// <summary>R5, R6: receives from the given source, and keeps every transaction that was received before.</summary>
     public Task<Outcome<Following>> FollowAsync(FollowOrder order, CancellationToken cancellation) =>
-        RunAsync(_effects, connection => _demotionHangs ? throw DemotionHangs() : Receiving.FollowAsync(connection, order), cancellation);
+        RunAsync(_effects, connection =>
+        {
+            RequireNoHangingDemotion();
+            return Receiving.FollowAsync(connection, order);
+        }, cancellation);
 
     /// <summary>Returns when the set is applied: true. False: the time is over.</summary>
     public Task<Outcome<bool>> AwaitAppliedAsync(GtidSet set, TimeSpan most, CancellationToken cancellation) =>
-        RunAsync(_effects, async connection => !(await connection.RowAsync(Statements.WaitFor(set, most))).Flag("late"), cancellation);
+        RunAsync(_effects, async connection =>
+        {
+            var waited = await connection.RowAsync(Statements.WaitFor(set, most));
+            return !waited.Flag("late");
+        }, cancellation);
 
     /// <summary>
     /// R2: makes the server writable, after everything received is applied and W is set. Ordinary clients are not let in yet.
@@ -115,7 +126,8 @@ public sealed class LocalServer : IAsyncDisposable
         var stopped = await RunAsync(aside, async connection =>
         {
             // The short timeout is only for a receiver that runs: on a busy machine the login alone takes longer.
-            if (await connection.QueryAsync(Statements.Receiver) is [var row] && row.Text("receiver") != "OFF")
+            var receiver = await connection.QueryAsync(Statements.Receiver);
+            if (Receiving.Runs(receiver))
             {
                 soon.CancelAfter(StopTimeout);
                 await connection.ExecuteAsync(Statements.StopReceiver);
@@ -123,74 +135,40 @@ public sealed class LocalServer : IAsyncDisposable
 
             return default(Nothing);
         }, soon.Token);
-        return stopped is Outcome<Nothing>.Unknown && !cancellation.IsCancellationRequested
-            ? new Outcome<Nothing>.Refused(new ServerRefusal(RefusalReason.Busy, "The receiver is still stopping."))
-            : stopped is Outcome<Nothing>.Done ? await RunAsync(_effects, Leading.ForgetSourceAsync, cancellation) : stopped;
+        if (stopped is Outcome<Nothing>.Done)
+        {
+            return await RunAsync(_effects, Leading.ForgetSourceAsync, cancellation);
+        }
+
+        if (stopped is Outcome<Nothing>.Unknown && !cancellation.IsCancellationRequested)
+        {
+            var refusal = new ServerRefusal(RefusalReason.Busy, "The receiver is still stopping.");
+            return new Outcome<Nothing>.Refused(refusal);
+        }
+
+        return stopped;
     }
 
     /// <summary>Starts the applier after it ended. It may end again at once.</summary>
-    public Task<Outcome<Nothing>> StartApplierAsync(CancellationToken cancellation) => RunAsync(_effects, async connection =>
-    {
-        await connection.ExecuteAsync(Statements.StartApplier);
-        return default(Nothing);
-    }, cancellation);
+    public Task<Outcome<Nothing>> StartApplierAsync(CancellationToken cancellation) =>
+        ExecuteAsync(_effects, Statements.StartApplier, cancellation);
 
     /// <summary>
     /// Returns the sessions that the applier waits for, and ends them on request. It uses a connection of its own, because an effect may
     /// wait for the applier.
     /// </summary>
-    public Task<Outcome<LockHolders>> FreeApplierAsync(bool ends, LoggedBranches logged, CancellationToken cancellation) =>
-        RunAsync(
-            _clients, connection => ends ? LockHolders.EndAsync(connection, logged) : LockHolders.OfApplierAsync(connection), cancellation);
-
-    /// <summary>
-    /// Returns the sessions of a leader's clients that have been busy for at least this time, and ends those that <paramref name="ends"/>
-    /// selects.
-    /// </summary>
-    public Task<Outcome<ClientsAtWork>> ClientsAtWorkAsync(
-        TimeSpan atLeast, Func<ServerSession, bool> ends, CancellationToken cancellation) =>
-        RunAsync(_clients, async connection =>
-        {
-            var found = await ServerSession.AtWorkAsync(connection, atLeast);
-            foreach (var session in found.Where(ends))
-            {
-                await Kills.SessionAsync(connection, session.Id);
-            }
-
-            var commit = await ServerSession.CommittingAsync(connection);
-            var appliers = await ServerSession.AppliersAsync(connection, atLeast);
-            return new ClientsAtWork(found, commit, await _branches.ListAsync(connection, atLeast)) { Appliers = appliers };
-        }, cancellation);
+    public Task<Outcome<LockHolders>> FreeApplierAsync(bool ends, LoggedBranches logged, CancellationToken cancellation) => ends
+        ? RunAsync(_clients, connection => LockHolders.EndAsync(connection, logged), cancellation)
+        : RunAsync(_clients, LockHolders.OfApplierAsync, cancellation);
 
     /// <summary>
     /// On a leader whose semi-synchronous replication is off: switches it off and on again. No commit waits there, so this confirms none.
     /// </summary>
     public Task<Outcome<Nothing>> RearmAsync(int count, CancellationToken cancellation) =>
-        RunAsync(_effects, connection => _demotionHangs ? throw DemotionHangs() : Leading.RearmAsync(connection, count), cancellation);
-
-    /// <summary>The sessions whose work a restart would end. It has a connection of its own, so that it delays no demotion.</summary>
-    public Task<Outcome<ImmutableArray<ServerSession>>> BusyClientsAsync(CancellationToken cancellation) =>
-        RunAsync(_busy, ServerSession.BusyAsync, cancellation);
-
-    public Task<Outcome<ImmutableArray<DiskUser>>> DiskUsersAsync(CancellationToken cancellation) =>
-        RunAsync(_busy, DiskUser.AllAsync, cancellation);
-
-    /// <summary>Ends the statements of some sessions, and other sessions altogether. It does not wait for their rollbacks.</summary>
-    public Task<Outcome<Nothing>> EndClientsAsync(
-        IEnumerable<long> statements, IEnumerable<long> sessions, CancellationToken cancellation) =>
-        RunAsync(_busy, async connection =>
+        RunAsync(_effects, connection =>
         {
-            foreach (var id in statements)
-            {
-                await Kills.StatementAsync(connection, id);
-            }
-
-            foreach (var id in sessions)
-            {
-                await Kills.SessionAsync(connection, id);
-            }
-
-            return default(Nothing);
+            RequireNoHangingDemotion();
+            return Leading.RearmAsync(connection, count);
         }, cancellation);
 
     /// <summary>Deletes the binary logs before this one.</summary>
@@ -200,10 +178,6 @@ public sealed class LocalServer : IAsyncDisposable
     /// <summary>Delays each group of commits before it is synced.</summary>
     public Task<Outcome<Nothing>> DelayCommitsAsync(int microseconds, CancellationToken cancellation) =>
         OnOwnConnectionAsync(Statements.DelayCommits(microseconds), cancellation);
-
-    /// <summary>After the error log was moved away, mysqld continues in a new file.</summary>
-    public Task<Outcome<Nothing>> ReopenErrorLogAsync(CancellationToken cancellation) =>
-        OnOwnConnectionAsync(Statements.ReopenErrorLog, cancellation);
 
     public Task<Outcome<Nothing>> RotateLogsAsync(CancellationToken cancellation) =>
         OnOwnConnectionAsync(Statements.RotateLogs, cancellation);
@@ -216,21 +190,8 @@ public sealed class LocalServer : IAsyncDisposable
     /// Enables the scheduled events that ran on the previous leader, and returns how many. Each is a commit that waits for its
     /// acknowledgement.
     /// </summary>
-    public Task<Outcome<int>> EnableEventsAsync(CancellationToken cancellation) => RunAsync(_slow, Leading.EnableEventsAsync, cancellation);
-
-    /// <summary>Called regularly on a leader: records events that users disabled, and enables those from a follower's dump.</summary>
-    public Task<Outcome<int>> SettleEventsAsync(CancellationToken cancellation) => RunAsync(_slow, Events.SettleAsync, cancellation);
-
-    public Task<Outcome<long>> CountDefinitionWarningsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Events.CountDefinitionWarningsAsync, cancellation);
-
-    /// <summary>On a leader: adds missing named time zones, and replaces outdated ones.</summary>
-    /// <param name="read">Returns the output of mysql_tzinfo_to_sql; called only if needed.</param>
-    public async Task<Outcome<ZonesLoaded>> LoadTimeZonesAsync(ZoneFiles files, Func<Task<string>> read, CancellationToken cancellation)
-    {
-        await using var session = new MysqlSession(_access); // it works in another schema
-        return await RunAsync(session, connection => TimeZones.LoadAsync(connection, files, read), cancellation);
-    }
+    public Task<Outcome<int>> EnableEventsAsync(CancellationToken cancellation) =>
+        RunAsync(_slow, Leading.EnableEventsAsync, cancellation);
 
     /// <summary>R12: commits a marker. Returns when it was acknowledged; several may be under way.</summary>
     public Task<Outcome<MarkerCommitted>> MarkerAsync(long epoch, CancellationToken cancellation) =>
@@ -247,18 +208,27 @@ public sealed class LocalServer : IAsyncDisposable
         limit.CancelAfter(deadline);
         // This does not use the effects connection: if a new agent took the lock, it would kill a SET that hangs, and so make the server
         // writable again.
-        var demoting = RunAsync(_demotion, connection => DemoteAloneAsync(connection, limit.Token), limit.Token);
-        var ended = ImmutableArray<ServerSession>.Empty;
-        if (await Task.WhenAny(demoting, Task.Delay(timeout, CancellationToken.None)) != demoting
-            && await RunAsync(_clients, connection => ServerSession.EndWritersAsync(connection, demoting), limit.Token)
-                is Outcome<ImmutableArray<ServerSession>>.Done { Value: var sessions })
+        var demoting = RunAsync(
+            _demotion, connection => DemoteAloneAsync(connection, limit.Token), limit.Token);
+        var first = await Task.WhenAny(demoting, Task.Delay(timeout, CancellationToken.None));
+        ImmutableArray<ServerSession> ended = [];
+        if (first != demoting)
         {
-            ended = sessions;
+            ended = await EndWritersAsync(until: demoting, limit.Token);
         }
 
         var outcome = await demoting;
         _demotionHangs |= outcome is Outcome<Demoted>.Unknown;
-        return outcome is Outcome<Demoted>.Done done ? new Outcome<Demoted>.Done(done.Value with { Ended = ended }) : outcome;
+        return outcome is Outcome<Demoted>.Done done
+            ? new Outcome<Demoted>.Done(done.Value with { Ended = ended })
+            : outcome;
+    }
+
+    private async Task<ImmutableArray<ServerSession>> EndWritersAsync(Task until, CancellationToken cancellation)
+    {
+        var ending = await RunAsync(
+            _clients, connection => ServerSession.EndWritersAsync(connection, until), cancellation);
+        return ending is Outcome<ImmutableArray<ServerSession>>.Done done ? done.Value : [];
     }
 
     /// <summary>Waits for errant transactions that are being committed, and prevents further ones.</summary>
@@ -280,20 +250,6 @@ public sealed class LocalServer : IAsyncDisposable
         IReadOnlyList<MysqlAccount> letIn, IReadOnlyList<string> lockedOut, CancellationToken cancellation) =>
         RunAsync(_effects, connection => Leading.SetAccessAsync(connection, letIn, lockedOut), cancellation);
 
-    /// <summary>On a writable server: corrects the accounts. Returns notices for operators.</summary>
-    public Task<Outcome<ImmutableArray<Reason>>> FixAccountsAsync(AccountOrder order, CancellationToken cancellation) =>
-        Outcomes.OfAsync(() => _accounts.ReconcileAsync(order, cancellation), () => "accounts");
-
-    /// <summary>Called regularly on a leader: ends sessions whose global read lock is older than the limit and blocks a write.</summary>
-    public Task<Outcome<ImmutableArray<Reason>>> EndReadLocksAsync(TimeSpan limit, CancellationToken cancellation) =>
-        RunAsync(_clients, connection => _readLocks.EndAsync(connection, limit), cancellation);
-
-    /// <summary>Carries out an operator's request on this server.</summary>
-    public Task<Outcome<OperatorAnswer>> HandleAsync(ServerRequest request, AccountOrder order, CancellationToken cancellation) =>
-        Outcomes.OfAsync(() => request is UserRequest users
-            ? _accounts.HandleUserAsync(users, order, cancellation)
-            : Activity.HandleAsync(_access, request, cancellation), () => "a request");
-
     /// <summary>
     /// Replaces this server's data by a clone of the donor's. mysqld ends afterwards and does not start again: the caller waits for its
     /// exit, removes the server_uuid from the data directory, and starts it. After a failure the
@@ -304,17 +260,6 @@ public sealed class LocalServer : IAsyncDisposable
 
     /// <summary>Whether a failed clone has deleted old data.</summary>
     public bool CloneDroppedData => _cloning.DroppedData;
-
-    /// <summary>
-    /// Sets global variables, one by one; null: to the compiled default. The result names those that cannot be set while the server runs,
-    /// and those that failed.
-    /// </summary>
-    public Task<Outcome<SettingsOutcome>> ApplySettingsAsync(IReadOnlyDictionary<string, string?> values, CancellationToken cancellation) =>
-        RunAsync(_settings, connection => Settings.ApplyAsync(connection, values), cancellation);
-
-    /// <summary>Checks whether the server would accept these settings. Nothing is changed.</summary>
-    public Task<Outcome<SettingsOutcome>> CheckSettingsAsync(IReadOnlyDictionary<string, string> values, CancellationToken cancellation) =>
-        RunAsync(_settings, connection => Settings.CheckAsync(connection, values), cancellation);
 
     /// <summary>R16: commits errant transactions of another server under their own GTIDs.</summary>
     /// <param name="asLeader">
@@ -333,39 +278,39 @@ public sealed class LocalServer : IAsyncDisposable
     public async Task StartLinkAsync(string statements, CancellationToken cancellation)
     {
         await using var aside = new MysqlSession(_access);
-        _ = await aside.UseAsync(connection => LinkChannel.StartAsync(connection, statements, _writing, cancellation), cancellation);
-    }
+        _ = await aside.UseAsync(StartAsync, cancellation);
 
-    /// <summary>The names of all schemas.</summary>
-    public Task<Outcome<IReadOnlyList<string>>> SchemasAsync(CancellationToken cancellation) =>
-        RunAsync<IReadOnlyList<string>>(
-            _slow, async connection => [.. (await connection.QueryAsync(Statements.Schemas)).Select(r => r.Text("name"))], cancellation);
+        Task<Nothing> StartAsync(DbConnection connection) =>
+            LinkChannel.StartAsync(connection, statements, _writing, cancellation);
+    }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var part in (IAsyncDisposable[])[AccountGate, _effects, _demotion, _slow, _settings, _clients, _busy, _errant,
-            _probe, _markers, _cloning, _accounts, _inspections])
+        IAsyncDisposable[] parts =
+        [
+            AccountGate, _effects, _demotion, _slow, _settings, _clients, _busy, _errant,
+            _probe, _markers, _cloning, _accounts, _inspections,
+        ];
+        foreach (var part in parts)
         {
             await part.DisposeAsync();
         }
     }
 
-    /// <summary>Runs regular work that no effect waits for.</summary>
-    public Task<Outcome<T>> InspectAsync<T>(Func<DbConnection, Task<T>> work, CancellationToken life) =>
-        RunAsync(_inspections, work, life);
-
     /// <summary>Uses a new connection, because the statement may wait for as long as a commit.</summary>
     private async Task<Outcome<Nothing>> OnOwnConnectionAsync(string statement, CancellationToken cancellation)
     {
         await using var aside = new MysqlSession(_access);
-        return await RunAsync(aside, async connection =>
-        {
-            await connection.ExecuteAsync(statement);
-            return default(Nothing);
-        }, cancellation);
+        return await ExecuteAsync(aside, statement, cancellation);
     }
 
-    private static RefusedException DemotionHangs() => new(
-        RefusalReason.DemotionHangs,
-        "The demotion of this server has not returned: commits may still be confirmed to clients, so mysqld must be killed.");
+    private void RequireNoHangingDemotion()
+    {
+        if (_demotionHangs)
+        {
+            throw new RefusedException(
+                RefusalReason.DemotionHangs,
+                "The demotion of this server has not returned: commits may still be confirmed to clients, so mysqld must be killed.");
+        }
+    }
 }

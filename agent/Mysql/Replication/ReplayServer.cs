@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
@@ -39,15 +40,16 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     private ProcessWork _work;
     private long _fileSteps;
 
-    public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) => Outcomes.RunAsync(
-        _session, async connection => (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed"),
-        cancellation);
+    public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) =>
+        Outcomes.RunAsync(_session, ServerFacts.ExecutedAsync, cancellation);
 
     /// <summary>Stops the applier, and deletes its relay logs and all source settings, including the password.</summary>
     public async Task<Outcome<Nothing>> ForgetSourceAsync(CancellationToken cancellation)
     {
         var outcome = await DoAsync($"STOP REPLICA{_channel}; RESET REPLICA ALL{_channel}", cancellation);
-        return outcome is Outcome<Nothing>.Failed { ErrorNumber: NoSuchChannel } ? new Outcome<Nothing>.Done(default) : outcome;
+        return outcome is Outcome<Nothing>.Failed { ErrorNumber: NoSuchChannel }
+            ? new Outcome<Nothing>.Done(default)
+            : outcome;
     }
 
     /// <summary>The prepared XA transactions.</summary>
@@ -67,11 +69,17 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     /// </summary>
     public async Task<Outcome<ReplayState>> WaitAsync(GtidSet set, CancellationToken cancellation)
     {
-        var outcome = await ServerCalls.WhileBusyAsync(
-            AnswerTime, _ => Task.FromResult(!HasStalled(counters: null)), limit => ReadAsync(set, limit), cancellation);
-        return outcome is Outcome<ReplayState>.Done { Value: var state }
-            ? new Outcome<ReplayState>.Done(state with { HasStalled = HasStalled(state.Counters) })
-            : outcome;
+        Task<bool> IsBusyAsync(TimeSpan spent) => Task.FromResult(!HasStalled(counters: null));
+        Task<Outcome<ReplayState>> AskAsync(CancellationToken limit) =>
+            Outcomes.RunAsync(_session, connection => ReadAsync(connection, set), limit);
+
+        var outcome = await ServerCalls.WhileBusyAsync(AnswerTime, IsBusyAsync, AskAsync, cancellation);
+        if (outcome is not Outcome<ReplayState>.Done { Value: var state })
+        {
+            return outcome;
+        }
+
+        return new Outcome<ReplayState>.Done(state with { HasStalled = HasStalled(state.Counters) });
     }
 
     /// <summary>
@@ -79,7 +87,7 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     /// know.
     /// </summary>
     public Task<Outcome<ImmutableArray<string>>> SettleAsync(CancellationToken cancellation) =>
-        Outcomes.RunAsync(_session, connection => RestoredData.SettleAsync(connection), cancellation);
+        Outcomes.RunAsync(_session, RestoredData.SettleAsync, cancellation);
 
     /// <summary>The same for a standby, whose own accounts these statements create.</summary>
     public Task<Outcome<ImmutableArray<string>>> SettleForStandbyAsync(IReadOnlyList<string> own, CancellationToken cancellation) =>
@@ -87,33 +95,36 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 
-    public Task<Outcome<Nothing>> DoAsync(
-        string statements, CancellationToken cancellation) => Outcomes.RunAsync(_session, async connection =>
-    {
-        await connection.ExecuteAsync(statements);
-        return default(Nothing);
-    }, cancellation);
+    public Task<Outcome<Nothing>> DoAsync(string statements, CancellationToken cancellation) =>
+        Outcomes.ExecuteAsync(_session, statements, cancellation);
 
-    private Task<Outcome<ReplayState>> ReadAsync(
-        GtidSet set, CancellationToken cancellation) => Outcomes.RunAsync(_session, async connection =>
+    private async Task<ReplayState> ReadAsync(DbConnection connection, GtidSet set)
     {
         _ = await connection.QueryAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, 1) AS late");
         var answers = await connection.QueryAllAsync($"SHOW REPLICA STATUS{_channel}; {State}");
-        var status = answers[0] is [var row, ..] ? row
-            : throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");
+        if (answers[0] is not [var status, ..])
+        {
+            throw Receiving.ChannelIsGone();
+        }
+
         var executed = answers[2][0].Gtids("executed");
         var engine = string.Join(' ', answers[1].Select(r => r.Text("Value")));
         var statement = answers[3].Select(AppliedBy).FirstOrDefault(found => found is not null);
-        return new ReplayState(
-            executed, status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), status.Number("Last_SQL_Errno"))
+        var what = statement is null ? null : PlainText.OneLine($"{statement.Verb} {statement.Table}");
+        var runs = status.Text("Replica_SQL_Running") == "Yes";
+        var error = status.Text("Last_SQL_Error");
+        var position = $"{status.Text("Relay_Log_File")} {status.Text("Relay_Log_Pos")}";
+        return new ReplayState(executed, runs, error, status.Number("Last_SQL_Errno"))
         {
-            Statement = statement is null ? null : PlainText.OneLine($"{statement.Verb} {statement.Table}"),
-            Counters = $"{engine} {status.Text("Relay_Log_File")} {status.Text("Relay_Log_Pos")} {set} {executed}",
+            Statement = what,
+            Counters = $"{engine} {position} {set} {executed}",
         };
-    }, cancellation);
+    }
 
     private static TableStatement? AppliedBy(Row session) =>
-        session["User"] == "system user" && session["Info"] is { } text ? TableStatement.Read(session["db"] ?? "", text) : null;
+        session["User"] == "system user" && session["Info"] is { } text
+            ? TableStatement.Read(session["db"] ?? "", text)
+            : null;
 
     private bool HasStalled(string? counters)
     {
@@ -124,14 +135,23 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
         }
 
         var work = process();
-        _fileSteps += work.HasMadeStepSince(_work) ? 1 : 0;
+        if (work.HasMadeStepSince(_work))
+        {
+            _fileSteps++;
+        }
+
         _work = work;
-        var onFiles = new JobProgress("working on files", work.FileBytes is null ? null : _fileSteps) { Busy = work.IsBusy };
+        long? steps = work.FileBytes is null ? null : _fileSteps;
+        var onFiles = new JobProgress("working on files", steps) { Busy = work.IsBusy };
         return _job.HasStalledAfter(new JobProgress("applying", _changes), onFiles);
     }
 
     private Task<Outcome<List<string>>> ListAsync(string query, Func<Row, string> text, CancellationToken cancellation) =>
-        Outcomes.RunAsync(_session, async connection => (await connection.QueryAsync(query)).Select(text).ToList(), cancellation);
+        Outcomes.RunAsync(_session, async connection =>
+        {
+            var rows = await connection.QueryAsync(query);
+            return rows.Select(text).ToList();
+        }, cancellation);
 }
 
 /// <param name="Executed">All transactions of the server.</param>

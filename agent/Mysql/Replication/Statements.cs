@@ -4,19 +4,22 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
 
-/// <summary>All SQL statements that agents use on a server. They contain secrets and are never logged.</summary>
+/// <summary>
+/// The SQL that reads and changes a server's role: status, receiving, leading, cloning. Some statements contain passwords, so none is
+/// logged.
+/// </summary>
 public static class Statements
 {
-    public const string LockName = "mysqlha";
+    internal const string LockName = "mysqlha";
 
     // -- the effects lock ---------------------------------------------------------------------------------------------
 
-    public const string LockHolder = $"SELECT CONNECTION_ID() AS me, IS_USED_LOCK('{LockName}') AS holder";
+    internal const string LockHolder = $"SELECT CONNECTION_ID() AS me, IS_USED_LOCK('{LockName}') AS holder";
 
-    public const string TakeLock = $"SELECT GET_LOCK('{LockName}', 5) AS taken";
+    internal const string TakeLock = $"SELECT GET_LOCK('{LockName}', 5) AS taken";
 
     /// <summary>Other accounts' sessions that hold the lock or wait for it.</summary>
-    public const string LockContenders =
+    internal const string LockContenders =
         $"""
         SELECT t.PROCESSLIST_ID AS id FROM performance_schema.metadata_locks l
           JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
@@ -31,10 +34,10 @@ public static class Statements
     /// statement here takes a lock that a waiting commit, a hanging super_read_only or a hanging STOP REPLICA holds (SHOW BINARY LOG STATUS
     /// would).
     /// </summary>
-    public const string Probe = ServerState + ChannelState + Sets;
+    internal const string Probe = ServerState + ChannelState + Sets;
 
     /// <summary>The same for a server without a source, at half the cost.</summary>
-    public const string ProbeWithoutChannel = ServerState + Sets;
+    internal const string ProbeWithoutChannel = ServerState + Sets;
 
     private const string ServerState =
         """
@@ -90,13 +93,13 @@ public static class Statements
     /// The transactions that the server holds. Received ones are read first, so a transaction that is applied in between is in both sets,
     /// and not in neither.
     /// </summary>
-    public const string Sets =
+    internal const string Sets =
         """
         SELECT RECEIVED_TRANSACTION_SET AS received FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = '';
         SELECT @@global.gtid_executed AS executed
         """;
 
-    public const string Channel =
+    internal const string Channel =
         """
         SELECT c.HOST AS host, c.PORT AS port, c.USER AS user, c.NETWORK_INTERFACE AS bind, c.AUTO_POSITION AS auto_position,
           c.SSL_ALLOWED AS tls, c.CONNECTION_RETRY_INTERVAL AS retry, s.SERVICE_STATE AS receiver, a.SERVICE_STATE AS applier,
@@ -108,7 +111,7 @@ public static class Statements
         """;
 
     /// <summary>Reads global_status only once, because MySQL collects all counters of all sessions each time.</summary>
-    public const string SemiSync =
+    internal const string SemiSync =
         """
         SELECT @@global.rpl_semi_sync_source_enabled AS source_enabled, @@global.rpl_semi_sync_source_wait_for_replica_count AS wait_count,
           @@global.rpl_semi_sync_source_timeout AS timeout, @@global.rpl_semi_sync_source_wait_no_replica AS wait_no_replica,
@@ -123,22 +126,22 @@ public static class Statements
     // -- receiving ----------------------------------------------------------------------------------------------------
 
     /// <summary>Sent alone, never after STOP SQL_THREAD, which may hang.</summary>
-    public const string StopReceiver = "STOP REPLICA IO_THREAD FOR CHANNEL ''";
+    internal const string StopReceiver = "STOP REPLICA IO_THREAD FOR CHANNEL ''";
 
-    public const string Receiver =
+    internal const string Receiver =
         "SELECT SERVICE_STATE AS receiver FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = ''";
 
     /// <summary>
     /// The password is in this statement, so the server does not store it; otherwise dumps, clones and backups would contain it. The
     /// receiver uses it for reconnects too.
     /// </summary>
-    public static string StartReceiver(FollowOrder order) =>
+    internal static string StartReceiver(FollowOrder order) =>
         $"START REPLICA IO_THREAD USER = {Sql.Quoted(order.User)} PASSWORD = {Sql.Quoted(order.Password)} FOR CHANNEL ''";
 
-    public const string StopApplier = "STOP REPLICA SQL_THREAD FOR CHANNEL ''";
+    internal const string StopApplier = "STOP REPLICA SQL_THREAD FOR CHANNEL ''";
 
     /// <summary>The applier's coordinator thread, if it or a worker is in the middle of a transaction.</summary>
-    public const string ApplierAtWork =
+    internal const string ApplierAtWork =
         """
         SELECT t.PROCESSLIST_ID AS id FROM performance_schema.replication_applier_status_by_coordinator c
           JOIN performance_schema.threads t ON t.THREAD_ID = c.THREAD_ID + 0 WHERE c.CHANNEL_NAME = '' AND (c.PROCESSING_TRANSACTION <> ''
@@ -151,19 +154,22 @@ public static class Statements
     public static string ApplyUntil(GtidSet set) =>
         $"START REPLICA SQL_THREAD UNTIL SQL_AFTER_GTIDS = {Sql.Quoted(set.ToString())} FOR CHANNEL ''";
 
-    public const string ForgetSource = "RESET REPLICA ALL FOR CHANNEL ''";
+    internal const string ForgetSource = "RESET REPLICA ALL FOR CHANNEL ''";
 
     /// <summary>
     /// Needs both threads off, and deletes the relay log, which must be fully applied. With GTID_ONLY the applier does not write its
     /// position into a table for each transaction, which is a sixth of its work. After a restart it begins with the oldest relay log, and
     /// skips what is applied. GTID_ONLY requires that the source logs rows only (<see cref="FollowOrder.RowsOnly"/>).
     /// </summary>
-    public static string Follow(FollowOrder order) =>
-        $"{Source(order)}, SOURCE_AUTO_POSITION = 1,"
-        + $" REQUIRE_ROW_FORMAT = {(order.RowsOnly ? 1 : 0)}, GTID_ONLY = {(order.RowsOnly ? 1 : 0)} FOR CHANNEL ''";
+    internal static string Follow(FollowOrder order)
+    {
+        var rowsOnly = order.RowsOnly ? 1 : 0;
+        return $"{Source(order)}, SOURCE_AUTO_POSITION = 1,"
+            + $" REQUIRE_ROW_FORMAT = {rowsOnly}, GTID_ONLY = {rowsOnly} FOR CHANNEL ''";
+    }
 
     /// <summary>Keeps the relay log only while the applier runs. Otherwise MySQL deletes transactions that are not applied yet.</summary>
-    public static string MoveTo(FollowOrder order) => $"{Source(order)} FOR CHANNEL ''";
+    internal static string MoveTo(FollowOrder order) => $"{Source(order)} FOR CHANNEL ''";
 
     private static string Source(FollowOrder order) => string.Create(
         CultureInfo.InvariantCulture,
@@ -174,11 +180,14 @@ public static class Statements
           SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1000000000, SOURCE_HEARTBEAT_PERIOD = 0.5
         """);
 
-    public static string AcknowledgeAsReplica(bool on) => $"SET GLOBAL rpl_semi_sync_replica_enabled = {(on ? "ON" : "OFF")}";
+    internal static string AcknowledgeAsReplica(bool on) =>
+        $"SET GLOBAL rpl_semi_sync_replica_enabled = {OnOrOff(on)}";
+
+    private static string OnOrOff(bool on) => on ? "ON" : "OFF";
 
     // -- leading ------------------------------------------------------------------------------------------------------
 
-    public static string RequireAcknowledgements(int count) => string.Create(
+    internal static string RequireAcknowledgements(int count) => string.Create(
         CultureInfo.InvariantCulture,
         $"""
         SET GLOBAL rpl_semi_sync_source_wait_for_replica_count = {count}, GLOBAL rpl_semi_sync_source_timeout = {uint.MaxValue},
@@ -186,17 +195,17 @@ public static class Statements
           GLOBAL rpl_semi_sync_source_enabled = ON
         """);
 
-    public const string RequireNoAcknowledgement = "SET GLOBAL rpl_semi_sync_source_enabled = OFF";
+    internal const string RequireNoAcknowledgement = "SET GLOBAL rpl_semi_sync_source_enabled = OFF";
 
     /// <summary>Stops the receiver, then reads the receiver's state, <see cref="ApplierAtWork"/> and <see cref="Sets"/>.</summary>
-    public const string EndReceiving = $"{StopReceiver}; {Receiver}; {ApplierAtWork}; {Sets}";
+    internal const string EndReceiving = $"{StopReceiver}; {Receiver}; {ApplierAtWork}; {Sets}";
 
     /// <summary>
     /// Sets W (0: it is set already) and makes the server writable, then reads <see cref="SemiSync"/>. The check and the change are one
     /// statement: without the lock, or with another W, the server stays read-only. (read_only = 0 also clears super_read_only.)
     /// </summary>
     /// <param name="readOnly">Only super_read_only is switched off.</param>
-    public static string Open(int count, bool readOnly = false) => string.Create(
+    internal static string Open(int count, bool readOnly = false) => string.Create(
         CultureInfo.InvariantCulture,
         $"""
         {(count > 0 ? $"{RequireAcknowledgements(count)};" : "")}
@@ -207,11 +216,11 @@ public static class Statements
         {SemiSync}
         """);
 
-    public static string DelayCommits(int microseconds) =>
+    internal static string DelayCommits(int microseconds) =>
         string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL binlog_group_commit_sync_delay = {microseconds}");
 
     /// <summary>Without LOCAL, it would be written to the binary log, even by a read-only server.</summary>
-    public const string ReopenErrorLog = "FLUSH LOCAL ERROR LOGS";
+    internal const string ReopenErrorLog = "FLUSH LOCAL ERROR LOGS";
 
     public const string RotateLogs = "FLUSH BINARY LOGS";
 
@@ -220,7 +229,7 @@ public static class Statements
     /// <summary>
     /// Other accounts' sessions that block all commits (FLUSH TABLES WITH READ LOCK), or that wait to make the server read-only.
     /// </summary>
-    public const string GlobalReadLocks =
+    internal const string GlobalReadLocks =
         """
         SELECT t.PROCESSLIST_ID AS id FROM performance_schema.metadata_locks l
           JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
@@ -230,16 +239,16 @@ public static class Statements
 
     public const string CloseToWrites = "SET GLOBAL super_read_only = ON";
 
-    public const string OpenToClientsIfLocked = $"SET GLOBAL offline_mode = IF(IS_USED_LOCK('{LockName}') = CONNECTION_ID(), 0, 1)";
+    internal const string OpenToClientsIfLocked = $"SET GLOBAL offline_mode = IF(IS_USED_LOCK('{LockName}') = CONNECTION_ID(), 0, 1)";
 
-    public const string OfflineMode = "SELECT @@global.offline_mode AS offline_mode";
+    internal const string OfflineMode = "SELECT @@global.offline_mode AS offline_mode";
 
     public const string CloseToClients = "SET GLOBAL offline_mode = ON";
 
-    public static string EventScheduler(bool on) => $"SET GLOBAL event_scheduler = {(on ? "ON" : "OFF")}";
+    public static string EventScheduler(bool on) => $"SET GLOBAL event_scheduler = {OnOrOff(on)}";
 
     /// <summary>Each pending marker needs a row of its own, because its row is locked until it is acknowledged.</summary>
-    public static string Marker(int slot, long epoch) => string.Create(
+    internal static string Marker(int slot, long epoch) => string.Create(
         CultureInfo.InvariantCulture,
         $"REPLACE INTO mysqlha.marker (slot, epoch, written_at) VALUES ({slot}, {epoch}, UTC_TIMESTAMP(6))");
 
@@ -276,10 +285,10 @@ public static class Statements
     public static string WithGtid(string gtid, string? statement) =>
         $"SET SESSION gtid_next = {Sql.Quoted(gtid)}; {statement ?? "BEGIN; COMMIT"}; {AutomaticGtids}";
 
-    public const string AutomaticGtids = "SET SESSION gtid_next = 'AUTOMATIC'";
+    internal const string AutomaticGtids = "SET SESSION gtid_next = 'AUTOMATIC'";
 
     /// <summary>Where the applier stopped because an XA transaction is unknown (1397): it has already ended here.</summary>
-    public const string UnknownBranch =
+    internal const string UnknownBranch =
         """
         SELECT APPLYING_TRANSACTION AS gtid, LAST_ERROR_MESSAGE AS error_text FROM performance_schema.replication_applier_status_by_worker
           WHERE CHANNEL_NAME = '' AND LAST_ERROR_NUMBER = 1397
@@ -296,18 +305,18 @@ public static class Statements
           UNION ALL SELECT ID, USER, COMMAND FROM information_schema.PROCESSLIST WHERE NOT @@global.performance_schema) s
         """;
 
-    public static string SessionsOf(IEnumerable<string> users) =>
+    internal static string SessionsOf(IEnumerable<string> users) =>
         $"SELECT ID AS id FROM {AllSessions} WHERE USER IN ({string.Join(", ", users.Select(Sql.Quoted))})";
 
     // -- cloning ------------------------------------------------------------------------------------------------------
 
-    public static string AllowDonor(string host, int port) =>
+    internal static string AllowDonor(string host, int port) =>
         string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL clone_valid_donor_list = {Sql.Quoted($"{host}:{port}")}");
 
     /// <summary>For operations that only the agent may do, such as CLONE and changes of accounts. read_only stays on.</summary>
-    public const string OpenToAgentIfLocked = $"SET GLOBAL super_read_only = IF(IS_USED_LOCK('{LockName}') = CONNECTION_ID(), 0, 1)";
+    internal const string OpenToAgentIfLocked = $"SET GLOBAL super_read_only = IF(IS_USED_LOCK('{LockName}') = CONNECTION_ID(), 0, 1)";
 
-    public static string Clone(CloneOrder order) => string.Create(
+    internal static string Clone(CloneOrder order) => string.Create(
         CultureInfo.InvariantCulture,
         $"""
         CLONE INSTANCE FROM {Sql.Quoted(order.User)}@{Sql.Quoted(order.DonorHost)}:{order.DonorPort}
@@ -317,26 +326,26 @@ public static class Statements
     /// <summary>
     /// No session can hold a lock any more, but a prepared XA transaction can. The next attempt begins with an empty directory.
     /// </summary>
-    public const string LimitLockWait = "SET SESSION lock_wait_timeout = 20";
+    internal const string LimitLockWait = "SET SESSION lock_wait_timeout = 20";
 
     /// <summary>All sessions except the agent's, whatever their rights.</summary>
-    public const string OtherSessions =
+    internal const string OtherSessions =
         $"""
         SELECT ID AS id FROM {AllSessions} WHERE USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user')
           AND USER <> SUBSTRING_INDEX(USER(), '@', 1) AND COMMAND <> 'Daemon'
         """;
 
     /// <summary>When the last clone began to delete old data; none: it did not get that far.</summary>
-    public const string DataDropped =
+    internal const string DataDropped =
         "SELECT COALESCE(MAX(BEGIN_TIME), '') AS began FROM performance_schema.clone_progress WHERE STAGE = 'DROP DATA'";
 
-    public const string CloneProgress =
+    internal const string CloneProgress =
         """
         SELECT STAGE AS stage, STATE AS state, ESTIMATE AS estimate, DATA AS done FROM performance_schema.clone_progress
           WHERE BEGIN_TIME IS NOT NULL ORDER BY BEGIN_TIME
         """;
 
-    public static string WaitFor(GtidSet set, TimeSpan most) => string.Create(
+    internal static string WaitFor(GtidSet set, TimeSpan most) => string.Create(
         CultureInfo.InvariantCulture,
         $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, {most.TotalSeconds:0.000}) AS late");
 }

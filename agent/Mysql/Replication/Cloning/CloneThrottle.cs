@@ -40,7 +40,12 @@ internal sealed class CloneThrottle(Func<int, int, int> pace)
         _limit = pace(_limit, (int)state.Number("speed"));
         long[] limits = KeepsLowerSetting ? [_limit, _configured.Value] : [_limit];
         var rate = limits.Where(limit => limit > 0).DefaultIfEmpty(0).Min();
-        return rate == state.Number("rate") ? default : await DataCopying.SetRateAsync(connection, rate);
+        if (rate != state.Number("rate"))
+        {
+            _ = await DataCopying.SetRateAsync(connection, rate);
+        }
+
+        return default;
     }
 
     /// <summary>Needed unless mysqld ends, as it does when its own data was replaced.</summary>

@@ -20,13 +20,14 @@ internal sealed class CloneWatch(MysqlSession session, CloneThrottle throttle, T
 
     public async Task<Outcome<Nothing>> RunAsync(Func<CancellationToken, Task<Outcome<Nothing>>> clone, CancellationToken cancellation)
     {
-        _ = await Outcomes.RunAsync(session, throttle.AdjustAsync, ServerCalls.Within(patience, cancellation));
+        var firstDeadline = ServerCalls.Within(patience, cancellation);
+        _ = await Outcomes.RunAsync(session, throttle.AdjustAsync, firstDeadline);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var job = new TimedJob(patience, TimeProvider.System);
         var cloning = clone(ends.Token);
         var observing = Task.CompletedTask;
         var hasStalled = false;
-        while (!hasStalled && await Task.WhenAny(cloning, Task.Delay(Interval, CancellationToken.None)) != cloning)
+        while (!hasStalled && !await EndsWithinAsync(cloning, Interval))
         {
             // A frozen server does not answer this query either, so it is not awaited.
             if (observing.IsCompleted)
@@ -34,15 +35,24 @@ internal sealed class CloneWatch(MysqlSession session, CloneThrottle throttle, T
                 observing = Outcomes.RunAsync(session, ObserveAsync, ends.Token);
             }
 
-            hasStalled = job.HasStalledAfter(new JobProgress("cloning", _changes) { Busy = Silent.Contains(_last.Stage) });
+            var progress = new JobProgress("cloning", _changes) { Busy = Silent.Contains(_last.Stage) };
+            hasStalled = job.HasStalledAfter(progress);
         }
 
         // A late adjustment must not follow the caller's reset of the limit.
-        _ = await Task.WhenAny(observing, Task.Delay(Interval * 10, CancellationToken.None));
+        _ = await EndsWithinAsync(observing, Interval * 10);
         await ends.CancelAsync();
         var outcome = await cloning;
-        return hasStalled && outcome is Outcome<Nothing>.Unknown unknown ? unknown with { Sentence = WhereItStands() } : outcome;
+        if (hasStalled && outcome is Outcome<Nothing>.Unknown unknown)
+        {
+            return unknown with { Sentence = WhereItStands() };
+        }
+
+        return outcome;
     }
+
+    private static async Task<bool> EndsWithinAsync(Task task, TimeSpan time) =>
+        await Task.WhenAny(task, Task.Delay(time, CancellationToken.None)) == task;
 
     private string WhereItStands() =>
         $"The clone stands still after {_last.DoneBytes >> 20} MiB, in the stage '{_last.Stage}'; check the disks and the donor.";
@@ -52,8 +62,14 @@ internal sealed class CloneWatch(MysqlSession session, CloneThrottle throttle, T
         var stages = await connection.QueryAsync(Statements.CloneProgress);
         if (stages is [.., var current])
         {
-            var now = new CloneProgress(current.Text("stage"), stages.Sum(s => s.Number("done")), stages.Sum(s => s.Number("estimate")));
-            _changes += now == _last ? 0 : 1;
+            var done = stages.Sum(stage => stage.Number("done"));
+            var estimate = stages.Sum(stage => stage.Number("estimate"));
+            var now = new CloneProgress(current.Text("stage"), done, estimate);
+            if (now != _last)
+            {
+                _changes++;
+            }
+
             _last = now;
             report(now with { IsSlowed = throttle.IsLimiting });
         }

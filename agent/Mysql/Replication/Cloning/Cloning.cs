@@ -22,7 +22,8 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
 
     public async Task<Outcome<Nothing>> RunAsync(CloneOrder order, IProgress<CloneProgress> progress, CancellationToken cancellation)
     {
-        var prepared = await Outcomes.RunAsync(effects, PrepareAsync, ServerCalls.Within(order.Timeout, cancellation));
+        var deadline = ServerCalls.Within(order.Timeout, cancellation);
+        var prepared = await Outcomes.RunAsync(effects, PrepareAsync, deadline);
         if (prepared is not Outcome<Nothing>.Done)
         {
             return prepared;
@@ -31,7 +32,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         // CLONE would wait for a silent donor until it is cancelled. Its outcome is then unknown, so the data would count as lost.
         if (!await Greeting.WaitAsync(order.DonorHost, order.DonorPort, GreetingTimeout, cancellation))
         {
-            _ = await Outcomes.RunAsync(effects, CloseAsync, cancellation);
+            _ = await Outcomes.ExecuteAsync(effects, Statements.CloseToWrites, cancellation);
             return new Outcome<Nothing>.Failed(CannotConnect, "The donor does not answer; check its mysqld and the network.");
         }
 
@@ -39,8 +40,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         var before = await DroppedAsync(cancellation);
         var throttle = new CloneThrottle(order.Pace);
         var watch = new CloneWatch(_watch, throttle, order.Timeout, progress.Report);
-        var outcome = await watch.RunAsync(
-            ending => Outcomes.RunAsync(_clone, connection => CloneAsync(connection, order), ending), cancellation);
+        var outcome = await watch.RunAsync(ending => CloneAsync(order, ending), cancellation);
         if (outcome is Outcome<Nothing>.Failed { ErrorNumber: NotSupervised })
         {
             return new Outcome<Nothing>.Done(default);
@@ -53,7 +53,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
             var isUntouched = after is not null && (after.Length == 0 || after == before);
             DroppedData = !isUntouched;
             _ = await Outcomes.RunAsync(_watch, throttle.RestoreAsync, cancellation);
-            _ = await Outcomes.RunAsync(effects, CloseAsync, cancellation);
+            _ = await Outcomes.ExecuteAsync(effects, Statements.CloseToWrites, cancellation);
         }
 
         return outcome;
@@ -71,7 +71,8 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
     /// </summary>
     private static async Task<Nothing> PrepareAsync(DbConnection connection)
     {
-        if (!(await connection.RowAsync(Statements.SemiSync)).Flag("read_only"))
+        var before = await connection.RowAsync(Statements.SemiSync);
+        if (!before.Flag("read_only"))
         {
             throw new RefusedException(
                 RefusalReason.Writable, "This server is writable: it has to be demoted or killed before its data is replaced.");
@@ -90,28 +91,29 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         }
 
         await connection.ExecuteAsync(Statements.OpenToAgentIfLocked);
-        return (await connection.RowAsync(Statements.SemiSync)).Flag("super_read_only")
-            ? throw new RefusedException(RefusalReason.LockLost, "Not cloned: another agent holds the effects lock of this mysqld.")
-            : default;
-    }
+        var after = await connection.RowAsync(Statements.SemiSync);
+        if (after.Flag("super_read_only"))
+        {
+            throw EffectsLock.Lost("Not cloned");
+        }
 
-    private static async Task<Nothing> CloseAsync(DbConnection connection)
-    {
-        await connection.ExecuteAsync(Statements.CloseToWrites);
         return default;
     }
 
-    private static async Task<Nothing> CloneAsync(DbConnection connection, CloneOrder order)
-    {
-        await connection.ExecuteAsync($"{Statements.LimitLockWait}; {Statements.AllowDonor(order.DonorHost, order.DonorPort)}");
-        await connection.ExecuteAsync(Statements.Clone(order));
-        return default;
-    }
+    private Task<Outcome<Nothing>> CloneAsync(CloneOrder order, CancellationToken cancellation) =>
+        Outcomes.RunAsync(_clone, async connection =>
+        {
+            var allowDonor = Statements.AllowDonor(order.DonorHost, order.DonorPort);
+            await connection.ExecuteAsync($"{Statements.LimitLockWait}; {allowDonor}");
+            await connection.ExecuteAsync(Statements.Clone(order));
+            return default(Nothing);
+        }, cancellation);
 
     /// <summary>Returns when the last clone began to delete old data; empty: it did not; null: the query failed.</summary>
-    private async Task<string?> DroppedAsync(CancellationToken cancellation) =>
-        await Outcomes.RunAsync(_watch, connection => connection.RowAsync(Statements.DataDropped), cancellation)
-            is Outcome<Row>.Done done
-            ? done.Value.Text("began")
-            : null;
+    private async Task<string?> DroppedAsync(CancellationToken cancellation)
+    {
+        var read = await Outcomes.RunAsync(
+            _watch, connection => connection.RowAsync(Statements.DataDropped), cancellation);
+        return read is Outcome<Row>.Done done ? done.Value.Text("began") : null;
+    }
 }

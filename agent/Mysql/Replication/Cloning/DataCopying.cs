@@ -48,32 +48,8 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
     /// <summary>How long a copy may stand still. MySQL itself waits five minutes for DDL.</summary>
     internal TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(10);
 
-    public Task<Outcome<CopySource>> InspectAsync(CancellationToken cancellation) => Outcomes.RunAsync(_control, async connection =>
-    {
-        var row = await connection.RowAsync($"{Settings}, {DataSettings.Columns}");
-        var unfit = ImmutableArray.CreateBuilder<string>();
-        await NameAsync(Elsewhere, "files outside the data directory");
-        await NameAsync(Encrypted, "encrypted tablespaces");
-        if (row.Text("innodb_data_file_path").Contains('/', StringComparison.Ordinal))
-        {
-            unfit.Add($"system files outside the data directory (innodb_data_file_path = {row.Text("innodb_data_file_path")})");
-        }
-
-        string[] names = ["lower_case_table_names", "innodb_page_size", "innodb_data_file_path"];
-        return new CopySource(
-            VersionPattern().Match(row.Text("version")).Value,
-            names.ToImmutableSortedDictionary(n => n, row.Text, StringComparer.Ordinal), unfit.ToImmutable(), DataSettings.Of(row));
-
-        async Task NameAsync(string query, string what)
-        {
-            var found = await connection.QueryAsync(query);
-            if (found.Length > 0)
-            {
-                var more = found.Length > MaxNames ? $" and {found.Length - MaxNames} more" : "";
-                unfit.Add($"{what}: {string.Join(", ", found.Take(MaxNames).Select(r => r.Text("name")))}{more}");
-            }
-        }
-    }, cancellation);
+    public Task<Outcome<CopySource>> InspectAsync(CancellationToken cancellation) =>
+        Outcomes.RunAsync(_control, ReadSourceAsync, cancellation);
 
     /// <summary>
     /// Returns when the copy is complete. The folder must not exist before. If the copy was cancelled or has failed, the server no longer
@@ -88,9 +64,14 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         var watch = new CloneWatch(_control, throttle, Patience, _ => { });
         var outcome = await watch.RunAsync(ending => CloneAsync(directory, ending), cancellation);
         _ = await Outcomes.RunAsync(_control, throttle.RestoreAsync, Deadline());
-        return outcome is Outcome<Nothing>.Failed failed && failed.Sentence.Contains("Permission denied", StringComparison.Ordinal)
-            ? failed with { Sentence = $"{failed.Sentence.TrimEnd('.')}; if the folder is newer than a confined server, restart mysqld" }
-            : outcome;
+        if (outcome is Outcome<Nothing>.Failed failed
+            && failed.Sentence.Contains("Permission denied", StringComparison.Ordinal))
+        {
+            const string Remedy = "if the folder is newer than a confined server, restart mysqld";
+            return failed with { Sentence = $"{failed.Sentence.TrimEnd('.')}; {Remedy}" };
+        }
+
+        return outcome;
     }
 
     /// <summary>Ends running copies, also those of an earlier agent. Done: none is running.</summary>
@@ -98,11 +79,8 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         Outcomes.RunAsync(_control, connection => Kills.AllAsync(connection, Running), Deadline());
 
     /// <summary>Needed if an agent was killed that had changed the rate.</summary>
-    public Task<Outcome<Nothing>> ResetRateAsync() => Outcomes.RunAsync(_control, async connection =>
-    {
-        await connection.ExecuteAsync($"SET GLOBAL {Rate} = DEFAULT");
-        return default(Nothing);
-    }, Deadline());
+    public Task<Outcome<Nothing>> ResetRateAsync() =>
+        Outcomes.ExecuteAsync(_control, $"SET GLOBAL {Rate} = DEFAULT", Deadline());
 
     public async ValueTask DisposeAsync()
     {
@@ -120,21 +98,52 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         return await Outcomes.RunAsync(session, async connection =>
         {
             await connection.ExecuteAsync("RESET REPLICA ALL");
-            return (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
+            return await ServerFacts.ExecutedAsync(connection);
         }, cancellation);
     }
 
     internal static async Task<Nothing> SetRateAsync(DbConnection connection, long rate)
     {
-        await connection.ExecuteAsync(string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL {Rate} = {rate}"));
+        var set = string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL {Rate} = {rate}");
+        await connection.ExecuteAsync(set);
         return default;
+    }
+
+    private static async Task<CopySource> ReadSourceAsync(DbConnection connection)
+    {
+        var row = await connection.RowAsync($"{Settings}, {DataSettings.Columns}");
+        var unfit = ImmutableArray.CreateBuilder<string>();
+        await NameAsync(Elsewhere, "files outside the data directory");
+        await NameAsync(Encrypted, "encrypted tablespaces");
+        var systemFiles = row.Text("innodb_data_file_path");
+        if (systemFiles.Contains('/', StringComparison.Ordinal))
+        {
+            unfit.Add($"system files outside the data directory (innodb_data_file_path = {systemFiles})");
+        }
+
+        var version = VersionPattern().Match(row.Text("version")).Value;
+        string[] names = ["lower_case_table_names", "innodb_page_size", "innodb_data_file_path"];
+        var settings = names.ToImmutableSortedDictionary(n => n, row.Text, StringComparer.Ordinal);
+        return new CopySource(version, settings, unfit.ToImmutable(), DataSettings.Of(row));
+
+        async Task NameAsync(string query, string what)
+        {
+            var found = await connection.QueryAsync(query);
+            if (found.Length > 0)
+            {
+                var first = string.Join(", ", found.Take(MaxNames).Select(r => r.Text("name")));
+                var more = found.Length > MaxNames ? $" and {found.Length - MaxNames} more" : "";
+                unfit.Add($"{what}: {first}{more}");
+            }
+        }
     }
 
     private async Task<Outcome<Nothing>> CloneAsync(string directory, CancellationToken cancellation)
     {
         if (cancellation.IsCancellationRequested)
         {
-            return new Outcome<Nothing>.Refused(new ServerRefusal(RefusalReason.Busy, "The copy was cancelled before it began."));
+            var refusal = new ServerRefusal(RefusalReason.Busy, "The copy was cancelled before it began.");
+            return new Outcome<Nothing>.Refused(refusal);
         }
 
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -154,7 +163,9 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         }, cancellation);
 
         // A cancelled call leaves its statement on the server, where it may not have begun yet.
-        for (var timeout = Deadline(); cancellation.IsCancellationRequested && !ended.Task.IsCompleted && !timeout.IsCancellationRequested;)
+        bool IsLeftBehind() => cancellation.IsCancellationRequested && !ended.Task.IsCompleted;
+        var timeout = Deadline();
+        while (IsLeftBehind() && !timeout.IsCancellationRequested)
         {
             _ = await EndAsync();
             _ = await Task.WhenAny(ended.Task, Task.Delay(20, CancellationToken.None));

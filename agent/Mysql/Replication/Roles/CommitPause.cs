@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 
@@ -24,19 +25,33 @@ public static class CommitPause
         await using var control = new MysqlSession(access);
         return await Outcomes.RunAsync(control, async connection =>
         {
-            for (var attempt = 1; !await TryLockAsync(connection); attempt++)
-            {
-                await (attempt < Attempts ? Task.Delay(TimeSpan.FromSeconds(5), cancellation)
-                    : throw new RefusedException(RefusalReason.Busy, "Long statements ran during every attempt to pause commits."));
-            }
+            await LockAsync(connection, cancellation);
 
             // If the agent freezes now, the server ends the session.
             await connection.ExecuteAsync("SET SESSION wait_timeout = 2");
             await begin();
-            var executed = (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
+            var executed = await ServerFacts.ExecutedAsync(connection);
             await connection.ExecuteAsync("UNLOCK TABLES");
             return executed;
         }, cancellation);
+    }
+
+    private static async Task LockAsync(DbConnection connection, CancellationToken cancellation)
+    {
+        for (var attempt = 1; attempt <= Attempts; attempt++)
+        {
+            if (attempt > 1)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(5), cancellation);
+            }
+
+            if (await TryLockAsync(connection))
+            {
+                return;
+            }
+        }
+
+        throw new RefusedException(RefusalReason.Busy, "Long statements ran during every attempt to pause commits.");
     }
 
     private static async Task<bool> TryLockAsync(DbConnection connection)

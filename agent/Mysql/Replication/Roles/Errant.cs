@@ -22,7 +22,8 @@ internal static partial class Errant
     {
         if (!asLeader)
         {
-            _ = await Leading.RequireAcknowledgementsAsync(connection, 0); // no replica would acknowledge the commit
+            // No replica would acknowledge the commit.
+            _ = await Leading.RequireAcknowledgementsAsync(connection, 0);
         }
 
         foreach (var transaction in errant)
@@ -31,7 +32,9 @@ internal static partial class Errant
             await writing.WaitAsync();
             try
             {
-                if ((await connection.RowAsync(Statements.SemiSync)).Flag("super_read_only") == asLeader)
+                var state = await connection.RowAsync(Statements.SemiSync);
+                var leads = !state.Flag("super_read_only");
+                if (leads != asLeader)
                 {
                     throw new RefusedException(
                         asLeader ? RefusalReason.ReadOnly : RefusalReason.Writable,
@@ -73,8 +76,9 @@ internal static partial class Errant
     {
         foreach (var row in await connection.QueryAsync(Statements.UnknownBranch))
         {
-            var wanted = XaEnd.Read("", 0, Query().Match(row.Text("error_text")).Groups["text"].Value);
-            if (!force && wanted is not null && endOf(wanted.Branch) is { } here && here != wanted.Commit)
+            var query = Query().Match(row.Text("error_text")).Groups["text"].Value;
+            var wanted = XaEnd.Read("", 0, query);
+            if (!force && wanted is not null && EndedDifferently(wanted))
             {
                 return false;
             }
@@ -87,6 +91,9 @@ internal static partial class Errant
 
         await connection.ExecuteAsync(Statements.StartApplier);
         return true;
+
+        bool EndedDifferently(XaEnd wanted) =>
+            endOf(wanted.Branch) is { } committedHere && committedHere != wanted.Commit;
     }
 
     [GeneratedRegex(@"Query: '(?<text>XA (?:COMMIT|ROLLBACK) .*)'\z")]

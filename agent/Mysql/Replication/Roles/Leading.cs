@@ -8,8 +8,10 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>Operations on a leader: promote, open to clients, change W, demote, lock accounts.</summary>
-public static class Leading
+internal static class Leading
 {
+    private const string NotMadeWritable = "Not made writable";
+
     /// <summary>
     /// Makes the server writable in two round trips, because clients wait: one reads which transactions it holds, one sets W and opens it.
     /// After a hand-over nothing more can arrive from the old leader, so the receiver is stopped and its channel removed later
@@ -17,14 +19,17 @@ public static class Leading
     /// </summary>
     public static async Task<Promoted> PromoteAsync(DbConnection connection, PromoteOrder order)
     {
-        var executed = order.After is { } last ? await RequireAppliedAsync(connection, last) : await EndReceivingAsync(connection);
+        var required = order.AcknowledgementsPerCommit;
+        var executed = order.After is { } last
+            ? await RequireAppliedAsync(connection, last)
+            : await EndReceivingAsync(connection);
         await order.Recorded;
         if (order.LockedOut.Count > 0 && await HaveAccessAsync(connection, order.LockedOut))
         {
             // From now on, commits that super_read_only had refused are possible. They have to wait for W acknowledgements, and for a
             // running lease.
             await RequireAllowedAsync(order);
-            _ = await RequireAcknowledgementsAsync(connection, order.AcknowledgementsPerCommit);
+            _ = await RequireAcknowledgementsAsync(connection, required);
             await OpenToAgentAsync(connection);
             _ = await LockOutAsync(connection, order.LockedOut);
         }
@@ -34,21 +39,23 @@ public static class Leading
             await connection.ExecuteAsync(Statements.CloseToClients);
         }
 
-        if (order.AcknowledgementsPerCommit == 0)
+        if (required == 0)
         {
             _ = await RequireAcknowledgementsAsync(connection, 0);
         }
 
         await RequireAllowedAsync(order);
-        var answers = await connection.QueryAllAsync(Statements.Open(order.AcknowledgementsPerCommit, order.ReadOnly));
-        var (before, after) = (answers[^2][0], answers[^1][0]);
-        RequireInForce(after, order.AcknowledgementsPerCommit);
-        if (after.Flag("super_read_only") || after.Flag("read_only") != order.ReadOnly)
+        var answers = await connection.QueryAllAsync(Statements.Open(required, order.ReadOnly));
+        var before = answers[^2][0];
+        var after = answers[^1][0];
+        RequireInForce(after, required);
+        var isOpen = !after.Flag("super_read_only") && after.Flag("read_only") == order.ReadOnly;
+        if (!isOpen)
         {
-            throw new RefusedException(RefusalReason.LockLost, "Not made writable: another agent holds the effects lock of this mysqld.");
+            throw EffectsLock.Lost(NotMadeWritable);
         }
 
-        return new Promoted(executed, !before.Flag("was_read_only"));
+        return new Promoted(executed, WasWritable: !before.Flag("was_read_only"));
     }
 
     /// <summary>
@@ -59,8 +66,9 @@ public static class Leading
     {
         try
         {
-            var answers = await connection.QueryAllAsync($"{AccountStatements.Unlocked(users)}; {Statements.SessionsOf(users)}");
-            return answers.Any(a => a.Length > 0);
+            var unlocked = AccountStatements.Unlocked(users);
+            var answers = await connection.QueryAllAsync($"{unlocked}; {Statements.SessionsOf(users)}");
+            return answers.Any(rows => rows.Length > 0);
         }
         catch (DbException e) when (MysqlSession.IsServersAnswer(e))
         {
@@ -85,12 +93,16 @@ public static class Leading
     {
         _ = await EndReceivingAsync(connection);
         await Receiving.StopIdleApplierAsync(connection);
-        await connection.ExecuteAsync($"{Statements.ForgetSource}; {Statements.AcknowledgeAsReplica(on: false)}");
+        var stopAcknowledging = Statements.AcknowledgeAsReplica(on: false);
+        await connection.ExecuteAsync($"{Statements.ForgetSource}; {stopAcknowledging}");
         return default;
     }
 
-    private static async Task<GtidSet> RequireAppliedAsync(DbConnection connection, GtidSet last) =>
-        await RequireAppliedAsync(connection, await connection.QueryAllAsync(Statements.Sets), last);
+    private static async Task<GtidSet> RequireAppliedAsync(DbConnection connection, GtidSet last)
+    {
+        var answers = await connection.QueryAllAsync(Statements.Sets);
+        return await RequireAppliedAsync(connection, answers, last);
+    }
 
     /// <summary>
     /// Ends receiving, and returns what the server holds. A transaction that was received only in part can never commit, so nothing waits
@@ -99,7 +111,7 @@ public static class Leading
     private static async Task<GtidSet> EndReceivingAsync(DbConnection connection)
     {
         var answers = await connection.QueryAllAsync(Statements.EndReceiving);
-        if (answers[^4] is [var receiver] && receiver.Text("receiver") != "OFF")
+        if (Receiving.Runs(answers[^4]))
         {
             throw new RefusedException(RefusalReason.NotInForce, "STOP REPLICA IO_THREAD returned, and the receiver still runs.");
         }
@@ -123,7 +135,8 @@ public static class Leading
             return executed;
         }
 
-        await connection.ExecuteAsync(Statements.StartApplier); // so that the next attempt finds it done
+        // The next attempt then finds it done.
+        await connection.ExecuteAsync(Statements.StartApplier);
         throw new RefusedException(
             RefusalReason.NotApplied, $"{missing.Count} transactions are not applied yet: this server cannot lead before they are.");
     }
@@ -133,27 +146,34 @@ public static class Leading
     {
         if (count == 0)
         {
-            var before = await connection.RowAsync(Statements.SemiSync);
-            if (before.Flag("source_enabled") && before.Number("wait_sessions") is > 0 and var waiting)
-            {
-                throw new RefusedException(
-                    RefusalReason.SessionsWait,
-                    $"{waiting} sessions still wait for an acknowledgement: switching semi-sync off would confirm their commits.");
-            }
-
+            RequireNobodyWaits(await connection.RowAsync(Statements.SemiSync));
             await connection.ExecuteAsync(Statements.RequireNoAcknowledgement);
             return default;
         }
 
-        RequireInForce(
-            (await connection.QueryAllAsync($"{Statements.RequireAcknowledgements(count)}; {Statements.SemiSync}"))[^1][0], count);
+        var set = Statements.RequireAcknowledgements(count);
+        var answers = await connection.QueryAllAsync($"{set}; {Statements.SemiSync}");
+        RequireInForce(answers[^1][0], count);
         return default;
+    }
+
+    /// <summary>Switching the source side of semi-synchronous replication off would confirm every waiting commit.</summary>
+    public static void RequireNobodyWaits(Row semiSync)
+    {
+        var waiting = semiSync.Flag("source_enabled") ? semiSync.Number("wait_sessions") : 0;
+        if (waiting > 0)
+        {
+            throw new RefusedException(
+                RefusalReason.SessionsWait,
+                $"{waiting} sessions still wait for an acknowledgement: switching semi-sync off would confirm their commits.");
+        }
     }
 
     public static async Task<Nothing> RearmAsync(DbConnection connection, int count)
     {
         // MySQL may have switched it on again by itself, when a follower caught up.
-        if (!(await connection.RowAsync(Statements.SemiSync)).Flag("source_status"))
+        var semiSync = await connection.RowAsync(Statements.SemiSync);
+        if (!semiSync.Flag("source_status"))
         {
             await connection.ExecuteAsync(Statements.RequireNoAcknowledgement);
         }
@@ -161,15 +181,22 @@ public static class Leading
         return await RequireAcknowledgementsAsync(connection, count);
     }
 
-    private static void RequireInForce(Row read, int count)
+    private static void RequireInForce(Row semiSync, int count)
     {
-        if (count > 0 && !(read.Flag("source_enabled") && read.Flag("source_status") && read.Number("wait_count") == count
-            && read.Number("timeout") == uint.MaxValue && read.Flag("wait_no_replica") && read.Text("wait_point") == "AFTER_SYNC"))
+        if (count > 0 && !CommitsWaitFor(semiSync, count))
         {
             throw new RefusedException(
                 RefusalReason.NotInForce, $"mysqld does not require {count} acknowledgements per commit, although the agent set that.");
         }
     }
+
+    private static bool CommitsWaitFor(Row semiSync, int count) =>
+        semiSync.Flag("source_enabled")
+        && semiSync.Flag("source_status")
+        && semiSync.Number("wait_count") == count
+        && semiSync.Number("timeout") == uint.MaxValue
+        && semiSync.Flag("wait_no_replica")
+        && semiSync.Text("wait_point") == "AFTER_SYNC";
 
     public static async Task<Nothing> OpenToClientsAsync(DbConnection connection, Func<bool> stillAllowed)
     {
@@ -180,10 +207,13 @@ public static class Leading
         }
 
         await connection.ExecuteAsync(Statements.OpenToClientsIfLocked);
-        return (await connection.RowAsync(Statements.OfflineMode)).Flag("offline_mode")
-            ? throw new RefusedException(
-                RefusalReason.LockLost, "Not opened to clients: another agent holds the effects lock of this mysqld.")
-            : default;
+        var after = await connection.RowAsync(Statements.OfflineMode);
+        if (after.Flag("offline_mode"))
+        {
+            throw EffectsLock.Lost("Not opened to clients");
+        }
+
+        return default;
     }
 
     public static async Task<int> EnableEventsAsync(DbConnection connection)
@@ -204,8 +234,9 @@ public static class Leading
         _ = await LinkChannel.RemoveAsync(connection);
         var answers = await connection.QueryAllAsync(
             $"{Statements.SeesXa}; {Statements.CloseToWrites}; {Statements.WithinXa}; {Statements.Sets}");
-        var suspects = answers[0][0].Flag("sees") ? Statements.WithinXa : Statements.Clients;
-        var found = suspects == Statements.WithinXa ? answers[^3] : await connection.QueryAsync(suspects);
+        var seesXa = answers[0][0].Flag("sees");
+        var suspects = seesXa ? Statements.WithinXa : Statements.Clients;
+        var found = seesXa ? answers[^3] : await connection.QueryAsync(suspects);
         if (found.Length > 0)
         {
             // Sessions that come later cannot have written anything.
@@ -213,16 +244,18 @@ public static class Leading
             answers = await connection.QueryAllAsync(Statements.Sets);
         }
 
-        return new Demoted(Probe.ReadSets(answers[^2], answers[^1]).Executed, Stopwatch.GetElapsedTime(started));
+        var (_, executed) = Probe.ReadSets(answers[^2], answers[^1]);
+        return new Demoted(executed, Stopwatch.GetElapsedTime(started));
     }
 
     /// <summary>Accounts are rows: the agent can change them with read_only, but not with super_read_only.</summary>
     private static async Task OpenToAgentAsync(DbConnection connection)
     {
         await connection.ExecuteAsync(Statements.OpenToAgentIfLocked);
-        if ((await connection.RowAsync(Statements.SemiSync)).Flag("super_read_only"))
+        var after = await connection.RowAsync(Statements.SemiSync);
+        if (after.Flag("super_read_only"))
         {
-            throw new RefusedException(RefusalReason.LockLost, "Not made writable: another agent holds the effects lock of this mysqld.");
+            throw EffectsLock.Lost(NotMadeWritable);
         }
     }
 
@@ -241,7 +274,13 @@ public static class Leading
             _ = await LockOutAsync(connection, lockedOut);
         }
 
-        if (letIn.Count > 0 && await MemberAccounts.MakeAsync(connection, letIn) is { Length: > 0 } problem)
+        if (letIn.Count == 0)
+        {
+            return default;
+        }
+
+        var problem = await MemberAccounts.MakeAsync(connection, letIn);
+        if (problem.Length > 0)
         {
             throw new RefusedException(RefusalReason.Unfit, problem);
         }

@@ -70,8 +70,9 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
             return new LockHolders([.. sessions.Select(ServerSession.Of)], Unknown: false);
         }
 
-        var waits = (await connection.RowAsync(Waits)).Number("n") > 0;
-        return new LockHolders([], Unknown: waits && (await connection.RowAsync(Recovers)).Number("n") == 0);
+        var waits = await CountsAnyAsync(connection, Waits);
+        var isUnknown = waits && !await CountsAnyAsync(connection, Recovers);
+        return new LockHolders([], isUnknown);
     }
 
     /// <summary>
@@ -87,13 +88,20 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
             await Kills.SessionAsync(connection, session.Id);
         }
 
-        if (found.Unknown && (await connection.RowAsync(Names)).Number("n") == 0)
+        if (!found.Unknown)
+        {
+            return found;
+        }
+
+        if (!await CountsAnyAsync(connection, Names))
         {
             await connection.ExecuteAsync(Statements.CloseToClients);
         }
 
-        return found.Unknown && await PreparedBranches.EndReadersAsync(connection, logged) is { IsEmpty: false } ended
-            ? found with { Unknown = false, Branches = ended }
-            : found;
+        var ended = await PreparedBranches.EndReadersAsync(connection, logged);
+        return ended.IsEmpty ? found : found with { Unknown = false, Branches = ended };
     }
+
+    private static async Task<bool> CountsAnyAsync(DbConnection connection, string query) =>
+        (await connection.RowAsync(query)).Number("n") > 0;
 }

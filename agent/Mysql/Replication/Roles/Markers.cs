@@ -40,10 +40,11 @@ internal sealed class Markers(ServerAccess access, ChangeReaders readers) : IAsy
         int slot;
         lock (_gate)
         {
-            if (_underWay >= MaxInFlight && Stopwatch.GetElapsedTime(_last) < TimeSpan.FromSeconds(1))
+            var isFull = _underWay >= MaxInFlight;
+            if (isFull && Stopwatch.GetElapsedTime(_last) < TimeSpan.FromSeconds(1))
             {
-                return new Outcome<MarkerCommitted>.Refused(
-                    new ServerRefusal(RefusalReason.Busy, $"{_underWay} markers still wait for their acknowledgements."));
+                var sentence = $"{_underWay} markers still wait for their acknowledgements.";
+                return new Outcome<MarkerCommitted>.Refused(new(RefusalReason.Busy, sentence));
             }
 
             session = _idle.TryPop(out var idle) ? idle : new MysqlSession(access);
@@ -78,7 +79,8 @@ internal sealed class Markers(ServerAccess access, ChangeReaders readers) : IAsy
     private async Task<MarkerCommitted> CommitAsync(DbConnection connection, int slot, long epoch)
     {
         var started = Stopwatch.GetTimestamp();
-        if (Interlocked.Exchange(ref _unlocked, epoch) != epoch)
+        var epochBefore = Interlocked.Exchange(ref _unlocked, epoch);
+        if (epochBefore != epoch)
         {
             // A session from when this server was a follower, such as a backup, may hold a global read lock that blocks every commit. It is
             // ended here and not during the promotion, because clients wait for that.
@@ -91,12 +93,14 @@ internal sealed class Markers(ServerAccess access, ChangeReaders readers) : IAsy
         var before = await RequiredAsync(connection);
         await connection.ExecuteAsync(Statements.Marker(slot, epoch));
         var after = await RequiredAsync(connection);
-        return new MarkerCommitted(epoch, Math.Min(before, after), Stopwatch.GetElapsedTime(started));
+        var acknowledgements = Math.Min(before, after);
+        return new MarkerCommitted(epoch, acknowledgements, Stopwatch.GetElapsedTime(started));
     }
 
     private static async Task<int> RequiredAsync(DbConnection connection)
     {
         var row = await connection.RowAsync(Statements.SemiSync);
-        return row.Flag("source_enabled") && row.Flag("source_status") ? (int)row.Number("wait_count") : 0;
+        var isActive = row.Flag("source_enabled") && row.Flag("source_status");
+        return isActive ? (int)row.Number("wait_count") : 0;
     }
 }

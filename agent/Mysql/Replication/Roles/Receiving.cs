@@ -24,7 +24,8 @@ internal static class Receiving
     public static async Task<GtidSet> PromiseAsync(DbConnection connection)
     {
         await StopReceiverAsync(connection);
-        var answers = await connection.QueryAllAsync($"{Statements.AcknowledgeAsReplica(on: false)}; {Statements.Sets}");
+        var stopAcknowledging = Statements.AcknowledgeAsReplica(on: false);
+        var answers = await connection.QueryAllAsync($"{stopAcknowledging}; {Statements.Sets}");
         var (received, executed) = Probe.ReadSets(answers[^2], answers[^1]);
         if (!executed.Contains(received))
         {
@@ -37,12 +38,17 @@ internal static class Receiving
 
     public static async Task<Following> FollowAsync(DbConnection connection, FollowOrder order)
     {
-        var answers = await connection.QueryAllAsync($"{Statements.SemiSync}; {Statements.Channel}");
-        var (semiSync, channel) = (answers[^2][0], Attached(answers[^1]));
+        var (semiSync, channel) = await ReadStateAsync(connection);
         RequireReadOnly(semiSync);
-        var led = order.AfterFinalSet ? semiSync.Flag("source_enabled") : CheckNobodyWaits(semiSync);
+        if (!order.AfterFinalSet)
+        {
+            Leading.RequireNobodyWaits(semiSync);
+        }
+
+        var led = semiSync.Flag("source_enabled");
         // Disconnects clients that still have pooled connections to the old leader, so that they connect to the new one.
-        await connection.ExecuteAsync($"{(led ? $"{Statements.CloseToClients}; " : "")}{Statements.EventScheduler(on: false)}");
+        var disconnect = led ? $"{Statements.CloseToClients}; " : "";
+        await connection.ExecuteAsync(disconnect + Statements.EventScheduler(on: false));
         if (!led && channel is not null && FollowsAlready(semiSync, channel, order))
         {
             return await FinishAsync(connection, order, keptRelayLog: true);
@@ -50,27 +56,25 @@ internal static class Receiving
 
         await StopReceiverAsync(connection);
         var keeps = channel?.Flag("auto_position") == true;
-        if (keeps && channel!.Text("applier") != "ON" && (await connection.QueryAsync(Statements.UnknownBranch)).Length > 0)
+        if (keeps)
         {
-            // If the applier were started, it would end again at once, and the change of source would delete the relay log.
-            throw new RefusedException(
-                RefusalReason.NotApplied,
-                "The applier stopped at the end of an XA transaction that is unknown here: this event is skipped first.");
+            await RefuseUnknownBranchAsync(connection, channel!);
+            var lost = await MoveAsync(connection, order);
+            if (!lost.IsEmpty)
+            {
+                var off = new Following(ReceiverStatus.None, KeptRelayLog: false, Acknowledging: false);
+                return off with { Lost = lost };
+            }
         }
-
-        if (keeps && await MoveAsync(connection, order) is { IsEmpty: false } lost)
+        else
         {
-            return new Following(ReceiverStatus.None, KeptRelayLog: false, Acknowledging: false) { Lost = lost };
-        }
-
-        if (!keeps)
-        {
-            await BeginAsync(connection, order, channel is not null);
+            await BeginAsync(connection, order, hasChannel: channel is not null);
         }
 
         RequireAllowed(order);
-        await connection.ExecuteAsync(
-            $"{Statements.AcknowledgeAsReplica(order.Acknowledge)}; {Statements.StartReceiver(order)}; {Statements.StartApplier}");
+        var acknowledge = Statements.AcknowledgeAsReplica(order.Acknowledge);
+        var startReceiver = Statements.StartReceiver(order);
+        await connection.ExecuteAsync($"{acknowledge}; {startReceiver}; {Statements.StartApplier}");
         if (led)
         {
             // This comes last, because it takes up to a second if a replica was attached a moment ago (MySQL's acknowledgement thread
@@ -82,6 +86,13 @@ internal static class Receiving
         return await FinishAsync(connection, order, keeps);
     }
 
+    /// <param name="receiver">The answer to <see cref="Statements.Receiver"/>.</param>
+    public static bool Runs(ImmutableArray<Row> receiver) =>
+        receiver is [var row] && row.Text("receiver") != "OFF";
+
+    public static RefusedException ChannelIsGone() =>
+        new(RefusalReason.NotInForce, "The replication channel is gone.");
+
     /// <summary>Returns when the receiver is off. It waits for a receiver that is trying to connect.</summary>
     public static async Task StopReceiverAsync(DbConnection connection)
     {
@@ -90,8 +101,9 @@ internal static class Receiving
         {
             try
             {
-                var answers = await connection.QueryAllAsync($"{Statements.StopReceiver}; {Statements.Receiver}");
-                if (answers[^1] is not [var receiver] || receiver.Text("receiver") == "OFF")
+                const string StopAndRead = $"{Statements.StopReceiver}; {Statements.Receiver}";
+                var answers = await connection.QueryAllAsync(StopAndRead);
+                if (!Runs(answers[^1]))
                 {
                     return;
                 }
@@ -145,21 +157,30 @@ internal static class Receiving
         var rows = (await connection.RowAsync(RowsOfApplier)).Number("changed");
         if (rows > 0)
         {
-            throw new RefusedException(RefusalReason.RollsBack, string.Create(
+            var sentence = string.Create(
                 CultureInfo.InvariantCulture,
-                $"mysqld rolls back a transaction that it received only in part, with {rows:N0} rows left; writes to these rows wait"));
+                $"mysqld rolls back a transaction that it received only in part, with {rows:N0} rows left; writes to these rows wait");
+            throw new RefusedException(RefusalReason.RollsBack, sentence);
         }
     }
 
-    public static async Task<(GtidSet Received, GtidSet Executed)> SetsAsync(DbConnection connection)
+    private static async Task<(GtidSet Received, GtidSet Executed)> SetsAsync(DbConnection connection)
     {
         var answers = await connection.QueryAllAsync(Statements.Sets);
         return Probe.ReadSets(answers[0], answers[1]);
     }
 
-    public static async Task<Row?> ChannelAsync(DbConnection connection) => Attached(await connection.QueryAsync(Statements.Channel));
+    public static async Task<Row?> ChannelAsync(DbConnection connection) =>
+        Attached(await connection.QueryAsync(Statements.Channel));
 
-    private static Row? Attached(ImmutableArray<Row> channel) => channel is [var row] && row.Text("host").Length > 0 ? row : null;
+    private static async Task<(Row SemiSync, Row? Channel)> ReadStateAsync(DbConnection connection)
+    {
+        var answers = await connection.QueryAllAsync($"{Statements.SemiSync}; {Statements.Channel}");
+        return (answers[^2][0], Attached(answers[^1]));
+    }
+
+    private static Row? Attached(ImmutableArray<Row> channel) =>
+        channel is [var row] && row.Text("host").Length > 0 ? row : null;
 
     private static void RequireReadOnly(Row semiSync)
     {
@@ -170,20 +191,21 @@ internal static class Receiving
         }
     }
 
-    /// <summary>
-    /// Whether the source side of semi-synchronous replication is on and has to be switched off. That would confirm every waiting commit,
-    /// so none may be waiting.
-    /// </summary>
-    private static bool CheckNobodyWaits(Row semiSync)
+    /// <summary>If such an applier were started, it would end again at once, and the change of source would delete the relay log.</summary>
+    private static async Task RefuseUnknownBranchAsync(DbConnection connection, Row channel)
     {
-        if (semiSync.Flag("source_enabled") && semiSync.Number("wait_sessions") is > 0 and var waiting)
+        if (channel.Text("applier") == "ON")
         {
-            throw new RefusedException(
-                RefusalReason.SessionsWait,
-                $"{waiting} sessions still wait for an acknowledgement: switching semi-sync off would confirm their commits.");
+            return;
         }
 
-        return semiSync.Flag("source_enabled");
+        var stoppedAt = await connection.QueryAsync(Statements.UnknownBranch);
+        if (stoppedAt.Length > 0)
+        {
+            throw new RefusedException(
+                RefusalReason.NotApplied,
+                "The applier stopped at the end of an XA transaction that is unknown here: this event is skipped first.");
+        }
     }
 
     /// <summary>
@@ -192,10 +214,14 @@ internal static class Receiving
     /// </summary>
     private static async Task<GtidSet> MoveAsync(DbConnection connection, FollowOrder order)
     {
+        var move = Statements.MoveTo(order);
         var answers = await connection.QueryAllAsync(
-            $"{Statements.StartApplier}; {Statements.Sets}; {Statements.MoveTo(order)}; {Statements.Sets}");
-        var (before, after) = (Probe.ReadSets(answers[^4], answers[^3]), Probe.ReadSets(answers[^2], answers[^1]));
-        return before.Received.Union(before.Executed).Minus(after.Received.Union(after.Executed));
+            $"{Statements.StartApplier}; {Statements.Sets}; {move}; {Statements.Sets}");
+        var before = Probe.ReadSets(answers[^4], answers[^3]);
+        var after = Probe.ReadSets(answers[^2], answers[^1]);
+        var heldBefore = before.Received.Union(before.Executed);
+        var heldAfter = after.Received.Union(after.Executed);
+        return heldBefore.Minus(heldAfter);
     }
 
     /// <summary>
@@ -206,7 +232,8 @@ internal static class Receiving
     {
         await StopReceiverAsync(connection);
         await StopIdleApplierAsync(connection);
-        await connection.ExecuteAsync($"{Statements.AcknowledgeAsReplica(on: false)}; {Statements.ForgetSource}");
+        var stopAcknowledging = Statements.AcknowledgeAsReplica(on: false);
+        await connection.ExecuteAsync($"{stopAcknowledging}; {Statements.ForgetSource}");
         return default;
     }
 
@@ -218,7 +245,8 @@ internal static class Receiving
         var (received, executed) = await SetsAsync(connection);
         if (!executed.Contains(received))
         {
-            await connection.ExecuteAsync(Statements.StartApplier); // so that the next attempt finds it done
+            // The next attempt then finds it done.
+            await connection.ExecuteAsync(Statements.StartApplier);
             throw new RefusedException(
                 RefusalReason.NotApplied,
                 $"{received.Minus(executed).Count} received transactions are not applied yet:"
@@ -233,10 +261,18 @@ internal static class Receiving
         await connection.ExecuteAsync(Statements.Follow(order));
     }
 
-    private static bool FollowsAlready(Row semiSync, Row channel, FollowOrder order) =>
-        IsSame(channel, order) && channel.Text("receiver") != "OFF"
-        && channel.Text("applier") == "ON" && semiSync.Flag("replica_enabled") == order.Acknowledge
-        && (channel.Text("receiver") != "ON" || semiSync.Flag("replica_status") == order.Acknowledge);
+    private static bool FollowsAlready(Row semiSync, Row channel, FollowOrder order)
+    {
+        var receiver = channel.Text("receiver");
+        if (!IsSame(channel, order) || receiver == "OFF" || channel.Text("applier") != "ON")
+        {
+            return false;
+        }
+
+        // Only a connected receiver shows whether it acknowledges.
+        return semiSync.Flag("replica_enabled") == order.Acknowledge
+            && (receiver != "ON" || semiSync.Flag("replica_status") == order.Acknowledge);
+    }
 
     private static bool IsSame(Row channel, FollowOrder order) =>
         channel.Text("host") == order.Host
@@ -256,16 +292,14 @@ internal static class Receiving
         do
         {
             // The full status query costs the server milliseconds, which would slow a connecting receiver.
-            while (!timeout.IsCompleted
-                && await connection.QueryAsync(Statements.Receiver) is [var row] && row.Text("receiver") == "CONNECTING")
+            while (!timeout.IsCompleted && await IsConnectingAsync(connection))
             {
                 await Task.Delay(2);
             }
 
-            var answers = await connection.QueryAllAsync($"{Statements.SemiSync}; {Statements.Channel}");
-            channel = Attached(answers[^1])
-                ?? throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");
-            acknowledging = answers[^2][0].Flag("replica_status");
+            var state = await ReadStateAsync(connection);
+            channel = state.Channel ?? throw ChannelIsGone();
+            acknowledging = state.SemiSync.Flag("replica_status");
             if (channel.Text("receiver") == "ON" && acknowledging == order.Acknowledge)
             {
                 break;
@@ -282,6 +316,12 @@ internal static class Receiving
         }
 
         return new Following(Probe.Receiver(channel), keptRelayLog, acknowledging);
+    }
+
+    private static async Task<bool> IsConnectingAsync(DbConnection connection)
+    {
+        var receiver = await connection.QueryAsync(Statements.Receiver);
+        return receiver is [var row] && row.Text("receiver") == "CONNECTING";
     }
 
     private static void RequireAllowed(FollowOrder order)

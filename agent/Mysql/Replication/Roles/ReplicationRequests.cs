@@ -22,15 +22,15 @@ public sealed record FollowOrder(
 
     /// <summary>
     /// Whether no account can log statements instead of rows. In data that was adopted, accounts may have the right to do so, and the
-    /// applier
-    /// would stop at such a transaction.
+    /// applier would stop at such a transaction.
     /// </summary>
     public bool RowsOnly { get; init; }
 
     /// <summary>How long to wait for the receiver to connect before reporting it as it is.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    public override string ToString() => $"follow {Host}:{Port} as {User}{(Acknowledge ? ", acknowledging" : "")}";
+    public override string ToString() =>
+        $"follow {Host}:{Port} as {User}{(Acknowledge ? ", acknowledging" : "")}";
 }
 
 /// <summary>How following began.</summary>

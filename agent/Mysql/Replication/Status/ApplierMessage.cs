@@ -7,13 +7,19 @@ namespace MySqlHa.Replication;
 internal static partial class ApplierMessage
 {
     /// <summary>The table at which an applier stopped; null: the message does not tell.</summary>
-    public static TableName? TableIn(string said) => FailedAt().Match(said) switch
+    public static TableName? TableIn(string said)
     {
-        { Success: false } => null,
-        var found when found.Groups["query"].Success =>
-            TableStatement.Read(found.Groups["schema"].Value, found.Groups["query"].Value)?.Table,
-        var found => new TableName(found.Groups["schema"].Value, found.Groups["table"].Value),
-    };
+        var found = FailedAt().Match(said);
+        if (!found.Success)
+        {
+            return null;
+        }
+
+        var schema = found.Groups["schema"].Value;
+        return found.Groups["query"] is { Success: true } query
+            ? TableStatement.Read(schema, query.Value)?.Table
+            : new TableName(schema, found.Groups["table"].Value);
+    }
 
     // A name with a dot in it is ambiguous here, and does not match.
     [GeneratedRegex(@"\A[^;]*; (?:Could not execute \w+ event on table (?<schema>[^.;]+)\.(?<table>[^.;]+);"

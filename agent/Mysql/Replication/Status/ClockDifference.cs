@@ -31,16 +31,31 @@ internal sealed class ClockDifference
         {
             if (source != _source)
             {
-                (_source, _second, _least, _before, _difference) = (source, second, delay, null, 0);
+                _source = source;
+                _difference = 0;
+                BeginSecond(second, delay, before: null);
             }
             else if (second != _second)
             {
-                _difference = _before is { } before && Math.Abs(before - _least) <= SameTime ? Math.Min(before, _least) : _difference;
-                (_before, _second, _least) = (_least, second, delay);
+                if (_before is { } before && Math.Abs(before - _least) <= SameTime)
+                {
+                    _difference = Math.Min(before, _least);
+                }
+
+                BeginSecond(second, delay, before: _least);
             }
 
             _least = Math.Min(_least, delay);
-            return _difference = Math.Min(_difference, delay);
+            _difference = Math.Min(_difference, delay);
+            return _difference;
         }
+    }
+
+    /// <param name="before">The least delay of the second before.</param>
+    private void BeginSecond(long second, long delay, long? before)
+    {
+        _before = before;
+        _second = second;
+        _least = delay;
     }
 }

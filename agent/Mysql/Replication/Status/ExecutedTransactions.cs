@@ -19,15 +19,14 @@ public sealed class ExecutedTransactions(ServerAccess access) : IAsyncDisposable
 {
     private readonly MysqlSession _session = new(access);
 
-    public async Task<Outcome<Executed>> ReadAsync(CancellationToken cancellation) => await Outcomes.RunAsync(
-        _session,
-        async connection =>
+    public Task<Outcome<Executed>> ReadAsync(CancellationToken cancellation) =>
+        Outcomes.RunAsync(_session, async connection =>
         {
             var row = await connection.RowAsync(
                 $"SELECT @@GLOBAL.gtid_executed AS executed, @@GLOBAL.gtid_purged AS purged, {DataSettings.Columns}");
-            return new Executed(row.Gtids("executed"), row.Gtids("purged")) { Settings = DataSettings.Of(row) };
-        },
-        cancellation);
+            var executed = new Executed(row.Gtids("executed"), row.Gtids("purged"));
+            return executed with { Settings = DataSettings.Of(row) };
+        }, cancellation);
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 }

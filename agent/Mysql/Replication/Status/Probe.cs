@@ -36,21 +36,25 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            return new ProbeOutcome.Hangs($"mysqld did not answer a probe for {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s.");
+            var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
+            return new ProbeOutcome.Hangs($"mysqld did not answer a probe for {seconds:0.0} s.");
         }
-        catch (DbException e) when (
-            MysqlDriver.ErrorNumber(e) is var number and (1040 or 1044 or 1045 or 1129 or 1130 or 1203 or 1226 or 3032 or 3118))
+        catch (DbException e) when (RejectsLogin(MysqlDriver.ErrorNumber(e)))
         {
+            var number = MysqlDriver.ErrorNumber(e);
             return new ProbeOutcome.TurnedAway(
                 number, $"mysqld runs, but rejected the agent's connection, error {number}: {Quoted.Of(e.Message)}");
         }
-        catch (Exception e) when (e is DbException or IOException or System.Net.Sockets.SocketException or TimeoutException)
+        catch (Exception e) when (MysqlDriver.IsFailure(e))
         {
             return new ProbeOutcome.Unreachable($"mysqld could not be reached: {e.Message}");
         }
     }
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
+
+    private static bool RejectsLogin(int error) =>
+        error is 1040 or 1044 or 1045 or 1129 or 1130 or 1203 or 1226 or 3032 or 3118;
 
     private ImmutableArray<ImmutableArray<Row>> Query(DbConnection connection)
     {
@@ -74,6 +78,17 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
         var (received, executed) = ReadSets(answers[4], answers[5]);
         int Counter(string name) => (int)counters[name].Number("value");
 
+        var semiSync = new SemiSyncStatus(
+            variables.Flag("source_enabled"),
+            counters["rpl_semi_sync_source_status"].Flag("value"),
+            Counter("rpl_semi_sync_source_clients"),
+            Counter("rpl_semi_sync_source_wait_sessions"),
+            (int)variables.Number("wait_count"),
+            variables.Flag("replica_enabled"),
+            counters["rpl_semi_sync_replica_status"].Flag("value"));
+        var clockSkew = answers[2] is [var queue] ? ClockSkew(queue) : 0;
+        var lag = Lag(receiver, allApplied: executed.Contains(received), answers[3], clockSkew);
+        var loginsWait = counters["rpl_semi_sync_source_wait_sessions"].Number("logins_wait") > 0;
         return new ServerStatus(
             variables.Text("server_uuid"),
             variables.Text("version"),
@@ -85,40 +100,52 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
             received,
             receiver,
             applier,
-            new SemiSyncStatus(
-                variables.Flag("source_enabled"),
-                counters["rpl_semi_sync_source_status"].Flag("value"),
-                Counter("rpl_semi_sync_source_clients"),
-                Counter("rpl_semi_sync_source_wait_sessions"),
-                (int)variables.Number("wait_count"),
-                variables.Flag("replica_enabled"),
-                counters["rpl_semi_sync_replica_status"].Flag("value")),
-            Lag(receiver, executed.Contains(received), answers[3], answers[2] is [var queue] ? ClockSkew(queue) : 0),
+            semiSync,
+            lag,
             Counter("threads_connected"),
             variables.Text("markers"),
-            counters["rpl_semi_sync_source_wait_sessions"].Number("logins_wait") > 0,
-            new CloneSettings(
-                variables.Text("character_set"), variables.Text("collation"), variables.Text("page_size"), variables.Text("data_file_path"),
-                variables.Text("lower_case"), variables.Number("max_packet")))
+            loginsWait,
+            CloneSettingsOf(variables))
         {
             UnderWay = Owned(variables.Text("gtid_owned")),
             LoadsCache = IsLoading(counters["innodb_buffer_pool_load_status"].Text("value")),
         };
     }
 
+    private static CloneSettings CloneSettingsOf(Row variables) => new(
+        variables.Text("character_set"),
+        variables.Text("collation"),
+        variables.Text("page_size"),
+        variables.Text("data_file_path"),
+        variables.Text("lower_case"),
+        variables.Number("max_packet"));
+
     /// <summary>A server that is set to load nothing says "Loading of buffer pool not started" for as long as it runs.</summary>
     private static bool IsLoading(string status) =>
-        status.StartsWith("Loading buffer pool", StringComparison.Ordinal) || status.StartsWith("Loaded ", StringComparison.Ordinal);
+        status.StartsWith("Loading buffer pool", StringComparison.Ordinal)
+        || status.StartsWith("Loaded ", StringComparison.Ordinal);
 
     /// <summary>
     /// Parses <c>uuid:7#31:8#32</c>: each transaction with the thread that commits it. MySQL writes no separator between that number and
     /// the next uuid, which may begin with a digit too.
     /// </summary>
-    public static GtidSet Owned(string text) => GtidSet.Parse(Owner().Replace(
-        text, owner => owner.Index + owner.Length == text.Length || text[owner.Index + owner.Length] == ':' ? "" : ","));
+    public static GtidSet Owned(string text)
+    {
+        return GtidSet.Parse(Owner().Replace(text, SeparatorAfter));
 
-    internal static (GtidSet Received, GtidSet Executed) ReadSets(ImmutableArray<Row> received, ImmutableArray<Row> executed) =>
-        (received is [var row] ? row.Gtids("received") : GtidSet.Empty, executed[0].Gtids("executed"));
+        string SeparatorAfter(Match owner)
+        {
+            var next = owner.Index + owner.Length;
+            var uuidFollows = next < text.Length && text[next] != ':';
+            return uuidFollows ? "," : "";
+        }
+    }
+
+    internal static (GtidSet Received, GtidSet Executed) ReadSets(ImmutableArray<Row> received, ImmutableArray<Row> executed)
+    {
+        var inRelayLog = received is [var row] ? row.Gtids("received") : GtidSet.Empty;
+        return (inRelayLog, executed[0].Gtids("executed"));
+    }
 
     internal static ReceiverStatus Receiver(Row row) => new(
         State(row.Text(row.Has("state") ? "state" : "receiver")),
@@ -133,9 +160,11 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
     private static ApplierStatus Applier(Row row)
     {
         var number = (int)row.Number("error_number");
-        return new(State(row.Text("state")), number, MysqlWords.OfApplier(number, row.Text("error_text")))
+        var said = row.Text("error_text");
+        var table = ApplierMessage.TableIn(said);
+        return new(State(row.Text("state")), number, MysqlWords.OfApplier(number, said))
         {
-            Table = ApplierMessage.TableIn(row.Text("error_text")) is { } table && UserSchemas.Include(table.Schema) ? table : null,
+            Table = table is { } named && UserSchemas.Include(named.Schema) ? table : null,
             Applying = Applying(row),
         };
     }
@@ -155,13 +184,21 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
         var sinceBeginning = TimeSpan.FromSeconds(long.Parse(time, CultureInfo.InvariantCulture));
         var onLeader = sinceBeginning - TimeSpan.FromMicroseconds(row.Number("applying_age"));
         var left = onLeader - TimeSpan.FromMicroseconds(row.Number("working_for"));
-        return new AppliedStatement($"{statement.Verb} {statement.Table}", left > TimeSpan.FromSeconds(1) ? left : null);
+        var isLate = left <= TimeSpan.FromSeconds(1);
+        return new AppliedStatement($"{statement.Verb} {statement.Table}", isLate ? null : left);
     }
 
     /// <summary>In microseconds. MySQL has no times for a transaction that it did not receive since it started.</summary>
-    private long ClockSkew(Row queue) => queue["queued_at"] is not null && queue["queued_after"] is not null
-        ? _clocks.Observe(queue.Text("source_uuid"), queue.Number("queued_at"), queue.Number("queued_after"))
-        : 0;
+    private long ClockSkew(Row queue)
+    {
+        if (queue["queued_at"] is null || queue["queued_after"] is null)
+        {
+            return 0;
+        }
+
+        var source = queue.Text("source_uuid");
+        return _clocks.Observe(source, queue.Number("queued_at"), queue.Number("queued_after"));
+    }
 
     private static TimeSpan? Lag(ReceiverStatus receiver, bool allApplied, ImmutableArray<Row> applier, long clockSkew)
     {
@@ -171,9 +208,10 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
         }
 
         // The transaction that is being applied, or else the one that waits for a worker, or else (if the applier is off) the last one.
-        long? Age(string column) => applier is [var row] && row[column] is not null ? row.Number(column) : null;
+        long? Age(string column) =>
+            applier is [var row] && row[column] is not null ? row.Number(column) : null;
         var age = Age("applying_age") ?? Age("queued_age") ?? Age("applied_age");
-        return age is { } microseconds ? TimeSpan.FromMicroseconds(Math.Max(0, microseconds - clockSkew)) : null;
+        return age is null ? null : TimeSpan.FromMicroseconds(Math.Max(0, age.Value - clockSkew));
     }
 
     internal static ReplicationState State(string word) => word switch
