@@ -106,7 +106,11 @@ public sealed partial class LocalServer : IAsyncDisposable
     /// R2: makes the server writable, after everything received is applied and W is set. Ordinary clients are not let in yet.
     /// </summary>
     public Task<Outcome<Promoted>> PromoteAsync(PromoteOrder order, CancellationToken cancellation) =>
-        RunAsync(_effects, connection => Leading.PromoteAsync(connection, order), cancellation);
+        RunAsync(_effects, connection =>
+        {
+            RequireNoHangingDemotion();
+            return Leading.PromoteAsync(connection, order);
+        }, cancellation);
 
     /// <summary>
     /// R6: deletes a relay log that cannot be read. The caller records first that the acknowledgement history is in doubt.

@@ -43,7 +43,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
         await leader.LeadAsync(acknowledgements: 1);
         await using var client = await leader.ClientAsync();
         var commit = client.ExecuteAsync("CREATE USER later IDENTIFIED BY 'later'");
-        await UntilLoginsBlockAsync(leader);
+        await Eventually.HoldsAsync("logins are blocked", () => AreLoginsBlockedAsync(leader), seconds: 40);
         await using var next = MysqlDriver.Remote(leader.Options.Host, leader.Options.Port, "app", "app's");
         _ = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => MysqlDriver.OpenAsync(next).WaitAsync(TestNode.Within(1)));
         await using var nextAgent = new LocalServer(TestNode.Access(leader.Options));
@@ -88,6 +88,8 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
         _ = Assert.IsType<Outcome<Demoted>.Unknown>(await leader.Server.DemoteAsync(TimeSpan.FromSeconds(1), CancellationToken.None));
         var refused = await leader.Server.FollowAsync(leader.OrderTo(leader), TestNode.Within(40));
         Assert.Equal(RefusalReason.DemotionHangs, Assert.IsType<Outcome<Following>.Refused>(refused).Refusal.Reason);
+        var promoted = await leader.Server.PromoteAsync(new PromoteOrder(1, () => Task.FromResult(true)), TestNode.Within(40));
+        Assert.Equal(RefusalReason.DemotionHangs, Assert.IsType<Outcome<Promoted>.Refused>(promoted).Refusal.Reason);
 
         // A new agent does not know of the demotion, but detects the waiting session.
         await using var next = new LocalServer(TestNode.Access(leader.Options));
@@ -157,16 +159,10 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
     }
 
     /// <summary>
-    /// Waits until a probe reports blocked logins, or blocks on the same lock because the server has to reload the agent's privileges.
+    /// Whether a probe reports blocked logins, or blocks on the same lock because the server has to reload the agent's privileges.
     /// </summary>
-    private static async Task UntilLoginsBlockAsync(TestNode leader)
-    {
-        var deadline = TestNode.Within(40);
-        while (await leader.Server.ProbeAsync(TestNode.Within(1)) is ProbeOutcome.Answered { Status.LoginsWait: false })
-        {
-            Assert.False(deadline.IsCancellationRequested, "probes succeed but report no waiting login");
-        }
-    }
+    private static async Task<bool> AreLoginsBlockedAsync(TestNode leader) =>
+        await leader.Server.ProbeAsync(TestNode.Within(1)) is not ProbeOutcome.Answered { Status.LoginsWait: false };
 
     /// <summary>Makes a leader require one acknowledgement with no follower attached, and returns a client's hanging INSERT.</summary>
     private static async Task<Task> LeaveOneCommitWaitingAsync(TestNode leader)
