@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Text;
 using MySqlHa.Model;
+using static MySqlHa.Binlogs.EventLayout;
 
 namespace MySqlHa.Binlogs;
 
@@ -9,8 +10,16 @@ namespace MySqlHa.Binlogs;
 public static class BinlogGtids
 {
     private const int UuidLength = 16;
-    private const int ChecksumLength = 4;
     private const int LongestTag = 32;
+
+    // The body of a GTID event without a tag: flags 1, uuid, number 8, kind of logical clock 1, last_committed 8, sequence_number 8, time.
+    private const int UuidAt = 1;
+    private const int NumberAt = UuidAt + UuidLength;
+    private const int LastCommittedAt = NumberAt + 8 + 1;
+    private const int SequenceAt = LastCommittedAt + 8;
+    private const int TimeAt = SequenceAt + 8;
+    private const int TimeLength = 7;
+    private const int EndOfTime = TimeAt + TimeLength;
 
     /// <summary>An upper bound for the bytes of a GTID, including its tag.</summary>
     private const int Longest = 256;
@@ -39,11 +48,11 @@ public static class BinlogGtids
     }
 
     /// <summary>Whether this GTID event without a tag was written where a client committed. A follower's has two commit times.</summary>
-    public static bool IsFirstHand(BinlogReader log)
-    {
-        const int EndOfTime = 1 + UuidLength + 8 + 1 + 8 + 8 + 7;
-        return log.Body(EndOfTime) is { Length: EndOfTime } body && body[^1] < 0x80;
-    }
+    public static bool IsFirstHand(BinlogReader log) => IsFirstHand(log.Body(EndOfTime));
+
+    /// <summary>The top bit of the commit time says that an original one follows.</summary>
+    internal static bool IsFirstHand(ReadOnlySpan<byte> body) =>
+        body.Length >= EndOfTime && body[EndOfTime - 1] < 0x80;
 
     /// <summary>
     /// The number that the event at the beginning of these bytes gives its transaction, from 1 on in each binary log. 0: unknown, because
@@ -51,9 +60,8 @@ public static class BinlogGtids
     /// </summary>
     public static long SequenceIn(ReadOnlySpan<byte> events)
     {
-        const int TypeAt = 4;
-        const int At = 19 + 1 + UuidLength + 8 + 1 + 8;
-        return events.Length >= At + 8 && events[TypeAt] == (byte)BinlogEvent.Gtid
+        const int At = HeaderLength + SequenceAt;
+        return events.Length >= At + 8 && TypeOf(events) == BinlogEvent.Gtid
             ? BinaryPrimitives.ReadInt64LittleEndian(events[At..])
             : 0;
     }
@@ -64,15 +72,11 @@ public static class BinlogGtids
     /// </summary>
     public static byte[]? AsBarrier(ReadOnlySpan<byte> events, bool hasChecksum)
     {
-        const int TypeAt = 4, LengthAt = 9, BodyAt = 19;
         try
         {
-            var copy = events[..BinaryPrimitives.ReadInt32LittleEndian(events[LengthAt..])].ToArray();
-            if (copy[TypeAt] == (byte)BinlogEvent.Gtid)
-            {
-                copy.AsSpan(BodyAt + 1 + UuidLength + 8 + 1, 8).Clear();
-            }
-            else if (copy[TypeAt] != (byte)BinlogEvent.TaggedGtid || !ClearTaggedDependency(copy.AsSpan(BodyAt)))
+            var copy = events[..checked((int)LengthOf(events))].ToArray();
+            var isCleared = ClearDependency(TypeOf(copy), copy.AsSpan(HeaderLength));
+            if (!isCleared)
             {
                 return null;
             }
@@ -88,6 +92,20 @@ public static class BinlogGtids
         catch (Exception e) when (e is ArgumentOutOfRangeException or IndexOutOfRangeException or OverflowException)
         {
             return null;
+        }
+    }
+
+    private static bool ClearDependency(BinlogEvent type, Span<byte> body)
+    {
+        switch (type)
+        {
+            case BinlogEvent.Gtid:
+                body.Slice(LastCommittedAt, 8).Clear();
+                return true;
+            case BinlogEvent.TaggedGtid:
+                return ClearTaggedDependency(body);
+            default:
+                return false;
         }
     }
 
@@ -135,7 +153,8 @@ public static class BinlogGtids
             {
                 var source = Uuid(body);
                 body = body[UuidLength..];
-                if (tagged && ReadNumber(ref body) is > 0 and var length)
+                var length = tagged ? ReadNumber(ref body) : 0;
+                if (length > 0)
                 {
                     if (length > LongestTag || Tag(body[..(int)length]) is not { } tag)
                     {
@@ -148,7 +167,8 @@ public static class BinlogGtids
 
                 if (!set.TryGetValue(source, out var intervals))
                 {
-                    set[source] = intervals = [];
+                    intervals = [];
+                    set[source] = intervals;
                 }
 
                 if (!ReadIntervals(intervals, ref body))
@@ -172,8 +192,8 @@ public static class BinlogGtids
         body = body[8..];
         for (var i = 0UL; i < count; i++)
         {
-            var (first, last) =
-                (BinaryPrimitives.ReadInt64LittleEndian(body), unchecked(BinaryPrimitives.ReadInt64LittleEndian(body[8..]) - 1));
+            var first = BinaryPrimitives.ReadInt64LittleEndian(body);
+            var last = unchecked(BinaryPrimitives.ReadInt64LittleEndian(body[8..]) - 1);
             if (!GtidSet.IsInterval(first, last))
             {
                 return false;
@@ -189,10 +209,9 @@ public static class BinlogGtids
     /// <summary>Drops the last bytes even if there is no checksum: they hold times and versions, which do not matter here.</summary>
     private static ReadOnlySpan<byte> WithoutChecksum(byte[] body) => body.AsSpan(0, Math.Max(0, body.Length - ChecksumLength));
 
-    /// <summary>Layout in bytes: flags 1, uuid 16, number 8.</summary>
-    private static (string, long)? ReadPlain(ReadOnlySpan<byte> body) =>
-        body.Length < 1 + UuidLength + 8 ? null
-        : Numbered(Uuid(body[1..]), BinaryPrimitives.ReadInt64LittleEndian(body[(1 + UuidLength)..]));
+    private static (string, long)? ReadPlain(ReadOnlySpan<byte> body) => body.Length < NumberAt + 8
+        ? null
+        : Numbered(Uuid(body[UuidAt..]), BinaryPrimitives.ReadInt64LittleEndian(body[NumberAt..]));
 
     /// <summary>Null if the number is not a valid transaction number.</summary>
     private static (string, long)? Numbered(string source, long number) =>
@@ -220,7 +239,9 @@ public static class BinlogGtids
     {
         try
         {
-            var (version, _, _) = (ReadNumber(ref body), ReadNumber(ref body), ReadNumber(ref body));
+            var version = ReadNumber(ref body);
+            _ = ReadNumber(ref body); // the size
+            _ = ReadNumber(ref body); // the last field that must be known
             if (version != 1 || ReadNumber(ref body) != 0)
             {
                 return null;
@@ -238,12 +259,14 @@ public static class BinlogGtids
                 uuid[i] = checked((byte)ReadNumber(ref body));
             }
 
-            if (ReadNumber(ref body) != 2 || ReadNumber(ref body) is var number && (number & 1) == 1)
+            if (ReadNumber(ref body) != 2)
             {
                 return null;
             }
 
-            if (ReadNumber(ref body) != 3)
+            var number = ReadNumber(ref body);
+            var isNegative = (number & 1) == 1;
+            if (isNegative || ReadNumber(ref body) != 3)
             {
                 return null;
             }
@@ -259,19 +282,15 @@ public static class BinlogGtids
         }
     }
 
-    /// <summary>
-    /// After flags, uuid and number: the kind of logical clock 1, its two numbers 8 each, then the time of the commit on this server in 7
-    /// bytes. The highest bit says that the time on the first server follows.
-    /// </summary>
+    /// <summary>The time of the commit on this server. Its highest bit says that the time on the first server follows.</summary>
     private static long? ReadPlainTime(ReadOnlySpan<byte> body)
     {
-        const int At = 1 + UuidLength + 8 + 1 + 8 + 8;
-        const int TimeLength = 7;
-        const long Differs = 1L << 55;
-        return body.Length < At + TimeLength ? null
-            : ReadTime(body[At..]) is var here && (here & Differs) == 0 ? here
-            : body.Length < At + (2 * TimeLength) ? null
-            : ReadTime(body[(At + TimeLength)..]);
+        if (IsFirstHand(body))
+        {
+            return ReadTime(body[TimeAt..]);
+        }
+
+        return body.Length < EndOfTime + TimeLength ? null : ReadTime(body[EndOfTime..]);
 
         static long ReadTime(ReadOnlySpan<byte> from)
         {
@@ -295,7 +314,8 @@ public static class BinlogGtids
             long? time = null;
             while (!body.IsEmpty)
             {
-                var (field, value) = (ReadNumber(ref body), ReadNumber(ref body));
+                var field = ReadNumber(ref body);
+                var value = ReadNumber(ref body);
                 if (field == 3)
                 {
                     body = body[checked((int)value)..];

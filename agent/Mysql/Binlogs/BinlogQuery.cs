@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using MySqlHa.SqlText;
+using static MySqlHa.Binlogs.EventLayout;
 
 namespace MySqlHa.Binlogs;
 
@@ -14,7 +15,6 @@ public sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
     public const int LongestHead = FixedLength + ushort.MaxValue + byte.MaxValue + 1 + LongestText + ChecksumLength;
 
     private const int FixedLength = 13;
-    private const int ChecksumLength = 4;
     private const int LongestText = 320; // fits the end of an XA transaction with the longest possible names
     private const byte SqlMode = 1;
     private const byte CharacterSets = 4;
@@ -111,7 +111,8 @@ public sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
         for (var names = variable[1] == TooManySchemas ? 0 : variable[1]; names > 0; names--)
         {
             var end = variable[length..].IndexOf((byte)0);
-            length = end < 0 ? throw new ArgumentOutOfRangeException(nameof(variable)) : length + end + 1;
+            ArgumentOutOfRangeException.ThrowIfNegative(end);
+            length += end + 1;
         }
 
         return length;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using static MySqlHa.Binlogs.EventLayout;
 
 namespace MySqlHa.Binlogs;
 
@@ -32,11 +33,9 @@ public sealed class BinlogReader : IDisposable
     /// <summary>In the format description: the log was not closed cleanly.</summary>
     public const ushort InUse = 1;
 
-    private const int HeaderLength = 19;
-    private const int ChecksumLength = 4;
+    public const int FlagsAt = EventLayout.FlagsAt;
+
     private const int SectorLength = 512;
-    private const int NextAt = 13;
-    public const int FlagsAt = 17;
     private readonly Stream _file;
     private readonly byte[] _header = new byte[HeaderLength];
     private readonly byte[] _part = new byte[1 << 16];
@@ -46,7 +45,7 @@ public sealed class BinlogReader : IDisposable
 
     private BinlogReader(Stream file) => _file = file;
 
-    public BinlogEvent Type => (BinlogEvent)_header[4];
+    public BinlogEvent Type => TypeOf(_header);
 
     public ushort Flags => BinaryPrimitives.ReadUInt16LittleEndian(_header.AsSpan(FlagsAt));
 
@@ -92,7 +91,6 @@ public sealed class BinlogReader : IDisposable
         Start = End;
         _file.Position = Start;
         _read = _file.ReadAtLeast(_header, HeaderLength, throwOnEndOfStream: false);
-        // time 4, type 1, server 4, length 4 (with the header), next position 4, flags 2
         if (Length < HeaderLength || !Reaches(Start + Length))
         {
             Torn = _read > 0;
@@ -183,7 +181,7 @@ public sealed class BinlogReader : IDisposable
 
     public void Dispose() => _file.Dispose();
 
-    private uint Length => _read == HeaderLength ? BinaryPrimitives.ReadUInt32LittleEndian(_header.AsSpan(9)) : 0;
+    private uint Length => _read == HeaderLength ? LengthOf(_header) : 0;
 
     private bool HasValidHeader => Length >= HeaderLength && EndsAt(Start + Length);
 
@@ -202,7 +200,15 @@ public sealed class BinlogReader : IDisposable
     }
 
     /// <summary>Reads the size again only if it seems too small: that is a system call, and a log has millions of events.</summary>
-    private bool Reaches(long end) => end <= _size || end <= (_size = _file.Length);
+    private bool Reaches(long end)
+    {
+        if (end > _size)
+        {
+            _size = _file.Length;
+        }
+
+        return end <= _size;
+    }
 
     /// <summary>The header has only the lower 32 bits of the position.</summary>
     private bool EndsAt(long end) => BinaryPrimitives.ReadUInt32LittleEndian(_header.AsSpan(NextAt)) == unchecked((uint)end);

@@ -5,7 +5,6 @@ namespace MySqlHa.Binlogs;
 /// </summary>
 public static class PreviousGtids
 {
-    private const int ChecksumLength = 4;
     private const ushort Ignorable = 0x80;
 
     /// <summary>
@@ -20,5 +19,6 @@ public static class PreviousGtids
     }
 
     /// <summary>Whether the events after this format description end with a CRC-32.</summary>
-    public static bool HasChecksums(ReadOnlySpan<byte> head) => head[^(ChecksumLength + 1)] == 1;
+    public static bool HasChecksums(ReadOnlySpan<byte> head) =>
+        head[^(EventLayout.ChecksumLength + 1)] == 1;
 }

@@ -1,14 +1,13 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Text;
+using static MySqlHa.Binlogs.EventLayout;
 
 namespace MySqlHa.Binlogs;
 
 /// <summary>Builds the events that a replica expects from its source, and that no log provides.</summary>
 public static class SourceEvents
 {
-    private const int HeaderLength = 19;
-    private const int ChecksumLength = 4;
     private const ushort Artificial = 0x20;
 
     /// <summary>Says that the following events are from the beginning of this log.</summary>
@@ -23,12 +22,11 @@ public static class SourceEvents
     internal static byte[] Event(BinlogEvent type, uint position, ushort flags, ReadOnlySpan<byte> body, bool hasChecksum = true)
     {
         var bytes = new byte[LengthOf(body.Length, hasChecksum)];
-        // time 4, type 1, server 4, length 4 (with the header), next position 4, flags 2
-        bytes[4] = (byte)type;
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(5), 1);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(9), bytes.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(13), position);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(BinlogReader.FlagsAt), flags);
+        bytes[TypeAt] = (byte)type;
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(ServerAt), 1);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(LengthAt), bytes.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(NextAt), position);
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(FlagsAt), flags);
         body.CopyTo(bytes.AsSpan(HeaderLength));
         if (hasChecksum)
         {

@@ -5,13 +5,21 @@ namespace MySqlHa.Binlogs;
 /// <summary>Reads the fields of an event. Throws <see cref="InvalidDataException"/> at its end.</summary>
 public sealed class ByteCursor(ReadOnlyMemory<byte> bytes)
 {
+    private readonly int _length = bytes.Length;
+
     public ReadOnlyMemory<byte> Rest { get; private set; } = bytes;
 
     public static bool Bit(ReadOnlyMemory<byte> map, int index) => (map.Span[index / 8] & (1 << (index % 8))) != 0;
 
     public ReadOnlyMemory<byte> Take(long length)
     {
-        var taken = length >= 0 && length <= Rest.Length ? Rest[..(int)length] : throw new InvalidDataException("an event ends too early");
+        if (length < 0 || length > Rest.Length)
+        {
+            throw new InvalidDataException(
+                $"a field of {length} bytes at byte {_length - Rest.Length} does not fit into {_length} bytes");
+        }
+
+        var taken = Rest[..(int)length];
         Rest = Rest[(int)length..];
         return taken;
     }

@@ -8,10 +8,16 @@ internal sealed class JsonCell
     /// <summary>MySQL allows no more.</summary>
     private const int MaxDepth = 101;
 
+    private readonly int _length;
+
     /// <summary>Offsets may point to the same bytes, so the size of the result is limited.</summary>
     private long _bytesLeft;
 
-    private JsonCell(int length) => _bytesLeft = length;
+    private JsonCell(int length)
+    {
+        _length = length;
+        _bytesLeft = length;
+    }
 
     public static Cell Of(ReadOnlyMemory<byte> cell) =>
         JsonParts.Document(cell.IsEmpty ? Cell.Null : new JsonCell(cell.Length).Read(cell.Span[0], cell[1..], 0));
@@ -34,11 +40,13 @@ internal sealed class JsonCell
         switch (type)
         {
             case 246:
-                var (precision, scale) = ((int)value.Little(1), (int)value.Little(1));
+                var precision = (int)value.Little(1);
+                var scale = (int)value.Little(1);
                 return JsonParts.Scalar("DECIMAL", LoggedCell.Decimal(value.Rest, precision, scale));
             case 7 or 10 or 11 or 12:
                 var packed = value.Little(8);
-                var (whole, micros) = (LoggedCell.Magnitude(packed) >> 24, LoggedCell.Magnitude(packed) & 0xFFFFFF);
+                var whole = LoggedCell.Magnitude(packed) >> 24;
+                var micros = LoggedCell.Magnitude(packed) & 0xFFFFFF;
                 return type == 11 ? JsonParts.Scalar("TIME", LoggedCell.Time(packed < 0, whole, micros))
                     : JsonParts.Scalar(type == 10 ? "DATE" : "DATETIME", LoggedCell.DateTime(whole, micros));
             case 15:
@@ -51,7 +59,8 @@ internal sealed class JsonCell
     /// <summary>Reads bytes whose length precedes them, seven bits in a byte.</summary>
     private static ReadOnlyMemory<byte> Counted(ByteCursor value)
     {
-        for (var (length, shift) = (0L, 0); ; shift += 7)
+        var length = 0L;
+        for (var shift = 0; ; shift += 7)
         {
             var next = value.Little(1);
             length |= (next & 0x7F) << shift;
@@ -65,20 +74,32 @@ internal sealed class JsonCell
     private Cell Charged(Cell part)
     {
         _bytesLeft -= part is Cell.Bytes bytes ? 1 + bytes.Value.Length : 1;
-        return _bytesLeft >= 0 ? part : throw new InvalidDataException("a JSON document has more values than bytes");
+        if (_bytesLeft < 0)
+        {
+            throw new InvalidDataException($"a JSON document of {_length} bytes has more values than bytes");
+        }
+
+        return part;
     }
 
     private Cell Read(long type, ReadOnlyMemory<byte> value, int depth)
     {
-        var head = depth <= MaxDepth ? new ByteCursor(value) : throw new InvalidDataException("a JSON document is nested too deeply");
+        if (depth > MaxDepth)
+        {
+            throw new InvalidDataException($"a JSON document of {_length} bytes is nested more than {MaxDepth} levels deep");
+        }
+
+        var head = new ByteCursor(value);
         if (type > 3)
         {
             return Scalar(type, head);
         }
 
         // The number of members, the size, the places of the keys, and the type and place of each value. Short values replace their places.
-        var (isObject, width) = (type < 2, type % 2 == 0 ? 2 : 4);
-        var (count, _) = (head.Little(width), head.Little(width));
+        var isObject = type < 2;
+        var width = type % 2 == 0 ? 2 : 4;
+        var count = head.Little(width);
+        _ = head.Little(width);
         var keys = new ByteCursor(head.Take(isObject ? count * (width + 2) : 0));
         var parts = new List<Cell>();
         for (var i = 0; i < count; i++)

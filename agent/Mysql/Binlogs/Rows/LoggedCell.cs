@@ -11,7 +11,8 @@ public static class LoggedCell
     /// <summary>The log tells neither the sign nor the character set of a column.</summary>
     public static Cell Of(LoggedColumn column, ReadOnlyMemory<byte> cell, bool isUnsigned, string? characterSet)
     {
-        var (bytes, fraction) = (new ByteCursor(cell), (column.Scale + 1) / 2);
+        var bytes = new ByteCursor(cell);
+        var fraction = (column.Scale + 1) / 2;
         return column.Type switch
         {
             CellType.Tiny or CellType.Short or CellType.Int24 or CellType.Long or CellType.LongLong =>
@@ -40,7 +41,8 @@ public static class LoggedCell
 
     public static string Integer(ReadOnlyMemory<byte> cell, bool isUnsigned)
     {
-        var (value, unused) = (new ByteCursor(cell).Little(cell.Length), 64 - (8 * cell.Length));
+        var value = new ByteCursor(cell).Little(cell.Length);
+        var unused = 64 - (8 * cell.Length);
         return isUnsigned ? Invariant($"{(ulong)value}") : Invariant($"{value << unused >> unused}");
     }
 

@@ -50,7 +50,8 @@ public readonly record struct LoggedColumn(CellType Type, int Size, int Scale = 
         {
             case CellType.String:
                 // Two bits of the real type are the highest ones of the length, inverted.
-                var (real, length) = (Next(), Next());
+                var real = Next();
+                var length = Next();
                 return new((CellType)(real | 0x30), length | ((~real & 0x30) << 4));
             case CellType.Bit:
                 return new(type, Math.Sign(Next()) + Next());
@@ -82,7 +83,8 @@ public sealed record LoggedTable(TableName Name, ImmutableArray<LoggedColumn> Co
     /// <param name="body">A table map event after its id and flags.</param>
     public static LoggedTable Read(ByteCursor body)
     {
-        var (name, types) = (new TableName(Text(), Text()), body.Take(body.Packed()).ToArray());
+        var name = new TableName(Text(), Text());
+        var types = body.Take(body.Packed()).ToArray();
         var facts = new ByteCursor(body.Take(body.Packed()));
         return new LoggedTable(name, [.. types.Select(type => LoggedColumn.Read((CellType)type, facts))]);
 
@@ -93,7 +95,8 @@ public sealed record LoggedTable(TableName Name, ImmutableArray<LoggedColumn> Co
     /// <param name="present">The columns that the row has.</param>
     public static ReadOnlyMemory<byte>?[] Cells(ByteCursor row, IReadOnlyList<LoggedColumn> present)
     {
-        var (nulls, cells) = (row.Bitmap(present.Count), new ReadOnlyMemory<byte>?[present.Count]);
+        var nulls = row.Bitmap(present.Count);
+        var cells = new ReadOnlyMemory<byte>?[present.Count];
         for (var i = 0; i < cells.Length; i++)
         {
             cells[i] = ByteCursor.Bit(nulls, i) ? default(ReadOnlyMemory<byte>?) : present[i].Take(row);

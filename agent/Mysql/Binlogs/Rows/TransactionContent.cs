@@ -1,6 +1,6 @@
-using System.Buffers.Binary;
 using MySqlHa.Model;
 using MySqlHa.SqlText;
+using static MySqlHa.Binlogs.EventLayout;
 
 namespace MySqlHa.Binlogs;
 
@@ -11,13 +11,11 @@ public readonly record struct RowCounts(long Inserted, long Changed, long Delete
 
 /// <summary>
 /// What one transaction did. It is given the transaction's events in pieces of any size, and keeps one event at a time unless it collects
-/// rows. Throws <see cref="InvalidDataException"/>.
+/// rows. Throws <see cref="InvalidDataException"/>, which names the event by its offset in what was given.
 /// </summary>
 /// <param name="rowBytes">The rows are collected up to this size.</param>
 public sealed class TransactionContent(bool hasChecksums, long rowBytes)
 {
-    private const int HeaderLength = 19;
-    private const int CommitTimeEnd = 48;
     private const long ReferredTable = 2L << 48;
     private const int LongestEvent = 1 << 30;
 
@@ -25,7 +23,7 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
     private const int RowOverhead = 200;
 
     private readonly Dictionary<long, LoggedTable> _tables = [];
-    private readonly List<byte> _pending = [];
+    private readonly Unread _events = new(isCompressed: false);
     private long _collected;
 
     public Dictionary<TableName, RowCounts> Counts { get; } = [];
@@ -44,64 +42,96 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
     /// <summary>False: no foreign key referred to any of its tables at that time.</summary>
     public bool MayHaveCascaded { get; private set; }
 
-    public void Add(ReadOnlySpan<byte> events) => Split(_pending, events, isCompressed: false);
+    public void Add(ReadOnlySpan<byte> events) => Split(_events, events);
 
-    private void Split(List<byte> pending, ReadOnlySpan<byte> more, bool isCompressed)
+    private void Split(Unread unread, ReadOnlySpan<byte> more)
     {
+        var pending = unread.Bytes;
         pending.AddRange(more);
         var rest = System.Runtime.InteropServices.CollectionsMarshal.AsSpan(pending);
-        var checksum = hasChecksums && !isCompressed ? 4 : 0;
+        var checksum = hasChecksums && !unread.IsCompressed ? ChecksumLength : 0;
         while (rest.Length >= HeaderLength)
         {
-            var length = BinaryPrimitives.ReadInt32LittleEndian(rest[9..]);
-            if (length < HeaderLength + checksum || length > LongestEvent || (isCompressed
-                && rest[4] == (byte)BinlogEvent.TransactionPayload))
+            var type = TypeOf(rest);
+            try
             {
-                throw new InvalidDataException("an event has an invalid header");
-            }
+                var length = ValidLength(rest, shortest: HeaderLength + checksum);
+                if (unread.IsCompressed && type == BinlogEvent.TransactionPayload)
+                {
+                    throw new InvalidDataException("it is compressed once more");
+                }
 
-            if (length > rest.Length)
+                if (length > rest.Length)
+                {
+                    break;
+                }
+
+                Read(type, new ByteCursor(rest[HeaderLength..(length - checksum)].ToArray()));
+                rest = rest[length..];
+                unread.Offset += length;
+            }
+            catch (InvalidDataException e)
             {
-                break;
+                var whole = unread.IsCompressed ? "its unpacked content" : "the transaction";
+                throw new InvalidDataException(
+                    $"the event of type {(int)type} at byte {unread.Offset} of {whole}: {e.Message}", e);
             }
-
-            Read((BinlogEvent)rest[4], new ByteCursor(rest[HeaderLength..(length - checksum)].ToArray()));
-            rest = rest[length..];
         }
 
         pending.RemoveRange(0, pending.Count - rest.Length);
     }
 
-    private void Read(BinlogEvent type, ByteCursor body)
+    private static int ValidLength(ReadOnlySpan<byte> header, int shortest)
     {
-        if (type == BinlogEvent.Query)
+        var length = LengthOf(header);
+        if (length < shortest || length > LongestEvent)
         {
-            var query = BinlogQuery.Read([.. body.Rest.Span, 0, 0, 0, 0], 1 << 20)
-                ?? throw new InvalidDataException("a statement is cut off");
-            IsXa |= query.Text.StartsWith("XA ", StringComparison.Ordinal);
-            Statements.AddRange(query.OnlyFrames ? [] : [query.ToStatement()]);
-        }
-        else if (type is BinlogEvent.Gtid or BinlogEvent.TaggedGtid)
-        {
-            // An applier does not log the flag of a referred table. The top bit of its commit time says that an original one follows.
-            var isOriginal = type == BinlogEvent.Gtid && body.Rest.Length > CommitTimeEnd && body.Rest.Span[CommitTimeEnd] < 0x80;
-            MayHaveCascaded |= !isOriginal;
-        }
-        else if (type == BinlogEvent.TableMap)
-        {
-            MayHaveCascaded |= (new ByteCursor(body.Rest).Little(8) & ReferredTable) != 0;
-            _tables[TableId(body)] = LoggedTable.Read(body);
-        }
-        else if (type is BinlogEvent.WriteRows or BinlogEvent.UpdateRows or BinlogEvent.DeleteRows or BinlogEvent.PartialUpdateRows)
-        {
-            ReadRows(type, _tables.GetValueOrDefault(TableId(body)) ?? throw new InvalidDataException("rows have no table"), body);
-        }
-        else if (type == BinlogEvent.TransactionPayload)
-        {
-            Unpack(body);
+            throw new InvalidDataException($"its length is {length}, and not from {shortest} to {LongestEvent}");
         }
 
-        static long TableId(ByteCursor body) => body.Little(8) & 0xFFFF_FFFF_FFFF; // flags follow it
+        return (int)length;
+    }
+
+    private void Read(BinlogEvent type, ByteCursor body)
+    {
+        switch (type)
+        {
+            case BinlogEvent.Query:
+                ReadStatement(body);
+                break;
+            case BinlogEvent.Gtid or BinlogEvent.TaggedGtid:
+                // An applier does not log the flag of a referred table.
+                var isOriginal = type == BinlogEvent.Gtid && BinlogGtids.IsFirstHand(body.Rest.Span);
+                MayHaveCascaded |= !isOriginal;
+                break;
+            case BinlogEvent.TableMap:
+                var idAndFlags = body.Little(8);
+                MayHaveCascaded |= (idAndFlags & ReferredTable) != 0;
+                _tables[TableId(idAndFlags)] = LoggedTable.Read(body);
+                break;
+            case BinlogEvent.WriteRows or BinlogEvent.UpdateRows or BinlogEvent.DeleteRows or BinlogEvent.PartialUpdateRows:
+                var id = TableId(body.Little(8));
+                var table = _tables.GetValueOrDefault(id)
+                    ?? throw new InvalidDataException($"no earlier event describes its table {id}");
+                ReadRows(type, table, body);
+                break;
+            case BinlogEvent.TransactionPayload:
+                Unpack(body);
+                break;
+        }
+
+        static long TableId(long idAndFlags) => idAndFlags & 0xFFFF_FFFF_FFFF;
+    }
+
+    private void ReadStatement(ByteCursor body)
+    {
+        var query = BinlogQuery.Read([.. body.Rest.Span, .. new byte[ChecksumLength]], 1 << 20)
+            ?? throw new InvalidDataException($"its body ends after {body.Rest.Length} bytes, before the statement");
+        IsXa |= query.Text.StartsWith("XA ", StringComparison.Ordinal);
+        if (!query.OnlyFrames)
+        {
+            Statements.Add(query.ToStatement());
+        }
     }
 
     private void Unpack(ByteCursor body)
@@ -112,17 +142,18 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
         }
 
         using var packed = new ZstdSharp.DecompressionStream(new MemoryStream(body.Rest.ToArray()), leaveOpen: false);
-        var (pending, piece) = (new List<byte>(), new byte[1 << 16]);
+        var unpacked = new Unread(isCompressed: true);
+        var piece = new byte[1 << 16];
         try
         {
-            while (packed.Read(piece) is > 0 and var count)
+            for (var count = packed.Read(piece); count > 0; count = packed.Read(piece))
             {
-                Split(pending, piece.AsSpan(0, count), isCompressed: true);
+                Split(unpacked, piece.AsSpan(0, count));
             }
         }
         catch (Exception e) when (e is ZstdSharp.ZstdException or EndOfStreamException)
         {
-            throw new InvalidDataException("a compressed transaction cannot be unpacked", e);
+            throw new InvalidDataException($"its {body.Rest.Length} compressed bytes cannot be unpacked", e);
         }
     }
 
@@ -130,28 +161,37 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
     {
         _ = body.Take(body.Little(2) - 2);
         var width = body.Packed();
-        var (before, after) = (type == BinlogEvent.WriteRows ? null : Present(), type == BinlogEvent.DeleteRows ? null : Present());
+        var before = type == BinlogEvent.WriteRows ? null : Present();
+        var after = type == BinlogEvent.DeleteRows ? null : Present();
         var count = 0;
         do
         {
-            var (length, old) = (body.Rest.Length, Image(before));
-            if (type == BinlogEvent.PartialUpdateRows && (body.Packed() & 1) != 0)
+            var left = body.Rest.Length;
+            var old = Image(before);
+            if (type == BinlogEvent.PartialUpdateRows)
             {
-                IsPartial |= body.Bitmap(table.Columns.Count(c => c.Type == CellType.Json)).Span.ContainsAnyExcept((byte)0);
+                ReadPartialColumns(table, body);
             }
 
             var change = new RowChange(table, old, Image(after));
-            _collected += length > body.Rest.Length || length == 0 ? length - body.Rest.Length + RowOverhead
-                : throw new InvalidDataException("a row has no columns");
-            Rows = _collected <= rowBytes ? Rows : null;
-            Rows?.Add(change);
+            var length = left - body.Rest.Length;
+            if (length == 0 && left > 0)
+            {
+                throw new InvalidDataException($"a row of {table.Name} has no columns, but {left} bytes follow");
+            }
+
+            Collect(change, length);
             count++;
         }
         while (!body.Rest.IsEmpty);
 
         var known = Counts.GetValueOrDefault(table.Name);
-        Counts[table.Name] = before is null ? known with { Inserted = known.Inserted + count }
-            : after is null ? known with { Deleted = known.Deleted + count } : known with { Changed = known.Changed + count };
+        Counts[table.Name] = type switch
+        {
+            BinlogEvent.WriteRows => known with { Inserted = known.Inserted + count },
+            BinlogEvent.DeleteRows => known with { Deleted = known.Deleted + count },
+            _ => known with { Changed = known.Changed + count },
+        };
 
         List<LoggedColumn> Present()
         {
@@ -167,5 +207,36 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
             _ = LoggedTable.Cells(body, present ?? []);
             return present is null ? default(ReadOnlyMemory<byte>?) : start[..^body.Rest.Length];
         }
+    }
+
+    private void ReadPartialColumns(LoggedTable table, ByteCursor body)
+    {
+        var options = body.Packed();
+        if ((options & 1) != 0)
+        {
+            var partial = body.Bitmap(table.Columns.Count(c => c.Type == CellType.Json));
+            IsPartial |= partial.Span.ContainsAnyExcept((byte)0);
+        }
+    }
+
+    private void Collect(RowChange change, int length)
+    {
+        _collected += length + RowOverhead;
+        if (_collected > rowBytes)
+        {
+            Rows = null;
+        }
+
+        Rows?.Add(change);
+    }
+
+    /// <summary>The beginning of an event whose rest has not been given yet.</summary>
+    private sealed class Unread(bool isCompressed)
+    {
+        public bool IsCompressed => isCompressed;
+
+        public List<byte> Bytes { get; } = [];
+
+        public long Offset { get; set; }
     }
 }
