@@ -11,15 +11,18 @@ public sealed record Greeting(byte[] Version, uint Connection, byte[] Nonce, byt
     public static Greeting Read(ReadOnlySpan<byte> payload)
     {
         var reader = new PacketReader(payload);
-        if (reader.Byte() != Protocol)
+        var protocol = reader.Byte();
+        if (protocol != Protocol)
         {
-            throw new InvalidDataException("the greeting is not of MySQL's protocol 10");
+            throw new InvalidDataException($"the greeting is of protocol {protocol}, not of MySQL's protocol {Protocol}");
         }
 
-        var (version, connection) = (reader.Terminated().ToArray(), (uint)reader.Fixed(4));
+        var version = reader.Terminated().ToArray();
+        var connection = (uint)reader.Fixed(4);
         var nonce = reader.Bytes(8);
         _ = reader.Bytes(1 + 2); // filler, capabilities
-        var (collation, status) = (reader.Byte(), (ServerStatus)reader.Fixed(2));
+        var collation = reader.Byte();
+        var status = (ServerStatus)reader.Fixed(2);
         _ = reader.Bytes(2 + 1 + 10); // capabilities, length of the nonce, reserved
         return new Greeting(version, connection, [.. nonce, .. reader.Bytes(NonceLength - 8)], collation, status);
     }

@@ -21,7 +21,7 @@ public sealed record LoginRequest(
         var asked = (Capabilities)reader.Fixed(4) & Capabilities.Offered; // the mysql client also asks for what was not offered
         if (!asked.HasFlag(Capabilities.Protocol41 | Capabilities.SecureConnection))
         {
-            throw new InvalidDataException("the client's protocol is older than 4.1");
+            throw new InvalidDataException($"the client's protocol is older than 4.1: its capabilities are 0x{(uint)asked:x8}");
         }
 
         _ = reader.Fixed(4); // the largest packet

@@ -5,13 +5,15 @@ namespace MySqlHa.Packets;
 /// <summary>Reads the fields of a packet. Throws <see cref="InvalidDataException"/> if the packet is too short.</summary>
 public ref struct PacketReader(ReadOnlySpan<byte> payload)
 {
+    private readonly int _length = payload.Length;
+
     public ReadOnlySpan<byte> Rest { get; private set; } = payload;
 
     public ReadOnlySpan<byte> Bytes(ulong count)
     {
         if (count > (ulong)Rest.Length)
         {
-            throw new InvalidDataException("a packet ends within a field");
+            throw EndsWithin(count);
         }
 
         var bytes = Rest[..(int)count];
@@ -41,7 +43,7 @@ public ref struct PacketReader(ReadOnlySpan<byte> payload)
         0xfd => Fixed(3),
         0xfe => Fixed(8),
         < 0xfb and var small => small,
-        _ => throw new InvalidDataException("a packet has an invalid length"),
+        var other => throw InvalidNumber(other),
     };
 
     /// <summary>Bytes after their length.</summary>
@@ -53,4 +55,10 @@ public ref struct PacketReader(ReadOnlySpan<byte> payload)
     public ReadOnlySpan<byte> Terminated() => Rest.IndexOf((byte)0) is >= 0 and var end
         ? Bytes((ulong)end + 1)[..end]
         : Bytes((ulong)Rest.Length);
+
+    private readonly InvalidDataException EndsWithin(ulong count) =>
+        new($"a packet of {_length} bytes ends within a field of {count} bytes at byte {_length - Rest.Length}");
+
+    private readonly InvalidDataException InvalidNumber(byte first) =>
+        new($"a packet has a length that begins with 0x{first:x2}, at byte {_length - Rest.Length - 1}");
 }

@@ -20,7 +20,8 @@ public sealed class PacketWriter
     public void Clear()
     {
         Release(_buffer);
-        (_buffer, Count) = ([], 0);
+        _buffer = [];
+        Count = 0;
     }
 
     /// <summary>Begins a packet of unknown length, which <see cref="End"/> completes.</summary>
@@ -35,10 +36,12 @@ public sealed class PacketWriter
         var length = Count - _packet - Packet.Header;
         if (length >= Packet.Longest)
         {
-            throw new InvalidDataException("a packet is too long");
+            throw new InvalidDataException($"a message of {length} bytes is too long for one packet");
         }
 
-        (_buffer[_packet], _buffer[_packet + 1], _buffer[_packet + 2]) = ((byte)length, (byte)(length >> 8), (byte)(length >> 16));
+        _buffer[_packet] = (byte)length;
+        _buffer[_packet + 1] = (byte)(length >> 8);
+        _buffer[_packet + 2] = (byte)(length >> 16);
     }
 
     public PacketWriter Header(int length) => Fixed((uint)length | ((uint)Sequence++ << 24), Packet.Header);

@@ -186,7 +186,8 @@ public class ServerConnection(Wire wire, RouteTarget target, Greeting greeting) 
     protected async Task SendAsync(CommandCode code, ReadOnlyMemory<byte> argument)
     {
         var message = ArrayPool<byte>.Shared.Rent(argument.Length + 1);
-        (message[0], wire.Output.Sequence) = ((byte)code, 0);
+        message[0] = (byte)code;
+        wire.Output.Sequence = 0;
         argument.CopyTo(message.AsMemory(1));
         await wire.SendAsync(message.AsMemory(0, argument.Length + 1));
         ArrayPool<byte>.Shared.Return(message);
@@ -194,7 +195,9 @@ public class ServerConnection(Wire wire, RouteTarget target, Greeting greeting) 
 
     protected async Task<Result> ReadResultAsync(bool isBinary = false)
     {
-        var (columns, rows, packet) = (new List<Column>(), new List<byte[]?[]>(), await ReadAsync(wire));
+        var columns = new List<Column>();
+        var rows = new List<byte[]?[]>();
+        var packet = await ReadAsync(wire);
         if (packet is not [Packet.Ok or Packet.End, ..])
         {
             for (var left = new PacketReader(packet).Number(); left > 0; left--)
@@ -202,9 +205,11 @@ public class ServerConnection(Wire wire, RouteTarget target, Greeting greeting) 
                 columns.Add(ColumnIn(await ReadAsync(wire)));
             }
 
-            while ((packet = await ReadAsync(wire)) is not [Packet.End, ..])
+            packet = await ReadAsync(wire);
+            while (packet is not [Packet.End, ..])
             {
                 rows.Add(isBinary ? BinaryCellsIn(packet, columns.Count) : CellsIn(packet, columns.Count));
+                packet = await ReadAsync(wire);
             }
         }
 

@@ -29,7 +29,9 @@ public sealed class Wire : IDisposable
 
     public Wire(Socket socket)
     {
-        (_socket, _stream, _buffer) = (socket, new NetworkStream(socket), _small);
+        _socket = socket;
+        _stream = new NetworkStream(socket);
+        _buffer = _small;
         _onRead = () =>
         {
             _readEnded = true;
@@ -37,7 +39,9 @@ public sealed class Wire : IDisposable
         };
         if (socket is { LocalEndPoint: IPEndPoint local, RemoteEndPoint: IPEndPoint remote })
         {
-            (Local, Remote, socket.NoDelay) = (Plain(local.Address), Plain(remote.Address), true);
+            Local = Plain(local.Address);
+            Remote = Plain(remote.Address);
+            socket.NoDelay = true;
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 10);
@@ -73,7 +77,8 @@ public sealed class Wire : IDisposable
                 {
                     _reading = false;
                     var received = _read.GetResult();
-                    (_end, HasEnded) = (_end + received, received == 0);
+                    _end += received;
+                    HasEnded = received == 0;
                 }
                 else
                 {
@@ -100,7 +105,12 @@ public sealed class Wire : IDisposable
     {
         while (!Has(count))
         {
-            await (HasEnded ? throw new WireEndedException(this) : Wakeup.WaitAsync());
+            if (HasEnded)
+            {
+                throw new WireEndedException(this);
+            }
+
+            await Wakeup.WaitAsync();
         }
     }
 
@@ -130,7 +140,13 @@ public sealed class Wire : IDisposable
     public async ValueTask<byte[]> ReadAsync(int limit)
     {
         var message = new PacketWriter();
-        var bytes = await ReadAsync(message, limit) ? message.Written.ToArray() : throw new InvalidDataException("a packet is too long");
+        var fits = await ReadAsync(message, limit);
+        if (!fits)
+        {
+            throw new InvalidDataException($"a packet is longer than the {limit} bytes that are allowed here");
+        }
+
+        var bytes = message.Written.ToArray();
         message.Clear();
         return bytes;
     }
@@ -218,11 +234,14 @@ public sealed class Wire : IDisposable
             ArrayPool<byte>.Shared.Return(_buffer);
         }
 
-        (_buffer, _start, _end) = (next, 0, _end - _start);
+        _buffer = next;
+        _end -= _start;
+        _start = 0;
 #pragma warning disable CA2012 // Has takes the result exactly once
         _read = _stream.ReadAsync(_buffer.AsMemory(_end)).ConfigureAwait(false).GetAwaiter();
 #pragma warning restore CA2012
-        (_reading, _readEnded) = (true, _read.IsCompleted);
+        _reading = true;
+        _readEnded = _read.IsCompleted;
         if (!_readEnded)
         {
             _read.UnsafeOnCompleted(_onRead);
