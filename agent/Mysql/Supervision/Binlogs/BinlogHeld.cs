@@ -14,11 +14,7 @@ public sealed record BinlogHeld(GtidSet Transactions, string ServerUuid, string?
     /// <summary>Throws <see cref="SupervisionException"/> if a server uses the data.</summary>
     public static BinlogHeld Read(string dataDirectory)
     {
-        if (DataInUse.By(dataDirectory) is { } user)
-        {
-            throw new SupervisionException(SupervisionError.DataInUse, $"The data directory '{dataDirectory}' is in use by {user}.");
-        }
-
+        DataInUse.RequireUnused(dataDirectory);
         if (DataDirectory.ServerUuid(dataDirectory) is not { } uuid)
         {
             return Refuse("the server has no uuid");
@@ -35,7 +31,8 @@ public sealed record BinlogHeld(GtidSet Transactions, string ServerUuid, string?
         }
 
         using var log = BinlogReader.Open(path)!;
-        var (inside, last) = (new GtidCollector(), new LastTransaction());
+        var inside = new GtidCollector();
+        var last = new LastTransaction();
         while (log.Next())
         {
             if (!log.InPlace || !log.IsIntact())

@@ -16,7 +16,7 @@ public static class BinlogPurge
     /// <returns>The bytes that were freed.</returns>
     public static long Run(string directory, GtidSet had, long wanted = long.MaxValue)
     {
-        RequireUnused(directory);
+        DataInUse.RequireUnused(directory);
         var logs = Listed(directory);
         var gone = logs.FirstToKeep(had, wanted) is { } first ? logs.Logs.TakeWhile(l => l.Path != first).ToList() : [];
         foreach (var (path, _, _) in gone)
@@ -43,7 +43,7 @@ public static class BinlogPurge
             return;
         }
 
-        RequireUnused(directory);
+        DataInUse.RequireUnused(directory);
         SecretFile.Replace(IndexOf(directory), string.Concat(left.Select(l => l + "\n")));
         DurableDirectory.Sync(directory);
     }
@@ -65,12 +65,4 @@ public static class BinlogPurge
     private static string IndexOf(string directory) => Path.Combine(directory, "binlog.index");
 
     private static string PathOf(string directory, string line) => Path.Combine(directory, Path.GetFileName(line));
-
-    private static void RequireUnused(string directory)
-    {
-        if (DataInUse.By(directory) is { } user)
-        {
-            throw new SupervisionException(SupervisionError.DataInUse, $"The data directory '{directory}' is in use by {user}.");
-        }
-    }
 }

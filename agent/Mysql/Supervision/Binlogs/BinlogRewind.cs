@@ -97,7 +97,8 @@ public static class BinlogRewind
         SecretFile.CreateDirectory(building);
         var copy = Path.Combine(building, Path.GetFileName(log));
         var written = await CopyAsync(log, tail, copy, cancellation);
-        var (hash, length) = (await HashAsync(copy, cancellation), new FileInfo(copy).Length);
+        var hash = await HashAsync(copy, cancellation);
+        var length = new FileInfo(copy).Length;
         if (hash != written || BinlogFile.Read(copy).Inside is not { } inside || !inside.Contains(tail.Transactions))
         {
             throw new IOException($"'{copy}' does not hold what was written to it");
@@ -126,10 +127,7 @@ public static class BinlogRewind
 
     private static string? FindRefusal(string dataDirectory, RewindOrder order, ArchiveManifest? made)
     {
-        if (DataInUse.By(dataDirectory) is { } user)
-        {
-            throw new SupervisionException(SupervisionError.DataInUse, $"The data directory '{dataDirectory}' is in use by {user}.");
-        }
+        DataInUse.RequireUnused(dataDirectory);
 
         // An interrupted rewind may have removed the uuid already; in that case its archive exists.
         var uuid = DataDirectory.ServerUuid(dataDirectory);
@@ -142,8 +140,15 @@ public static class BinlogRewind
         return tables.Count > 0 ? $"changes to tables that are not InnoDB cannot be rolled back: {ForeignData.Some(tables)}" : null;
     }
 
-    private static RewindOutcome.Cut Cut(string dataDirectory, string log, BinlogTail tail, string archive)
+    /// <summary>The second half. Archiving takes time, and a mysqld that was started meanwhile has committed the tail.</summary>
+    internal static RewindOutcome.Cut Cut(string dataDirectory, string log, BinlogTail tail, string archive)
     {
+        DataInUse.RequireNoServer(dataDirectory);
+        if (LastLog(dataDirectory, out _) != log)
+        {
+            throw new IOException($"'{log}' is no longer the last binary log, so mysqld has been started meanwhile");
+        }
+
         DataDirectory.ForgetServerUuid(dataDirectory);
         using var file = new FileStream(log, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
         file.SetLength(tail.From);
@@ -178,7 +183,7 @@ public static class BinlogRewind
                 var read = await source.ReadAsync(buffer.AsMemory(0, (int)Math.Min(left, buffer.Length)), cancellation);
                 if (read == 0)
                 {
-                    throw new IOException($"'{log}' is shorter than it was");
+                    throw new IOException($"'{log}' ends at byte {source.Position}, but it had {to} bytes");
                 }
 
                 sum.AppendData(buffer, 0, read);

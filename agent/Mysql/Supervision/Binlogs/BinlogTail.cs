@@ -44,21 +44,22 @@ internal sealed record BinlogTail(GtidSet Transactions, long From, long HeadEnd,
         {
             if (ReadHead() is { } wrong)
             {
-                return Refuse(wrong);
+                return RefuseHere(wrong);
             }
 
             var head = log.End;
             while (log.Next())
             {
-                if ((IsWhole() ? ReadEvent() : "an event is damaged") is { } refusal)
+                var refusal = IsWhole() ? ReadEvent() : $"an event of type {(int)log.Type} is damaged";
+                if (refusal is not null)
                 {
-                    return Refuse(string.Create(CultureInfo.InvariantCulture, $"at byte {log.Start}: {refusal}"));
+                    return RefuseHere(refusal);
                 }
             }
 
             if (log.Torn && !log.EndedWhileWritten())
             {
-                return Refuse(string.Create(CultureInfo.InvariantCulture, $"at byte {log.Start}: what follows is damaged"));
+                return RefuseHere("what follows is damaged");
             }
 
             var length = log.Torn ? Math.Max(log.Start, head) : log.End;
@@ -66,6 +67,9 @@ internal sealed record BinlogTail(GtidSet Transactions, long From, long HeadEnd,
             // Half a transaction at the end is cut off by mysqld itself.
             return new BinlogTail(tail, tail.IsEmpty ? length : _from, head, length, null);
         }
+
+        private BinlogTail RefuseHere(string why) =>
+            Refuse(string.Create(CultureInfo.InvariantCulture, $"at byte {log.Start}: {why}"));
 
         private string? ReadHead()
         {
@@ -128,11 +132,12 @@ internal sealed record BinlogTail(GtidSet Transactions, long From, long HeadEnd,
 
             if (_place != Place.Between)
             {
-                return "a transaction begins within another";
+                return $"{gtid.Source}:{gtid.Number} begins within another transaction";
             }
 
             _from = _from < 0 ? log.Start : _from;
-            (_current, _place) = (gtid, Place.Begun);
+            _current = gtid;
+            _place = Place.Begun;
             return null;
         }
 

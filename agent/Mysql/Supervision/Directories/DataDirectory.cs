@@ -65,6 +65,7 @@ public static class DataDirectory
     /// </summary>
     public static void ForgetReplacedData(string directory)
     {
+        DataInUse.RequireNoServer(directory);
         foreach (var file in Directory.GetFiles(directory, "relay.*"))
         {
             if (Path.GetExtension(file) is ['.', .. var ending] && (ending == "index" || ending.All(char.IsAsciiDigit)))

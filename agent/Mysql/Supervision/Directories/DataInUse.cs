@@ -14,6 +14,36 @@ internal static class DataInUse
             : IsLocked(tablespace) ? "a process of another user" : null;
     }
 
+    public static void RequireUnused(string directory)
+    {
+        if (By(directory) is { } user)
+        {
+            throw new SupervisionException(SupervisionError.DataInUse, $"The data directory '{directory}' is in use by {user}.");
+        }
+    }
+
+    /// <summary>
+    /// Throws <see cref="IOException"/>, like the deletion or exchange that follows. Such data may be incomplete or unreadable, and a
+    /// program that only reads it does not matter, so only InnoDB's lock counts.
+    /// </summary>
+    public static void RequireNoServer(string directory)
+    {
+        bool isLocked;
+        try
+        {
+            isLocked = IsLocked(Path.Combine(directory, "ibdata1"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return;
+        }
+
+        if (isLocked)
+        {
+            throw new IOException($"a mysqld runs on '{directory}', so its files were not changed: stop that mysqld");
+        }
+    }
+
     private static bool Holds(int pid, string file)
     {
         try

@@ -54,6 +54,7 @@ internal sealed class Initialisation(MysqldOptions options)
         Remove(_building);
         if (DataDirectory.Inspect(options.DataDirectory) == DataDirectoryState.HalfInitialised)
         {
+            DataInUse.RequireNoServer(options.DataDirectory);
             if (Directory.Exists(options.DataDirectory) && ShownCertificate.IsOwners(options))
             {
                 MoveCertificates(options.DataDirectory, _certificates);

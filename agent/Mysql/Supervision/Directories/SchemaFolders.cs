@@ -47,9 +47,18 @@ public static partial class SchemaFolders
         var pattern = new StringBuilder("\\A");
         foreach (var c in schema)
         {
-            _ = char.IsAsciiLetterOrDigit(c) || c == '_' ? pattern.Append(c)
-                : c < 0x80 ? pattern.Append(CultureInfo.InvariantCulture, $"@{(int)c:x4}")
-                : pattern.Append("(?:@[0-9a-f]{4}|@[0-\\x7f]{2})");
+            if (char.IsAsciiLetterOrDigit(c) || c == '_')
+            {
+                _ = pattern.Append(c);
+            }
+            else if (char.IsAscii(c))
+            {
+                _ = pattern.Append(CultureInfo.InvariantCulture, $"@{(int)c:x4}");
+            }
+            else
+            {
+                _ = pattern.Append("(?:@[0-9a-f]{4}|@[0-\\x7f]{2})");
+            }
         }
 
         return new Regex(pattern.Append("\\z").ToString(), RegexOptions.CultureInvariant);

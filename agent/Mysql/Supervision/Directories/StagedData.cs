@@ -40,11 +40,9 @@ public sealed class StagedData(string dataDirectory)
     {
         lock (_gate)
         {
-            if (Has(mark) && Libc.renameat2(Libc.CurrentFolder, Folder, Libc.CurrentFolder, dataDirectory, Exchange) != 0)
+            if (Has(mark))
             {
-                throw new IOException(
-                    $"'{Folder}' cannot take the place of '{dataDirectory}' ({Marshal.GetLastPInvokeErrorMessage()});"
-                    + " keep both on one local file system");
+                ExchangeFolders();
             }
         }
 
@@ -66,6 +64,18 @@ public sealed class StagedData(string dataDirectory)
                 DurableDirectory.Sync(Folder);
                 Directory.Delete(Folder, recursive: true);
             }
+        }
+    }
+
+    private void ExchangeFolders()
+    {
+        DataInUse.RequireNoServer(dataDirectory);
+        var result = Libc.renameat2(Libc.CurrentFolder, Folder, Libc.CurrentFolder, dataDirectory, Exchange);
+        if (result != 0)
+        {
+            throw new IOException(
+                $"'{Folder}' cannot take the place of '{dataDirectory}' ({Marshal.GetLastPInvokeErrorMessage()});"
+                + " keep both on one local file system");
         }
     }
 

@@ -18,6 +18,7 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
 
     private readonly string _path = path ?? BinlogPurge.LastListed(dataDirectory) ?? throw Failed("the last binary log is missing");
     private long _lastEnd;
+    private long _length;
     private bool _isTorn;
 
     /// <summary>
@@ -47,7 +48,7 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
         using var log = BinlogReader.Open(_path) ?? throw Damaged(0);
         ReadHead(log);
         var last = new LastTransaction();
-        var content = new Content();
+        var content = new Content(Path.GetFileName(_path));
         while (log.Next())
         {
             if (!IsWhole(log))
@@ -69,7 +70,13 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
             var begins = log.Type is BinlogEvent.Gtid or BinlogEvent.TaggedGtid;
             if (last.Open is not var (source, number))
             {
-                content = begins && last.BeginsWith(log) ? new Content { Start = log.Start } : throw Damaged(log.Start);
+                var isBegun = begins && last.BeginsWith(log);
+                if (!isBegun)
+                {
+                    throw Damaged(log.Start);
+                }
+
+                content = new Content(Path.GetFileName(_path)) { Start = log.Start };
                 continue;
             }
 
@@ -82,7 +89,8 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
             var ends = last.EndsWith(log);
             if (ends || (last.IsUnclear && !IsFollowedByRows(log)))
             {
-                (last.Open, _lastEnd) = (null, log.End);
+                last.Open = null;
+                _lastEnd = log.End;
                 yield return new LoggedCommit(source, number, content.Kind, content.Branch)
                 {
                     File = _path,
@@ -117,15 +125,26 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
         }
     }
 
-    /// <summary>Removes half a transaction at the end, so that the next start counts no more than was replayed.</summary>
+    /// <summary>
+    /// Removes half a transaction at the end, so that the next start counts no more than was replayed. Throws <see cref="IOException"/> if
+    /// the log has changed since it was read.
+    /// </summary>
     public void CutTornEnd()
     {
-        if (_isTorn)
+        if (!_isTorn)
         {
-            using var file = new FileStream(_path, FileMode.Open, FileAccess.Write);
-            file.SetLength(_lastEnd);
-            file.Flush(flushToDisk: true);
+            return;
         }
+
+        using var file = new FileStream(_path, FileMode.Open, FileAccess.Write);
+        if (file.Length != _length)
+        {
+            throw new IOException($"'{_path}' has {file.Length} bytes, but had {_length} when it was read, so it is not cut");
+        }
+
+        file.SetLength(_lastEnd);
+        file.Flush(flushToDisk: true);
+        _isTorn = false;
     }
 
     public static SupervisionException Failed(string why) => new(
@@ -159,6 +178,8 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
         }
 
         _lastEnd = log.End;
+        _length = new FileInfo(_path).Length;
+        _isTorn = false; // until this reading reaches the end
     }
 
     private static bool IsWhole(BinlogReader log) => log.InPlace && log.IsIntact();
@@ -166,7 +187,7 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
     private SupervisionException Damaged(long at) => Failed($"{Path.GetFileName(_path)} is damaged at byte {at}");
 
     /// <summary>What the events of one transaction have shown so far.</summary>
-    private sealed class Content
+    private sealed class Content(string file)
     {
         private bool _hasRows;
         private string? _started;
@@ -192,10 +213,13 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
                     break;
                 case BinlogEvent.XaPrepare when _hasRows:
                     var isOnePhase = log.Body(1) is [1];
-                    (Kind, Branch) = isOnePhase ? (CommitKind.Rows, null) : (CommitKind.XaPrepare, _started);
+                    Kind = isOnePhase ? CommitKind.Rows : CommitKind.XaPrepare;
+                    Branch = isOnePhase ? null : _started;
                     break;
                 case BinlogEvent.Query:
-                    Add(BinlogQuery.Read(log.Body(BinlogQuery.LongestHead)) ?? throw Failed("a statement has an unknown format"));
+                    var query = BinlogQuery.Read(log.Body(BinlogQuery.LongestHead))
+                        ?? throw Failed($"the statement at byte {log.Start} of {file} has an unknown format");
+                    Add(query);
                     break;
             }
         }
@@ -212,7 +236,8 @@ public sealed class ReplayLog(string dataDirectory, string? path = null)
             }
             else if (XaEnd.Read("", 0, query.Text) is { } end)
             {
-                (Kind, Branch) = (end.Commit ? CommitKind.XaCommit : CommitKind.XaRollback, end.Branch);
+                Kind = end.Commit ? CommitKind.XaCommit : CommitKind.XaRollback;
+                Branch = end.Branch;
             }
         }
     }
