@@ -62,6 +62,16 @@ public sealed class TableRepair(
         return default;
     }
 
+    /// <summary>A repair writes without the binary log. On a leader, no follower would get these rows.</summary>
+    private static void RequireFollower(ServerStatus status)
+    {
+        if (!status.ReadOnly)
+        {
+            throw new RefusedException(
+                RefusalReason.Writable, "This server is writable, and only the tables of a follower are repaired.");
+        }
+    }
+
     private static string Filter(IEnumerable<TableName> tables) =>
         $"CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = ({string.Join(", ", tables.Select(Sql.Name))}) FOR CHANNEL ''";
 
@@ -110,6 +120,7 @@ public sealed class TableRepair(
     {
         _ = await local.UseAsync(ApplierPause.StopAsync);
         var before = await StatusAsync(probe);
+        RequireFollower(before);
         if (before.Applier.ErrorNumber > 0)
         {
             await PassErrorAsync(local, before.Applier);

@@ -31,6 +31,22 @@ public sealed class ComparerTests(MysqldTemplate template) : IClassFixture<Mysql
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
+    public async Task The_rows_of_a_writable_server_are_not_replaced()
+    {
+        await _nodes[0].ClientDoesAsync("CREATE SCHEMA s; CREATE TABLE s.t (id INT PRIMARY KEY)");
+        await AssertEqualAsync(["s"]);
+        await _nodes[1].AgentDoesAsync("SET GLOBAL read_only = OFF; SET sql_log_bin = 0; INSERT s.t VALUES (7)");
+
+        var repair = new TableRepair(Leader, TestNode.Access(_nodes[1].Options), _ => Task.CompletedTask, TestNode.Within(60));
+        var outcome = await repair.RunAsync([new TableName("s", "t")]);
+
+        Assert.Equal(RefusalReason.Writable, Assert.IsType<Outcome<Nothing>.Refused>(outcome).Refusal.Reason);
+        Assert.False(repair.HasChanged);
+        Assert.Equal("7", await _nodes[1].ClientReadsAsync("id FROM s.t"));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Each_planted_difference_is_named_and_repaired()
     {
         var planted = PlantedDifference.OfTables.Concat(PlantedDifference.OfOthers).ToList();
