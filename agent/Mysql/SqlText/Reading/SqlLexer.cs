@@ -173,7 +173,8 @@ public ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
                 case [(byte)'/', (byte)'*', (byte)'!', .. var code]:
                     var digits = code.IndexOfAnyExceptInRange((byte)'0', (byte)'9') is >= 5 and var count ? count : 0;
                     IsUncertain |= digits > 0 && !(int.TryParse(code[..digits], out var version) && version <= OldestServer);
-                    (_at, _inVersionedComment) = (_at + 3 + digits, true);
+                    _at += 3 + digits;
+                    _inVersionedComment = true;
                     break;
                 case [(byte)'/', (byte)'*', .. var comment]:
                     var end = comment.IndexOf("*/"u8);
@@ -181,7 +182,8 @@ public ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
                     _at += end < 0 ? rest.Length : end + 4;
                     break;
                 case [(byte)'*', (byte)'/', ..] when _inVersionedComment:
-                    (_at, _inVersionedComment) = (_at + 2, false);
+                    _at += 2;
+                    _inVersionedComment = false;
                     break;
                 default:
                     return;
@@ -202,7 +204,9 @@ public ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
 
     private ReadOnlySpan<byte> ReadQuoted()
     {
-        var (quote, start) = (_sql[_at], ++_at);
+        var quote = _sql[_at];
+        _at++;
+        var start = _at;
         var escapes = dialect.Escapes(quote);
         while (_at < _sql.Length)
         {
@@ -215,7 +219,8 @@ public ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
             _at += c == quote || (c == '\\' && escapes) || dialect.BeginsPair(c) ? 2 : 1;
         }
 
-        (_at, IsUncertain) = (_sql.Length, true);
+        _at = _sql.Length;
+        IsUncertain = true;
         return _sql[start..];
     }
 }

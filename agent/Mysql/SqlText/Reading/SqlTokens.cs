@@ -138,7 +138,8 @@ public class SqlTokens
 
     public byte[] ToBytes()
     {
-        var (bytes, done) = (new List<byte>(_text.Length), 0);
+        var bytes = new List<byte>(_text.Length);
+        var done = 0;
         foreach (var (at, text) in _replaced.Where(r => r.Key < Count).OrderBy(r => r.Key))
         {
             bytes.AddRange(_text.Span[done.._all[at].Start]);

@@ -15,7 +15,9 @@ public sealed class TableStatement
 
     private TableStatement(string schema, SqlTokens t, string verb, int name)
     {
-        (_schema, _tokens, Verb) = (schema, t, verb);
+        _schema = schema;
+        _tokens = t;
+        Verb = verb;
         Table = NameAt(t, name, schema);
         _rest = Enumerable.Range(0, t.Count).Skip(t[name + 1] == "." ? name + 3 : name + 1);
         NewNames = NamesAfter(PrecedesNewName);

@@ -125,7 +125,8 @@ public static class BinlogArchive
             target.Flush(flushToDisk: true);
         }
 
-        var (hash, copied) = (await HashAsync(from, cancellation), await HashAsync(to, cancellation));
+        var hash = await HashAsync(from, cancellation);
+        var copied = await HashAsync(to, cancellation);
         return hash == copied
             ? new ArchivedFile(Path.GetFileName(to), new FileInfo(to).Length, hash)
             : throw new IOException($"the copy of '{from}' differs from it");

@@ -11,7 +11,11 @@ public sealed class BinlogPosition(string dataDirectory)
     /// <summary>False: reading begins with the first log that is left.</summary>
     public bool IsSet => _path.Length > 0;
 
-    public void Set(string path, long at) => (_path, _at) = (path, at);
+    public void Set(string path, long at)
+    {
+        _path = path;
+        _at = at;
+    }
 
     /// <param name="read">Called for each log in turn. Returns the offset at which the next call resumes.</param>
     /// <param name="cancellation">Checked between two logs.</param>

@@ -31,7 +31,9 @@ public sealed record BinlogTransaction(string Source, long Number, long Start, l
             var (source, number) = BinlogGtids.Read(log) ?? throw new SupervisionException(
                 SupervisionError.ArchiveFailed,
                 string.Create(CultureInfo.InvariantCulture, $"a GTID in a binary log has an unknown format, at byte {log.Start}"));
-            var (start, committed, end) = (log.Start, BinlogGtids.ReadCommitTime(log), log.End);
+            var start = log.Start;
+            var committed = BinlogGtids.ReadCommitTime(log);
+            var end = log.End;
             while (log.Next() && !Begins(log) && log.Type is not (BinlogEvent.Rotate or BinlogEvent.Stop))
             {
                 end = log.End;

@@ -25,7 +25,8 @@ public sealed class CommitEvidence(string dataDirectory) : IDisposable
         {
             try
             {
-                (var before, _changed) = (_changed, Directory.GetLastWriteTimeUtc(dataDirectory));
+                var before = _changed;
+                _changed = Directory.GetLastWriteTimeUtc(dataDirectory);
                 if (!always && before == _changed)
                 {
                     return;
@@ -66,10 +67,14 @@ public sealed class CommitEvidence(string dataDirectory) : IDisposable
                 using var log = found.Count < MostTransactions ? BinlogReader.Open(path) : null;
                 while (log?.Next() == true)
                 {
+                    if (WantedNumber(log) is not { } number)
+                    {
+                        continue;
+                    }
+
                     // The event after the GTID is BEGIN or the statement itself, and begins with the connection's id.
-                    if (log.Type == BinlogEvent.Gtid && BinlogGtids.Read(log) is var (source, number) && source == serverUuid
-                        && number <= last && number > last - MostTransactions && BinlogGtids.IsFirstHand(log)
-                        && log.Next() && log.Type == BinlogEvent.Query && log.Body(sizeof(uint)) is { Length: sizeof(uint) } id)
+                    var isStatement = log.Next() && log.Type == BinlogEvent.Query;
+                    if (isStatement && log.Body(sizeof(uint)) is { Length: sizeof(uint) } id)
                     {
                         found[number] = BinaryPrimitives.ReadUInt32LittleEndian(id);
                     }
@@ -78,6 +83,17 @@ public sealed class CommitEvidence(string dataDirectory) : IDisposable
         }
 
         return found;
+
+        long? WantedNumber(BinlogReader log)
+        {
+            if (log.Type != BinlogEvent.Gtid || BinlogGtids.Read(log) is not var (source, number))
+            {
+                return null;
+            }
+
+            var isWanted = source == serverUuid && number <= last && number > last - MostTransactions;
+            return isWanted && BinlogGtids.IsFirstHand(log) ? number : null;
+        }
     }
 
     public void Dispose()

@@ -114,7 +114,8 @@ public sealed class ErrantLog(string dataDirectory)
     /// <summary>Returns where the last whole transaction ends.</summary>
     private long Walk(BinlogReader log)
     {
-        var (from, current) = (log.End, default((string Source, long Number)?));
+        var from = log.End;
+        (string Source, long Number)? current = null;
         while (log.Next())
         {
             if (log.Type is BinlogEvent.Gtid or BinlogEvent.TaggedGtid)

@@ -15,14 +15,17 @@ internal sealed class LastTransaction
     /// <summary>Returns false if the GTID has an unknown format.</summary>
     public bool BeginsWith(BinlogReader log)
     {
-        (Open, _first, IsUnclear) = (BinlogGtids.Read(log), true, false);
+        Open = BinlogGtids.Read(log);
+        _first = true;
+        IsUnclear = false;
         return Open is not null;
     }
 
     public bool EndsWith(BinlogReader log)
     {
         var first = _first;
-        (_first, IsUnclear) = (false, false);
+        _first = false;
+        IsUnclear = false;
         return log.Type switch
         {
             BinlogEvent.Xid or BinlogEvent.XaPrepare or BinlogEvent.TransactionPayload => true,

@@ -31,7 +31,8 @@ public static class RelayLogFiles
 
     private static string? ProblemOf(string dataDirectory, string listed)
     {
-        var (path, name) = (Path.Combine(dataDirectory, listed), Path.GetFileName(listed));
+        var path = Path.Combine(dataDirectory, listed);
+        var name = Path.GetFileName(listed);
         if (!File.Exists(path))
         {
             // mysqld removes an applied file from the index, and then deletes it. So it is missing only if the index still names it.

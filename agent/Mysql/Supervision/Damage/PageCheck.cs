@@ -58,7 +58,8 @@ public sealed class PageCheck(int pageSize)
             return null;
         }
 
-        var (number, good) = (offset / pageSize, 0);
+        var number = offset / pageSize;
+        var good = 0;
         for (; pages.Length > 0; number++)
         {
             if (pages.Length < pageSize)

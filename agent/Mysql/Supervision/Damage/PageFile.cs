@@ -28,7 +28,9 @@ public sealed class PageFile : IDisposable
     public PageFile(string dataDirectory, string name, int pageSize)
     {
         _file = File.OpenHandle(Path.Combine(dataDirectory, name), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        (_name, _size, _check) = (name, pageSize, new PageCheck(pageSize));
+        _name = name;
+        _size = pageSize;
+        _check = new PageCheck(pageSize);
         var first = new byte[pageSize];
         _ = Read(0, first);
         _check.Begin(name, first);
@@ -50,7 +52,8 @@ public sealed class PageFile : IDisposable
     public List<SuspectPage> Check(long first, Span<byte> buffer)
     {
         buffer = buffer[..(int)Math.Clamp((Pages - first) * _size, 0, buffer.Length)];
-        var (isRead, found) = (Read(first, buffer), new List<SuspectPage>());
+        var isRead = Read(first, buffer);
+        var found = new List<SuspectPage>();
         for (var i = 0; i < buffer.Length / _size && IsCheckable; i++)
         {
             var page = buffer.Slice(i * _size, _size);
@@ -83,7 +86,8 @@ public sealed class PageFile : IDisposable
     /// <summary>Reads the page's extent descriptor. A descriptor page covers as many pages as it has bytes.</summary>
     private long? UsedSince(long number)
     {
-        var (index, extentPages) = ((int)(number % _size), Math.Max(64, (1 << 20) / _size));
+        var index = (int)(number % _size);
+        var extentPages = Math.Max(64, (1 << 20) / _size);
         if (_descriptor?.Number != number - index)
         {
             _descriptor = (number - index, new byte[_size]);

@@ -24,7 +24,8 @@ public sealed class ApplierThreads
         }
         else if (_marked is null || (_marked.IsCompletedSuccessfully && (batch != _batch || !Directory.Exists(_marked.Result))))
         {
-            (_batch, _marked) = (batch, Task.Run(() => Mark(pid, batch)));
+            _batch = batch;
+            _marked = Task.Run(() => Mark(pid, batch));
         }
 
         return _marked ?? Task.CompletedTask;

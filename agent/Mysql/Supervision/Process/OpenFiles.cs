@@ -26,9 +26,11 @@ public static class OpenFiles
         }
 
         var wanted = Math.Min(limits.Most, Enough);
-        if (limits.Now < wanted && Libc.setrlimit(NumberOfFiles, limits with { Now = wanted }) == 0)
+        if (limits.Now < wanted)
         {
-            limits = limits with { Now = wanted };
+            var raised = limits with { Now = wanted };
+            var result = Libc.setrlimit(NumberOfFiles, raised);
+            limits = result == 0 ? raised : limits;
         }
 
         return (int)Math.Min(limits.Now, int.MaxValue);

@@ -31,7 +31,11 @@ public sealed class RunningMysqld
 
     private RunningMysqld(int pid, long startTime, int pidfd, bool child, MysqldErrorLog log)
     {
-        (Pid, StartTime, _pidfd, WasAdopted, _log) = (pid, startTime, pidfd, !child, log);
+        Pid = pid;
+        StartTime = startTime;
+        _pidfd = pidfd;
+        WasAdopted = !child;
+        _log = log;
         new Thread(() => Watch(child)) { IsBackground = true, Name = $"mysqld {pid}" }.Start();
     }
 
