@@ -31,7 +31,7 @@ public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<My
             "RENAME USER carl TO karl", "GRANT staff TO dora", "REVOKE IF EXISTS INSERT ON shop.* FROM dora", "CREATE ROLE guests",
         ];
         var clients = Task.WhenAll(statements.Select(statement => leader.ClientDoesAsync(statement)));
-        await UntilLocksAsync(leader, "PENDING", statements.Length);
+        await AwaitLocksAsync(leader, "PENDING", statements.Length);
 
         _ = await follower.FollowAsync(leader);
         var attached = await leader.UntilAsync("the follower is attached", s => s.SemiSync.SourceClients == 1);
@@ -48,13 +48,13 @@ public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<My
         await leader.LeadAsync(acknowledgements: 1);
         await CloseAsync(leader);
         var before = leader.ClientDoesAsync("CREATE USER early");
-        await UntilLocksAsync(leader, "PENDING", 1);
+        await AwaitLocksAsync(leader, "PENDING", 1);
 
         _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(40))).OrThrow();
         await AssertInterruptedAsync(before);
 
         var after = leader.ClientDoesAsync("CREATE USER late");
-        await UntilLocksAsync(leader, "PENDING", 1);
+        await AwaitLocksAsync(leader, "PENDING", 1);
         Hold(leader, interrupts: true);
         await AssertInterruptedAsync(after);
         Assert.Equal("newcomer", await leader.ClientReadsAsync(
@@ -69,11 +69,12 @@ public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<My
             template, 1, o => o with { Settings = o.Settings.Add("performance_schema", "OFF") });
         await leader.LeadAsync(acknowledgements: 1);
         await using var agent = await leader.AgentAsync();
-        Task UntilAsync(string what, string query) => leader.UntilAsync(what, async _ => (await agent.QueryAsync(query)).Length > 0);
+        Task FindsAsync(string what, string query) =>
+            Eventually.ReadAsync(what, () => agent.QueryAsync(query), rows => rows.Length > 0, seconds: 30);
         Hold(leader, interrupts: false);
-        await UntilAsync("the table is locked", "SHOW OPEN TABLES FROM mysql WHERE `Table` = 'columns_priv' AND In_use > 0");
+        await FindsAsync("the table is locked", "SHOW OPEN TABLES FROM mysql WHERE `Table` = 'columns_priv' AND In_use > 0");
         var client = leader.ClientDoesAsync("/* a\nframework */ create\n user early");
-        await UntilAsync("it waits", "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for table metadata lock'");
+        await FindsAsync("it waits", "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for table metadata lock'");
 
         _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(40))).OrThrow();
         await AssertInterruptedAsync(client);
@@ -87,18 +88,19 @@ public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<My
         Assert.Equal(Interrupted, MysqlDriver.ErrorNumber(error));
     }
 
-    private static async Task UntilLocksAsync(TestNode leader, string status, int count)
+    private static async Task AwaitLocksAsync(TestNode leader, string status, int count)
     {
         await using var agent = await leader.AgentAsync();
         var query = "SELECT COUNT(*) AS n FROM performance_schema.metadata_locks"
             + $" WHERE OBJECT_NAME = 'columns_priv' AND LOCK_STATUS = '{status}'";
-        _ = await leader.UntilAsync($"{count} locks are {status}", async _ => (await agent.RowAsync(query)).Number("n") == count);
+        _ = await Eventually.ReadAsync(
+            $"{count} locks are {status}", async () => (await agent.RowAsync(query)).Number("n"), found => found == count, seconds: 30);
     }
 
     private Task CloseAsync(TestNode leader)
     {
         Hold(leader, interrupts: false);
-        return UntilLocksAsync(leader, "GRANTED", 1);
+        return AwaitLocksAsync(leader, "GRANTED", 1);
     }
 
     private void Hold(TestNode leader, bool interrupts) =>

@@ -20,13 +20,12 @@ public sealed partial class ElectionSampleTests(ElectionServer server)
         await one.CampaignAsync(CancellationToken.None);
         await other.CampaignAsync(CancellationToken.None);
         Assert.Equal((true, false, 1L), (one.Leading, other.Leading, one.Term));
-        var deadline = TimeProvider.System.GetTimestamp();
-        while (!other.Leading)
+        await Eventually.HoldsAsync("the other candidate takes over", async () =>
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(deadline) < TimeSpan.FromSeconds(20), "the other candidate did not take over");
             await other.CampaignAsync(CancellationToken.None);
             Assert.False(one.Leading && other.Leading);
-        }
+            return other.Leading;
+        }, seconds: 20);
 
         Assert.Equal((false, 2L), (one.Leading, other.Term));
     }

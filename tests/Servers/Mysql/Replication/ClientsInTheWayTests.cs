@@ -15,6 +15,9 @@ namespace MySqlHa.Tests.Servers.Replication;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
+    private const double Patience = 40;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
     private const string Table = "CREATE TABLE shop.orders (id INT PRIMARY KEY, n INT)";
 
     /// <summary>A reader's statements on the follower, and the leader's statement that they block.</summary>
@@ -48,7 +51,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
             }
 
             await leader.ClientDoesAsync(write);
-            var named = await UntilAsync(write, async () => await FreeAsync(follower, ends: false) is { Sessions: [var one] } ? one : null);
+            var named = (await AwaitHoldersAsync(write, follower, ends: false, found => found.Sessions.Length == 1)).Sessions[0];
             Assert.StartsWith("app@", named.Account, StringComparison.Ordinal);
             Assert.DoesNotContain("4711", named.Doing, StringComparison.Ordinal);
             var ended = await FreeAsync(follower, ends: true);
@@ -72,15 +75,12 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         var (leader, follower) = (nodes[0], nodes[1]);
         await using var reader = await follower.ClientAsync();
         var reads = reader.ExecuteAsync("SELECT COUNT(*) FROM shop.orders WHERE SLEEP(600) = 0");
-        _ = await UntilAsync("the query runs", async () => (await follower.ClientReadsAsync(
-            "COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'")) == "1" ? "yes" : null);
+        _ = await AwaitSessionAsync(follower, "User sleep");
         await using var dump = await follower.ClientAsync();
         var flushes = dump.ExecuteAsync("FLUSH LOCAL TABLES");
-        _ = await UntilAsync("the flush waits", async () => (await follower.ClientReadsAsync(
-            "COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for table flush'")) == "1" ? "yes" : null);
+        _ = await AwaitSessionAsync(follower, "Waiting for table flush");
         await leader.ClientDoesAsync("INSERT INTO shop.orders (id, n) VALUES (2, 1)");
-        _ = await UntilAsync("the reader is reported", async () =>
-            await FreeAsync(follower, ends: false) is { Sessions.Length: > 0 } all ? all : null);
+        _ = await AwaitHoldersAsync("the reader is reported", follower, ends: false, found => found.Sessions.Length > 0);
         _ = await FreeAsync(follower, ends: true);
         var all = (await leader.StatusAsync()).Executed;
         _ = await follower.UntilAsync("it is applied", s => s.Executed.Contains(all));
@@ -107,8 +107,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
 
         await follower.ClientDoesAsync("XA START 'z'", "SELECT COUNT(*) FROM shop.orders", "XA END 'z'", "XA PREPARE 'z'");
         await leader.ClientDoesAsync("ALTER TABLE shop.orders ADD note TEXT");
-        _ = await UntilAsync("MySQL reports no blocker", async () =>
-            await FreeAsync(follower, ends: false) is { Unknown: true } found ? found : null);
+        _ = await AwaitHoldersAsync("MySQL reports no blocker", follower, ends: false, found => found.Unknown);
         if (isLogPurged)
         {
             // Without the log it is unknown which of the two transactions wrote, so only a restart helps.
@@ -119,8 +118,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         }
         else
         {
-            var ended = await UntilAsync("the transaction is rolled back", async () =>
-                await FreeAsync(follower, ends: true) is { Unknown: false } f ? f : null);
+            var ended = await AwaitHoldersAsync("the transaction is rolled back", follower, ends: true, found => !found.Unknown);
             Assert.Equal("X'7A',X'',1", Assert.Single(ended.Branches), ignoreCase: true);
         }
 
@@ -185,16 +183,14 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         await idle.ExecuteAsync("INSERT INTO shop.orders VALUES (2, 1)");
         await using var writer = await node.ClientAsync();
         var running = writer.ExecuteAsync(statement);
-        var found = await UntilAsync("both are named", async () =>
-            (await node.Server.ClientsAtWorkAsync(TimeSpan.FromMilliseconds(100), _ => false, TestNode.Within(40))).OrThrow()
-                .Sessions is { Length: 2 } two ? two : default(object))
-            as System.Collections.Immutable.ImmutableArray<ServerSession>?;
-        Assert.Equal([false, true], found!.Value.Select(s => s.KeepsWritable).Order());
-        Assert.All(found.Value, s => Assert.DoesNotContain("4711", s.Doing, StringComparison.Ordinal));
+        var (found, _, _) = await Eventually.ReadAsync(
+            "both are named", () => AtWorkAsync(node, TimeSpan.FromMilliseconds(100)), all => all.Sessions.Length == 2, Patience, Pause);
+        Assert.Equal([false, true], found.Select(s => s.KeepsWritable).Order());
+        Assert.All(found, s => Assert.DoesNotContain("4711", s.Doing, StringComparison.Ordinal));
 
         var demoted = (await node.Server.DemoteAsync(
             TimeSpan.FromSeconds(20), TimeSpan.FromMilliseconds(200), CancellationToken.None)).OrThrow();
-        Assert.Equal(found.Value.Where(s => s.KeepsWritable).Select(s => s.Id), demoted.Ended.Select(s => s.Id));
+        Assert.Equal(found.Where(s => s.KeepsWritable).Select(s => s.Id), demoted.Ended.Select(s => s.Id));
         _ = await Record.ExceptionAsync(() => running);
         Assert.Equal("1", await node.ClientReadsAsync("n FROM shop.orders WHERE id = 1"));
     }
@@ -218,19 +214,20 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         foreach (var (begins, ends) in dumps)
         {
             await reader.ExecuteAsync(begins);
-            var found = await UntilAsync(begins, async () =>
+            var found = await Eventually.ReadAsync(begins, async () =>
             {
                 _ = await reader.QueryAsync("SELECT * FROM shop.orders"); // keeps the session's last statement recent
                 return await BusyAsync(nodes[1]);
-            });
-            Assert.Equal(id, found.Id);
+            }, busy => busy is not null, Patience, Pause);
+            Assert.Equal(id, found!.Id);
             await reader.ExecuteAsync(ends);
             Assert.Null(await BusyAsync(nodes[1]));
         }
 
         var running = reader.QueryAsync("SELECT SLEEP(4711)");
-        var slow = await UntilAsync("the statement is named", () => BusyAsync(nodes[1]));
-        Assert.Equal("SELECT `SLEEP` (?)", slow.Doing.Trim());
+        var slow = await Eventually.ReadAsync(
+            "the statement is named", () => BusyAsync(nodes[1]), busy => busy is not null, Patience, Pause);
+        Assert.Equal("SELECT `SLEEP` (?)", slow!.Doing.Trim());
         Assert.InRange(slow.Milliseconds, 1000, 60_000);
         Assert.Null(await BusyAsync(nodes[0]));
         await nodes[1].AgentDoesAsync($"KILL QUERY {id}");
@@ -275,9 +272,8 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
             + "(WITH RECURSIVE s AS (SELECT 1 AS n UNION ALL SELECT n + 1 FROM s WHERE n < 400) SELECT n FROM s) b");
         _ = (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow();
         var commits = writer.ExecuteAsync("COMMIT");
-        var found = await UntilAsync("the commit is named", async () =>
-            (await leader.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(40))).OrThrow()
-                is { Commit: not null } all ? all : null);
+        var found = await Eventually.ReadAsync(
+            "the commit is named", () => AtWorkAsync(leader, TimeSpan.Zero), all => all.Commit is not null, Patience, Pause);
         Assert.Equal(160_000, found.Commit!.Value.Rows);
         Assert.StartsWith("app@", found.Commit.Value.Session.Account, StringComparison.Ordinal);
         _ = await follower.FollowAsync(leader);
@@ -287,20 +283,16 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
     private static async Task<LockHolders> FreeAsync(TestNode node, bool ends) =>
         (await node.Server.FreeApplierAsync(ends, node.LoggedBranches, TestNode.Within(40))).OrThrow();
 
-    private static async Task<T> UntilAsync<T>(string what, Func<Task<T?>> probe) where T : class
-    {
-        var deadline = TestNode.Within(40);
-        while (true)
-        {
-            if (await probe() is { } found)
-            {
-                return found;
-            }
+    private static Task<LockHolders> AwaitHoldersAsync(string what, TestNode node, bool ends, Func<LockHolders, bool> accepts) =>
+        Eventually.ReadAsync(what, () => FreeAsync(node, ends), accepts, Patience, Pause);
 
-            Assert.False(deadline.IsCancellationRequested, $"not within 20 s: {what}");
-            await Task.Delay(20, CancellationToken.None);
-        }
-    }
+    private static async Task<ClientsAtWork> AtWorkAsync(TestNode node, TimeSpan atLeast) =>
+        (await node.Server.ClientsAtWorkAsync(atLeast, _ => false, TestNode.Within(40))).OrThrow();
+
+    private static Task<string> AwaitSessionAsync(TestNode node, string state) => Eventually.ReadAsync(
+        $"one session is in the state '{state}'",
+        () => node.ClientReadsAsync($"COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = '{state}'"),
+        count => count == "1", Patience, Pause);
 
     /// <summary>A leader with a table, and its follower.</summary>
     private async Task<TestNodes> PairAsync(int acknowledgements = 0)

@@ -33,8 +33,7 @@ public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHel
             _ = (await now.Server.PromoteAsync(
                 new PromoteOrder(0, () => Task.FromResult(true)) { After = last }, TestNode.Within(40))).OrThrow();
             _ = await now.UntilAsync("the receiver tries to connect", s => s.Receiver.State == ReplicationState.Connecting);
-            var deadline = TestNode.Within(40);
-            while (true)
+            await Eventually.HoldsAsync("the source is forgotten", async () =>
             {
                 var started = Stopwatch.GetTimestamp();
                 var outcome = await now.Server.ForgetSourceAsync(TestNode.Within(40));
@@ -42,14 +41,8 @@ public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHel
                 output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{took:0.000} s: {outcome}"));
                 // MySQL itself would wait for two seconds.
                 Assert.True(took < 1.5, $"{took} s: {outcome}");
-                if (outcome is Outcome<Nothing>.Done)
-                {
-                    break;
-                }
-
-                Assert.False(deadline.IsCancellationRequested);
-                await Task.Delay(200, CancellationToken.None);
-            }
+                return outcome is Outcome<Nothing>.Done;
+            }, seconds: 40, every: TimeSpan.FromMilliseconds(200));
         }
         finally
         {

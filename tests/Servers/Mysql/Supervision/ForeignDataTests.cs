@@ -62,13 +62,12 @@ public sealed class ForeignDataTests : IAsyncLifetime
         {
             try
             {
-                var deadline = TestNode.Within(60);
-                string refused;
-                while (!(refused = Refused(_server)).Contains($"process {server.Id} (mysqld) uses it", StringComparison.Ordinal)
-                    || !File.Exists($"{_home}/plain.sock"))
-                {
-                    Assert.False(deadline.IsCancellationRequested, refused);
-                }
+                var inUse = $"process {server.Id} (mysqld) uses it";
+                _ = await Eventually.ReadAsync(
+                    "the server has its socket, and is named",
+                    () => Task.FromResult(Refused(_server)),
+                    refused => refused.Contains(inUse, StringComparison.Ordinal) && File.Exists($"{_home}/plain.sock"),
+                    seconds: 60);
             }
             finally
             {

@@ -340,14 +340,8 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         for (var i = 0; i < clients.Length; i++)
         {
             var commit = leader.ClientDoesAsync(clients[i]);
-            var deadline = TestNode.Within(40);
-            while (Logged() < i + 1)
-            {
-                Assert.False(commit.IsFaulted, $"{clients[i][^1]}: {commit.Exception?.InnerException?.Message}");
-                Assert.False(deadline.IsCancellationRequested, $"not in the log: {clients[i][^1]}");
-                await Task.Delay(5, CancellationToken.None);
-            }
-
+            await Eventually.HoldsAsync($"it is in the log: {clients[i][^1]}", () => Logged() > i || commit.IsFaulted, seconds: 40);
+            Assert.False(commit.IsFaulted, $"{clients[i][^1]}: {commit.Exception?.InnerException?.Message}");
             Assert.False(commit.IsCompleted, clients[i][^1]);
             _ = commit.ContinueWith(c => c.Exception, TaskScheduler.Default);
         }

@@ -204,11 +204,8 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
         var fence = await node.Server.CloseToClientsAsync(TestNode.Within(0.1));
         Assert.IsType<Outcome<Nothing>.Unknown>(fence);
         Signals.Send(node.Mysqld.Pid, Signal.Continue);
-        var deadline = TestNode.Within(40);
-        while (await node.Server.ProbeAsync(TestNode.Within(1)) is not ProbeOutcome.Answered)
-        {
-            deadline.ThrowIfCancellationRequested();
-        }
+        _ = await Eventually.ReadAsync(
+            "it answers again", () => node.Server.ProbeAsync(TestNode.Within(1)), probe => probe is ProbeOutcome.Answered, seconds: 40);
     }
 
     [Fact]
