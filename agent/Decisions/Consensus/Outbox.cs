@@ -45,7 +45,7 @@ internal sealed class Outbox(RaftLog log, HardState kept)
         {
             Hard = voteChanged || savesCommit ? hard : null,
             Install = _install ? log.Snapshot : null,
-            Append = !rules.KeepBeforeAcknowledging ? [] : append,
+            Append = rules.KeepBeforeAcknowledging ? append : [],
             Messages = [.. _messages],
             Restore = _restore,
             Committed = committed,

@@ -164,6 +164,5 @@ public sealed partial class RaftCore
         }
     }
 
-    internal bool Counts(NodeId member) =>
-        Configuration.Voters.Contains(member) || (!Rules.CountVotersOnly && Configuration.Learners.Contains(member));
+    internal bool Counts(NodeId member) => Configuration.Voters.Contains(member) || !Rules.CountVotersOnly;
 }

@@ -45,8 +45,9 @@ public sealed partial class RaftCore
             throw CommittedDiffers(request.PrevIndex, known, request.PrevTerm);
         }
 
-        var matches = request.PrevIndex <= CommitIndex || known == request.PrevTerm;
-        if (!matches && !(!Rules.CheckConsistency && request.PrevIndex <= Log.LastIndex))
+        var holdsPrevious = known is not null && (known == request.PrevTerm || !Rules.CheckConsistency);
+        var matches = request.PrevIndex <= CommitIndex || holdsPrevious;
+        if (!matches)
         {
             var worth = Log.LastIndexNotAfter(Math.Min(request.PrevIndex - 1, Log.LastIndex), request.PrevTerm);
             Send(from, new AppendResponse(Term, false, worth, Log.TermAt(worth) ?? 0, request.Round));
@@ -55,21 +56,13 @@ public sealed partial class RaftCore
 
         AppendEntries(request);
         var proven = Math.Max(end, CommitIndex);
-        var commit = !Rules.CommitWithinProof ? Math.Min(request.Commit, Log.LastIndex) : Math.Min(request.Commit, proven);
-        CommitTo(commit);
+        CommitTo(Math.Min(request.Commit, proven));
         Send(from, new AppendResponse(Term, true, proven, 0, request.Round));
     }
 
     /// <summary>Raft §5.3: matching entries stay. Only a conflicting entry truncates the log, and never its committed part.</summary>
     private void AppendEntries(AppendRequest request)
     {
-        var end = request.PrevIndex + request.Entries.Length;
-        if (!Rules.CutOnConflictOnly && end > CommitIndex && end < Log.LastIndex)
-        {
-            Log.CutFrom(end + 1);
-            Out.LogChangedFrom(end);
-        }
-
         foreach (var entry in request.Entries)
         {
             var known = Log.TermAt(entry.Index);
@@ -85,7 +78,7 @@ public sealed partial class RaftCore
 
             if (known is not null)
             {
-                Log.CutFrom(entry.Index, !Rules.RestoreConfiguration);
+                Log.CutFrom(entry.Index, Rules);
             }
 
             Log.Append(entry);

@@ -216,7 +216,7 @@ public sealed partial class RaftCore
 
     private HardState HardToKeep()
     {
-        var vote = !Rules.KeepVote ? null : _votedFor;
+        var vote = Rules.KeepVote ? _votedFor : null;
         return _hard is { } same && same.Term == Term && same.VotedFor == vote && same.Commit == CommitIndex
             ? same
             : _hard = new HardState(Term, vote, CommitIndex);

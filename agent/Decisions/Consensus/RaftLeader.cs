@@ -361,17 +361,10 @@ internal sealed class RaftLeader(RaftCore core)
             return false;
         }
 
-        if (core.Rules.ConfirmReads)
+        _reads.Add(context, core.CommitIndex);
+        if (_heartbeatDue - core.Now < core.Options.Heartbeat / 2)
         {
-            _reads.Add(context, core.CommitIndex, core.Rules);
-            if (_heartbeatDue - core.Now < core.Options.Heartbeat / 2)
-            {
-                Beat(); // the round needs a message to each voter anyway
-            }
-        }
-        else
-        {
-            core.Out.Confirm(new ReadConfirmed(context, core.CommitIndex));
+            Beat(); // the round needs a message to each voter anyway
         }
 
         return true;
@@ -380,7 +373,7 @@ internal sealed class RaftLeader(RaftCore core)
     /// <summary>Requests that came since the last output share a round: it starts when its messages leave.</summary>
     public void StartRound()
     {
-        _reads.StartRound(core.Rules);
+        _reads.StartRound();
         ConfirmReads();
     }
 

@@ -63,11 +63,11 @@ public sealed class RaftLog
     }
 
     /// <summary>Removes the entry at an index and all entries after it.</summary>
-    public void CutFrom(long index, bool keepConfiguration = false)
+    internal void CutFrom(long index, RaftRules rules)
     {
         var position = Position(index);
         _entries.RemoveRange(position, _entries.Count - position);
-        if (!keepConfiguration)
+        if (rules.RestoreConfiguration)
         {
             _configurations.RemoveAll(c => c.Index >= index);
         }

@@ -19,12 +19,6 @@ internal sealed record RaftRules
     /// <summary>Only entries of the leader's own term are committed by counting copies (Raft, figure 8).</summary>
     public bool CountOwnTermOnly { get; init; } = true;
 
-    /// <summary>A read is answered after a majority has confirmed the leader.</summary>
-    public bool ConfirmReads { get; init; } = true;
-
-    /// <summary>That confirmation began after the request came.</summary>
-    public bool ConfirmAfterRequest { get; init; } = true;
-
     /// <summary>A leader answers reads after an entry of its own term is committed.</summary>
     public bool ReadAfterOwnCommit { get; init; } = true;
 
@@ -36,12 +30,6 @@ internal sealed record RaftRules
 
     /// <summary>Entries are accepted only if the one before them matches.</summary>
     public bool CheckConsistency { get; init; } = true;
-
-    /// <summary>The log is cut only where an entry differs.</summary>
-    public bool CutOnConflictOnly { get; init; } = true;
-
-    /// <summary>A follower commits no further than the message proved its log to be equal.</summary>
-    public bool CommitWithinProof { get; init; } = true;
 
     /// <summary>Entries are on the disk before they are acknowledged.</summary>
     public bool KeepBeforeAcknowledging { get; init; } = true;

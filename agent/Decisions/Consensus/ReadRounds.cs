@@ -16,12 +16,11 @@ internal sealed class ReadRounds
 
     public void Clear() => _requests.Clear();
 
-    public void Add(long context, long index, RaftRules rules) =>
-        _requests.Add(new Request(context, index, rules.ConfirmAfterRequest ? null : Math.Max(Round, 1)));
+    public void Add(long context, long index) => _requests.Add(new Request(context, index, Round: null));
 
-    public void StartRound(RaftRules rules)
+    public void StartRound()
     {
-        if (_requests.Exists(r => r.Round is null) || (!rules.ConfirmAfterRequest && Round == 0 && Any))
+        if (_requests.Exists(r => r.Round is null))
         {
             Round++;
             for (var i = 0; i < _requests.Count; i++)

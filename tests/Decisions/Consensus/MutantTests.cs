@@ -18,6 +18,8 @@ public sealed class MutantTests
 
     public static TheoryData<string> Mutants => [.. Switches().Select(s => s.Name).Except(Scripted)];
 
+    public static TheoryData<string> Faults => [.. Enum.GetNames<RaftFault>().Except([nameof(RaftFault.None)])];
+
     [Theory]
     [MemberData(nameof(Mutants))]
     public void The_simulator_finds(string mutant)
@@ -26,6 +28,15 @@ public sealed class MutantTests
         Switches().Single(s => s.Name == mutant).SetValue(rules, false);
         var seeds = Enumerable.Range(1, Seeds);
         MutantSeeds.Approved.Catch($"Raft: {mutant}", seeds, seed => SeededRun.Play(seed, rules).Violation is not null);
+    }
+
+    [Theory]
+    [MemberData(nameof(Faults))]
+    public void The_simulator_finds_the_planted_fault(string name)
+    {
+        var fault = Enum.Parse<RaftFault>(name);
+        var seeds = Enumerable.Range(1, Seeds);
+        MutantSeeds.Approved.Catch($"Raft: {name}", seeds, seed => SeededRun.Play(seed, RaftRules.All, fault).Violation is not null);
     }
 
     private static IEnumerable<PropertyInfo> Switches() =>

@@ -6,9 +6,9 @@ namespace MySqlHa.Tests.Decisions.Consensus.Simulation;
 internal static class SeededRun
 {
     /// <summary>Runs a seed. Returns the violation, if any, and counters that show that the run did real work.</summary>
-    public static RunOutcome Play(int seed, RaftRules rules)
+    public static RunOutcome Play(int seed, RaftRules rules, RaftFault fault = RaftFault.None)
     {
-        var world = new World(seed, rules);
+        var world = new World(seed, rules, fault);
         string? violation = null;
         try
         {

@@ -15,11 +15,13 @@ internal sealed class World
     private readonly Dictionary<NodeId, long> _wakes = [];
     private readonly SwarmWeights _weights;
     private readonly Random _random;
+    private readonly RaftSaboteur _saboteur;
     private long _order;
     private long _contexts;
 
-    public World(int seed, RaftRules rules)
+    public World(int seed, RaftRules rules, RaftFault fault)
     {
+        _saboteur = new RaftSaboteur(fault);
         _random = new Random(seed);
         _weights = SwarmWeights.Draw(_random);
         Network = new SimulatedNetwork(_weights, _random);
@@ -108,7 +110,7 @@ internal sealed class World
         var context = ++_contexts;
         Post(node, (core, now) =>
         {
-            if (core.ReadIndex(now, context))
+            if (_saboteur.ReadIndex(node, core, now, context))
             {
                 Referee.RecordRead(node.Id, context);
             }
@@ -223,7 +225,7 @@ internal sealed class World
     {
         if (!Network.IsCut(from, to) && Nodes.TryGetValue(to, out var node))
         {
-            Post(node, (core, now) => core.Step(now, from, message));
+            Post(node, (core, now) => _saboteur.Step(core, now, from, message));
         }
     }
 
