@@ -6,7 +6,7 @@ namespace MySqlHa.Gossip;
 /// This node's own record, which only this node changes. Each change raises the incarnation above that of any accusation, and above any
 /// that an earlier run of this agent, or another node with its id, announced.
 /// </summary>
-internal sealed class LocalMember(MemberRecord record, SwimOptions options, BroadcastQueue rumours, List<MemberChange> changes)
+internal sealed class LocalMember(MemberRecord record, BroadcastQueue rumours, List<MemberChange> changes)
 {
     public MemberRecord Record { get; private set; } = record;
 
@@ -22,18 +22,14 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
     public bool Apply(MemberUpdate heard, Func<NodeId, string> nameOf)
     {
         var said = heard.Record;
-        if (HasLeft || options.Fault == SwimFault.NoRefutation)
+        if (HasLeft)
         {
             return false;
         }
 
         if (said.Incarnation > Record.Incarnation)
         {
-            if (options.Fault != SwimFault.ForgetsFormerLife)
-            {
-                Raise(said.Incarnation, ReasonToRaise(heard));
-            }
-
+            Raise(said.Incarnation, ReasonToRaise(heard));
             return false;
         }
 

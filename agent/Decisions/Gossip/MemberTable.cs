@@ -21,8 +21,6 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
     /// <summary>Increases with each change, so results computed from the table stay valid as long as it is the same.</summary>
     public long Version { get; private set; }
 
-    public bool KnowsOthers => _members.Count > 0;
-
     /// <summary>The other members that are confirmed dead or have departed; usually few.</summary>
     public IReadOnlyCollection<Member> Gone => _gone.Values;
 
@@ -39,8 +37,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
     /// <summary>Living members, this node included.</summary>
     public int Size => _living.Count + 1;
 
-    public Instant NextSuspicionEnd =>
-        _suspects.Count == 0 || options.Fault == SwimFault.SuspicionNeverEnds ? Instant.Never : _suspects.Values.Min(s => s.Deadline);
+    public Instant NextSuspicionEnd => _suspects.Count == 0 ? Instant.Never : _suspects.Values.Min(s => s.Deadline);
 
     public Member? Find(NodeId id) => _members.GetValueOrDefault(id);
 
@@ -58,7 +55,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         {
             AddMember(now, heard, news);
         }
-        else if (record.Incarnation > held.Record.Incarnation || (options.Fault == SwimFault.OldOverwritesNew && record != held.Record))
+        else if (record.Incarnation > held.Record.Incarnation)
         {
             ApplyNewer(now, held, heard);
         }
@@ -81,8 +78,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
             return;
         }
 
-        var incarnation = held.Record.Incarnation + (options.Fault == SwimFault.RaisesOthersIncarnation ? 1 : 0);
-        var suspect = held.Record with { Status = MemberStatus.Suspect, Incarnation = incarnation };
+        var suspect = held.Record with { Status = MemberStatus.Suspect };
         if (held.Record.Status == MemberStatus.Alive)
         {
             Put(now, held.Record, new MemberUpdate(suspect, oneself.Id), reason);
@@ -184,11 +180,6 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
             heard = heard with { Record = record with { Status = MemberStatus.Suspect } };
         }
 
-        if (options.Fault == SwimFault.KeepsOldFacts)
-        {
-            heard = heard with { Record = heard.Record with { Facts = held.Record.Facts } };
-        }
-
         Put(now, held.Record, heard, ReasonOfNewer(held.Record, heard));
     }
 
@@ -197,9 +188,6 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
     {
         switch (held.Record.Status)
         {
-            case MemberStatus.Alive or MemberStatus.Suspect when options.Fault == SwimFault.BelievesHearsay:
-                Put(now, held.Record, heard, $"is accused by {NameOf(heard.From)}");
-                break;
             case MemberStatus.Alive:
                 var suspect = held.Record with { Status = MemberStatus.Suspect };
                 Put(now, held.Record, heard with { Record = suspect }, $"is suspected by {NameOf(heard.From)}");
@@ -264,7 +252,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         }
 
         Changed();
-        if (news && options.Fault != SwimFault.PassesNothingOn)
+        if (news)
         {
             rumours.Add(update);
         }

@@ -74,8 +74,6 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
         }
     }
 
-    public void Offer(NodeId to) => _exchanges.Add((to, new StateExchange(ExchangeKind.Offer, table.All)));
-
     public void Answer(NodeId to) => _exchanges.Add((to, new StateExchange(ExchangeKind.Answer, table.All)));
 
     public SwimOutput Take(List<MemberChange> changes)
@@ -91,8 +89,6 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
         changes.Clear();
         return output;
     }
-
-    private int Transmissions => options.Fault == SwimFault.TellsOnce ? 1 : options.Transmissions(table.Size);
 
     private ImmutableArray<MemberUpdate> AccusationOf(NodeId member) =>
         table.Find(member) is { } held && held.Record.Status != MemberStatus.Alive ? [held.Update] : [];
@@ -115,11 +111,11 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
 
     private void Send((string Host, int Port) to, GossipMessage bare, ImmutableArray<MemberUpdate> first)
     {
-        var room = options.Fault == SwimFault.IgnoresSize ? int.MaxValue : options.MaxDatagramBytes;
+        var room = options.MaxDatagramBytes;
         room -= GossipCodec.Size(bare);
         room -= first.Sum(u => SizeOf(u) + 1);
         var included = first.Select(u => u.Record.Id).ToArray();
-        var more = rumours.Take(room, MemberLimits.UpdatesPerMessage - first.Length, Transmissions, included);
+        var more = rumours.Take(room, MemberLimits.UpdatesPerMessage - first.Length, options.Transmissions(table.Size), included);
         _datagrams.Add((to, bare with { Updates = [.. first, .. more] }));
     }
 }

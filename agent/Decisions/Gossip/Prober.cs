@@ -80,7 +80,7 @@ internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth healt
     private void AskOthers(Probe probe)
     {
         probe.Indirect = true;
-        if (options.Fault == SwimFault.NoIndirectProbes || table.Find(probe.Target) is not { } target)
+        if (table.Find(probe.Target) is not { } target)
         {
             return;
         }
@@ -129,7 +129,7 @@ internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth healt
         }
     }
 
-    private bool ShouldPing() => table.Size <= Pingers || options.Fault == SwimFault.AllHearSuspects || random.Next(table.Size) < Pingers;
+    private bool ShouldPing() => table.Size <= Pingers || random.Next(table.Size) < Pingers;
 
     private MemberRecord? NextTarget()
     {

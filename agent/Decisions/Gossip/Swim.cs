@@ -50,7 +50,7 @@ public sealed class Swim
         Check(self.Status == MemberStatus.Alive ? null : $"status {self.Status} is not alive", nameof(self));
         (_options, _random, _now) = (options.Validated(), random, now);
         _health = new LocalHealth(options.MaxHealthScore);
-        _oneself = new LocalMember(self, options, _rumours, _changes);
+        _oneself = new LocalMember(self, _rumours, _changes);
         _table = new MemberTable(_oneself, options, _rumours, _changes);
         _outbox = new Outbox(_oneself, _table, _rumours, options);
         _relays = new ProbeRelays(_outbox, options);
@@ -292,11 +292,6 @@ public sealed class Swim
         }
 
         _nextRejoin = _now + _options.RejoinPeriod;
-        if (_options.Fault == SwimFault.NoRejoin && _table.KnowsOthers)
-        {
-            return;
-        }
-
         var confirmed = _table.Gone.Where(m => m.Record.Status == MemberStatus.Confirmed).Select(m => m.Record).ToImmutableArray();
         if (!confirmed.IsEmpty)
         {
@@ -338,15 +333,7 @@ public sealed class Swim
         (_nextExchange, _pace) = (_now + next, next * 2);
         if (!alive.IsEmpty)
         {
-            var other = alive[_random.Next(alive.Length)].Id;
-            if (_options.Fault == SwimFault.ComparesNothing)
-            {
-                _outbox.Offer(other);
-            }
-            else
-            {
-                _outbox.Compare(other);
-            }
+            _outbox.Compare(alive[_random.Next(alive.Length)].Id);
         }
     }
 
@@ -355,7 +342,7 @@ public sealed class Swim
     {
         var next = NextAwake;
         var awake = now - _slept;
-        if (next != Instant.Never && awake - next > _options.ProbeTimeout && _options.Fault != SwimFault.CountsSleep)
+        if (next != Instant.Never && awake - next > _options.ProbeTimeout)
         {
             _slept += awake - next;
             awake = next;

@@ -86,9 +86,6 @@ public sealed record SwimOptions
     /// </summary>
     public TimeSpan DepartedAfter { get; init; } = TimeSpan.FromDays(3);
 
-    /// <summary>A deliberate mistake, for tests that show that the checkers find it.</summary>
-    internal SwimFault Fault { get; init; }
-
     public static SwimOptions From(Timing timing) => new()
     {
         Period = timing.Lease / 2,

@@ -1,4 +1,3 @@
-using MySqlHa.Gossip;
 using Xunit;
 
 namespace MySqlHa.Tests.Decisions.Gossip;
@@ -50,10 +49,7 @@ public sealed class GossipMutantTests
     public void A_restarted_member_stays_dead_unless_it_exceeds_its_previous_incarnation() =>
         AssertDetected(SwimFault.ForgetsFormerLife, GossipRuns.Chaos, "accuracy");
 
-    private static void AssertDetected(SwimFault fault, Func<int, SwimOptions, IReadOnlyList<string>> run, string checker)
-    {
-        var options = GossipRuns.Lan with { Fault = fault };
+    private static void AssertDetected(SwimFault fault, Func<int, SwimFault, IReadOnlyList<string>> run, string checker) =>
         MutantSeeds.Approved.Catch($"Gossip: {fault}, {checker}", Enumerable.Range(1, 200), seed =>
-            run(seed, options).Take(20).Any(breach => breach.StartsWith(checker, StringComparison.Ordinal)));
-    }
+            run(seed, fault).Take(20).Any(breach => breach.StartsWith(checker, StringComparison.Ordinal)));
 }

@@ -30,9 +30,9 @@ internal static class GossipRuns
     }
 
     /// <summary>One minute with 5% packet loss and no other fault. No member may be confirmed dead.</summary>
-    public static IReadOnlyList<string> OnlyLoss(int seed, SwimOptions options)
+    public static IReadOnlyList<string> OnlyLoss(int seed, SwimFault fault = SwimFault.None)
     {
-        var world = new GossipWorld(seed, 3 + (seed % 6), options, Weather.Fair with { Loss = 0.05 }, throughCodec: seed % 10 == 0);
+        var world = new GossipWorld(seed, 3 + (seed % 6), Lan, Weather.Fair with { Loss = 0.05 }, throughCodec: seed % 10 == 0, fault);
         world.Checks.NobodyDies = true;
         world.StartAll();
         AwaitJoin(world);
@@ -41,15 +41,15 @@ internal static class GossipRuns
     }
 
     /// <summary>One of 3 to 12 members crashes on a bad network. All survivors confirm it, and it restarts with only its id.</summary>
-    public static IReadOnlyList<string> CrashAndRestart(int seed, SwimOptions options)
+    public static IReadOnlyList<string> CrashAndRestart(int seed, SwimFault fault = SwimFault.None)
     {
-        var world = new GossipWorld(seed, 3 + (seed % 10), options, Weather.Rough, throughCodec: seed % 10 == 0);
+        var world = new GossipWorld(seed, 3 + (seed % 10), Lan, Weather.Rough, throughCodec: seed % 10 == 0, fault);
         world.StartAll();
         AwaitJoin(world);
         world.Run(world.Random.Next(1000) * L / 250);
         var dead = world.Nodes[world.Random.Next(world.Nodes.Length)];
         world.Crash(dead);
-        Within(world, DeathBound(world, options), () => world.Checks.ConfirmedByAll(dead));
+        Within(world, DeathBound(world, Lan), () => world.Checks.ConfirmedByAll(dead));
         world.Start(dead);
         Within(world, MergeBound, world.Checks.AllSeeAll);
         Within(world, MergeBound, world.Checks.FactsConverged);
@@ -60,10 +60,10 @@ internal static class GossipRuns
     /// Half a minute of pauses, splits, one-way cuts, crashes, restarts, address changes and new facts. After the faults stop, all members
     /// must converge and stay converged.
     /// </summary>
-    public static IReadOnlyList<string> Chaos(int seed, SwimOptions options)
+    public static IReadOnlyList<string> Chaos(int seed, SwimFault fault = SwimFault.None)
     {
         var world = new GossipWorld(
-            seed, 3 + (seed % 5), options, Weather.Rough with { Loss = 0.02 * (seed % 10) }, throughCodec: seed % 10 == 0);
+            seed, 3 + (seed % 5), Lan, Weather.Rough with { Loss = 0.02 * (seed % 10) }, throughCodec: seed % 10 == 0, fault);
         world.StartAll();
         var weights = Enumerable.Range(0, 7).Select(_ => world.Random.NextDouble()).ToArray();
         for (var round = 0; round < 12; round++)
@@ -87,9 +87,9 @@ internal static class GossipRuns
     /// Partitions the ring until each side considers the other dead, even a lone member whose health score keeps worsening. The sides must
     /// then merge without an operator.
     /// </summary>
-    public static IReadOnlyList<string> TotalPartition(int seed, SwimOptions options)
+    public static IReadOnlyList<string> TotalPartition(int seed, SwimFault fault = SwimFault.None)
     {
-        var world = new GossipWorld(seed, 4 + (seed % 7), options, Weather.Fair with { Loss = 0.05 });
+        var world = new GossipWorld(seed, 4 + (seed % 7), Lan, Weather.Fair with { Loss = 0.05 }, fault: fault);
         world.StartAll();
         AwaitJoin(world);
         world.Split(Enumerable.Range(0, world.Nodes.Length).Where(_ => world.Random.Next(2) == 0).ToHashSet());
@@ -104,9 +104,9 @@ internal static class GossipRuns
     }
 
     /// <summary>Lifeguard's case: one member repeatedly pauses for up to 3 L. No other member may be confirmed dead.</summary>
-    public static IReadOnlyList<string> SlowMember(int seed, SwimOptions options)
+    public static IReadOnlyList<string> SlowMember(int seed, SwimFault fault = SwimFault.None)
     {
-        var world = new GossipWorld(seed, 3 + (seed % 5), options, new Weather(Loss: 0.01, MaxDelay: L * 0.08));
+        var world = new GossipWorld(seed, 3 + (seed % 5), Lan, new Weather(Loss: 0.01, MaxDelay: L * 0.08), fault: fault);
         var slow = world.Nodes[world.Random.Next(world.Nodes.Length)];
         world.Checks.MayDie = slow.Id;
         world.Checks.NobodyDies = true;
@@ -127,9 +127,9 @@ internal static class GossipRuns
     }
 
     /// <summary>One member can send but not receive, so it reports all others as dead. No member may accept those reports.</summary>
-    public static IReadOnlyList<string> DeafMember(int seed, SwimOptions options)
+    public static IReadOnlyList<string> DeafMember(int seed, SwimFault fault = SwimFault.None)
     {
-        var world = new GossipWorld(seed, 3 + (seed % 6), options, Weather.Fair with { Loss = 0.02 });
+        var world = new GossipWorld(seed, 3 + (seed % 6), Lan, Weather.Fair with { Loss = 0.02 }, fault: fault);
         var deaf = world.Nodes[world.Random.Next(world.Nodes.Length)];
         (world.Checks.NobodyDies, world.Checks.MayDie, world.Checks.Deaf) = (true, deaf.Id, deaf.Id);
         world.StartAll();
@@ -152,9 +152,9 @@ internal static class GossipRuns
     }
 
     /// <summary>The path between two members is cut. Indirect probes through the others must prevent false suspicions.</summary>
-    public static IReadOnlyList<string> OnePathCut(int seed, SwimOptions options)
+    public static IReadOnlyList<string> OnePathCut(int seed, SwimFault fault = SwimFault.None)
     {
-        var world = new GossipWorld(seed, 3 + (seed % 3), options, Weather.Fair);
+        var world = new GossipWorld(seed, 3 + (seed % 3), Lan, Weather.Fair, fault: fault);
         world.Checks.NobodyDies = true;
         world.StartAll();
         AwaitJoin(world);

@@ -65,7 +65,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     [Fact]
     public void If_all_members_probe_a_suspect_it_is_flooded()
     {
-        var (_, _, perSecond) = Death(Settled(1, Many, Lan with { Fault = SwimFault.AllHearSuspects }));
+        var (_, _, perSecond) = Death(Settled(1, Many, Lan, SwimFault.AllHearSuspects));
         Assert.True(perSecond > 200, $"only {perSecond:0} datagrams a second");
     }
 
@@ -85,7 +85,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
 
     [Fact]
     public void Always_exchanging_whole_tables_is_detected() =>
-        Assert.True(ExchangedAtOnce(Lan with { Fault = SwimFault.ComparesNothing }) > 100_000);
+        Assert.True(ExchangedAtOnce(Lan, SwimFault.ComparesNothing) > 100_000);
 
     [Fact]
     public void Each_member_takes_little_memory()
@@ -107,12 +107,12 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     }
 
     private static void AssertMissed(SwimFault fault) =>
-        Assert.True(Change(Settled(1, Many, Lan with { Fault = fault })) > Bound, "the change reached all members in time");
+        Assert.True(Change(Settled(1, Many, Lan, fault)) > Bound, "the change reached all members in time");
 
     /// <summary>Creates an idle ring in which the initial updates have finished spreading.</summary>
-    private static GossipWorld Settled(int seed, int nodes, SwimOptions options)
+    private static GossipWorld Settled(int seed, int nodes, SwimOptions options, SwimFault fault = SwimFault.None)
     {
-        var world = new GossipWorld(seed, nodes, options, Lossy);
+        var world = new GossipWorld(seed, nodes, options, Lossy, fault: fault);
         world.StartTogether();
         world.Run(TimeSpan.FromSeconds(3));
         world.Checks.NobodyDies = true;
@@ -162,9 +162,9 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     }
 
     /// <summary>Bytes per member for one comparison of identical tables.</summary>
-    private static double ExchangedAtOnce(SwimOptions options)
+    private static double ExchangedAtOnce(SwimOptions options, SwimFault fault = SwimFault.None)
     {
-        var world = new GossipWorld(1, Many, options, Lossy) { CountsBytes = true };
+        var world = new GossipWorld(1, Many, options, Lossy, fault: fault) { CountsBytes = true };
         world.StartTogether();
         world.Run(TimeSpan.FromSeconds(1.5));
         return world.ExchangeBytes / (double)Many;

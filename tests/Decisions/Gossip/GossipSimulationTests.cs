@@ -14,33 +14,33 @@ public sealed class GossipSimulationTests(ITestOutputHelper log)
 
     [Fact]
     public void Packet_loss_alone_confirms_no_member_dead() =>
-        GossipRuns.Seeds(nameof(Packet_loss_alone_confirms_no_member_dead), 100, seed => GossipRuns.OnlyLoss(seed, Lan));
+        GossipRuns.Seeds(nameof(Packet_loss_alone_confirms_no_member_dead), 100, seed => GossipRuns.OnlyLoss(seed));
 
     [Fact]
     public void A_crashed_member_is_confirmed_dead_by_all_and_can_rejoin() =>
         GossipRuns.Seeds(nameof(A_crashed_member_is_confirmed_dead_by_all_and_can_rejoin), 150, seed =>
-            GossipRuns.CrashAndRestart(seed, Lan));
+            GossipRuns.CrashAndRestart(seed));
 
     [Fact]
     public void After_chaos_the_ring_converges_for_good() =>
-        GossipRuns.Seeds(nameof(After_chaos_the_ring_converges_for_good), 200, seed => GossipRuns.Chaos(seed, Lan));
+        GossipRuns.Seeds(nameof(After_chaos_the_ring_converges_for_good), 200, seed => GossipRuns.Chaos(seed));
 
     [Fact]
     public void The_halves_of_a_total_partition_join_again_by_themselves() =>
         GossipRuns.Seeds(nameof(The_halves_of_a_total_partition_join_again_by_themselves), 50, seed =>
-            GossipRuns.TotalPartition(seed, Lan));
+            GossipRuns.TotalPartition(seed));
 
     [Fact]
     public void A_pausing_member_confirms_no_other_member_dead() =>
-        GossipRuns.Seeds(nameof(A_pausing_member_confirms_no_other_member_dead), 100, seed => GossipRuns.SlowMember(seed, Lan));
+        GossipRuns.Seeds(nameof(A_pausing_member_confirms_no_other_member_dead), 100, seed => GossipRuns.SlowMember(seed));
 
     [Fact]
     public void Only_the_deaf_member_is_confirmed_dead() =>
-        GossipRuns.Seeds(nameof(Only_the_deaf_member_is_confirmed_dead), 50, seed => GossipRuns.DeafMember(seed, Lan));
+        GossipRuns.Seeds(nameof(Only_the_deaf_member_is_confirmed_dead), 50, seed => GossipRuns.DeafMember(seed));
 
     [Fact]
     public void Indirect_probes_bypass_a_cut_path() =>
-        GossipRuns.Seeds(nameof(Indirect_probes_bypass_a_cut_path), 50, seed => GossipRuns.OnePathCut(seed, Lan));
+        GossipRuns.Seeds(nameof(Indirect_probes_bypass_a_cut_path), 50, seed => GossipRuns.OnePathCut(seed));
 
     [Fact]
     public void A_death_in_a_ring_of_three_is_confirmed_after_three_leases_on_average_and_four_at_most()

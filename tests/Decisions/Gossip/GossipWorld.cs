@@ -20,16 +20,19 @@ internal sealed record Weather(double Loss = 0, double Double = 0, TimeSpan MaxD
 internal sealed class GossipWorld
 {
     private readonly PriorityQueue<ScheduledEvent, (Instant At, long Number)> _queue = new();
-    private readonly SwimOptions _options;
+    private readonly SwimSaboteur _saboteur;
     private readonly bool _throughCodec;
     private readonly HashSet<(int From, int To)> _cut = [];
     private readonly Dictionary<string, List<GossipNode>> _byHost = [];
     private readonly Dictionary<NodeId, List<GossipNode>> _byId = [];
     private long _number;
 
-    public GossipWorld(int seed, int nodes, SwimOptions options, Weather weather, bool throughCodec = false)
+    public GossipWorld(int seed, int nodes, SwimOptions options, Weather weather, bool throughCodec = false, SwimFault fault = default)
     {
-        (_options, _throughCodec, Weather, Random) = (options, throughCodec, weather, new Random(seed));
+        _saboteur = new SwimSaboteur(fault, options);
+        _throughCodec = throughCodec;
+        Weather = weather;
+        Random = new Random(seed);
         Checks = new GossipChecks(this, options);
         Checks.Trace = Environment.GetEnvironmentVariable("GOSSIP_SEED") is null ? null : Console.WriteLine;
         Nodes = [.. Enumerable.Range(0, nodes).Select(i => new GossipNode(i, NewId(), TimeSpan.FromSeconds(Random.Next(1, 100000))))];
@@ -112,7 +115,7 @@ internal sealed class GossipWorld
         _byHost.Clear(); // its address may have changed
         var facts = new MemberFacts("production", $"db{node.Index}", node.ClusterId, "0.1.0");
         var self = new MemberRecord(node.Id, node.Address, 0, MemberStatus.Alive, facts);
-        node.Swim = new Swim(self, _options, new Random(Random.Next()), node.Clock(Now));
+        node.Swim = new Swim(self, _saboteur.Options, new Random(Random.Next()), node.Clock(Now));
         node.Swim.AddSeeds(Nodes.Take(10).Select(n => (n.Address.Host, n.Address.RingPort)));
         (node.PausedUntil, node.Wake) = (Instant.Zero, Instant.Zero);
         node.Life++;
@@ -197,7 +200,7 @@ internal sealed class GossipWorld
 
     private void ProcessOutput(GossipNode node)
     {
-        var output = node.Swim!.TakeOutput();
+        var output = _saboteur.TakeOutput(node.Swim!, node.Clock(Now));
         Checks.Output(node, output);
         foreach (var (to, message) in output.Datagrams)
         {
@@ -252,6 +255,8 @@ internal sealed class GossipWorld
             return;
         }
 
+        _saboteur.Resumed(node.Swim, node.Clock(Now));
+
         // A loop that wakes up may find its timer before its inbox, or its inbox first.
         if (Random.Next(2) == 0)
         {
@@ -279,7 +284,7 @@ internal sealed class GossipWorld
             {
                 if (Random.NextDouble() >= Weather.Loss)
                 {
-                    Deliver(from, node, (swim, now) => swim.StepDatagram(now, source, sent));
+                    Deliver(from, node, (swim, now) => swim.StepDatagram(now, source, _saboteur.Heard(swim, sent)));
                 }
             }
         }
@@ -293,7 +298,7 @@ internal sealed class GossipWorld
         ExchangeBytes += CountsBytes ? GossipCodec.Encode(message).Length : 0;
         foreach (var node in Find(_byId, to, n => n.Id).Where(n => n.Address.Host == address && !_cut.Contains((n.Index, from.Index))))
         {
-            Deliver(from, node, (swim, now) => swim.StepExchange(now, from.Id, sent));
+            Deliver(from, node, (swim, now) => swim.StepExchange(now, from.Id, _saboteur.Heard(swim, from.Id, sent)));
         }
     }
 

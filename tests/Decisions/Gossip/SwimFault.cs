@@ -1,6 +1,6 @@
-namespace MySqlHa.Gossip;
+namespace MySqlHa.Tests.Decisions.Gossip;
 
-/// <summary>Deliberate bugs that tests enable to show that the checkers find them. A running agent has none.</summary>
+/// <summary>Bugs that <see cref="SwimSaboteur"/> plants, to show that the checkers find them.</summary>
 internal enum SwimFault
 {
     None,
