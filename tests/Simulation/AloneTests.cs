@@ -11,7 +11,7 @@ public sealed class AloneTests(ITestOutputHelper output)
 {
     private static readonly Dictionary<string, Mutation> Mutants = new()
     {
-        ["its own tail is cut"] = new() { Mysqld = new MysqldRules { KeepTailOfSingleNode = false } },
+        ["its own tail is cut"] = new() { Faults = new CoreFaults { CutsTailOfSingleNode = true } },
     };
 
     public static TheoryData<string, string> Cases => new() { { "its own tail is cut", "NothingCommittedIsCut" } };

@@ -14,7 +14,7 @@ public sealed class MembershipTests(ITestOutputHelper output)
 {
     private static readonly Dictionary<string, Mutation> Mutants = new()
     {
-        ["new ackers are written into the open epoch"] = new() { Controller = new ControllerRules { NewEpochForNewAckers = false } },
+        ["new ackers are written into the open epoch"] = new() { Faults = new CoreFaults { ChangesAckersInPlace = true } },
         ["a removed node is still counted on"] = new() { Controller = new ControllerRules { NewEpochBeforeRemoval = false } },
         ["a leaving node is not locked out"] = new() { Mysqld = new MysqldRules { LockOutOthers = false } },
         ["learners acknowledge"] = new() { Mysqld = new MysqldRules { OnlyAckersAcknowledge = false } },

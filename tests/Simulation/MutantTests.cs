@@ -14,25 +14,25 @@ public sealed class MutantTests(ITestOutputHelper output)
 {
     private static readonly Dictionary<string, Mutation> Mutants = new()
     {
-        ["promises from one acker less than needed"] = new() { Controller = new ControllerRules { RequireAllPromises = false } },
+        ["promises from one acker less than needed"] = new() { Faults = new CoreFaults { NeedsOnePromiseLess = true } },
         ["opened and promoted before the relay log is applied"] = new()
         {
             Controller = new ControllerRules { ApplyBeforeOpening = false },
             Mysqld = new MysqldRules { ApplyBeforePromotion = false },
         },
         ["surplus transactions are kept"] = new() { Mysqld = new MysqldRules { RemoveSurplus = false } },
-        ["a lease is granted without a quorum round"] = new() { Core = new NodeRules { GrantByQuorum = false } },
+        ["a lease is granted without a quorum round"] = new() { Faults = new CoreFaults { GrantsWithoutQuorum = true } },
         ["surplus is thrown away without an archive"] = new() { Mysqld = new MysqldRules { ArchiveSurplus = false } },
-        ["an epoch is opened twice"] = new() { Core = new NodeRules { NumberEpochsAnew = false } },
+        ["an epoch is opened twice"] = new() { Faults = new CoreFaults { ReusesEpochNumbers = true } },
         ["a new leader that followed runs no events"] = new() { Mysqld = new MysqldRules { EnableEventsAlways = false } },
         ["a new leader that followed keeps its source"] = new() { Mysqld = new MysqldRules { ForgetOldSource = false } },
-        ["clients are sent to the last leader"] = new() { Core = new NodeRules { RouteOnlyToLeader = false } },
+        ["clients are sent to the last leader"] = new() { Faults = new CoreFaults { KeepsLastWriter = true } },
         ["clients are told of the last successor"] = new() { Core = new NodeRules { ForgetFailedSuccessor = false } },
-        ["followers that are attached anew get no readers"] = new() { Core = new NodeRules { UpdateReaders = false } },
+        ["followers that are attached anew get no readers"] = new() { Faults = new CoreFaults { KeepsFirstReaders = true } },
         ["commits that wait for their acknowledgement are archived"] = new() { Archive = new ArchiveFaults { TakesWholeLog = true } },
         ["followers archive what they have applied"] = new() { Archive = new ArchiveFaults { TakesFromFollowers = true } },
         ["a leader archives before its epoch is established"] = new() { Archive = new ArchiveFaults { TakesBeforeProof = true } },
-        ["a node applies a command otherwise than the rest"] = new() { Core = new NodeRules { ApplyEveryCommand = false } },
+        ["a node applies a command otherwise than the rest"] = new() { Faults = new CoreFaults { SkipsCommands = true } },
     };
 
     public static TheoryData<string, string> Cases => new()

@@ -15,8 +15,8 @@ public sealed class SettingsTests(ITestOutputHelper output)
     private static readonly Dictionary<string, Mutation> Mutants = new()
     {
         ["a mysqld that did not run is never told"] = new() { Core = new NodeRules { SetAtEachStart = false } },
-        ["a snapshot forgets the configuration"] = new() { Core = new NodeRules { KeepSettingsInSnapshots = false } },
-        ["what is unset stays as it was"] = new() { Core = new NodeRules { RestoreDefaults = false } },
+        ["a snapshot forgets the configuration"] = new() { Faults = new CoreFaults { DropsSettingsFromSnapshots = true } },
+        ["what is unset stays as it was"] = new() { Faults = new CoreFaults { KeepsUnsetValues = true } },
         ["a rolling restart is not taken up by the next controller"] =
             new() { Controller = new ControllerRules { ContinueRollingRestart = false } },
     };

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulator;
 
-/// <summary>Which rule is switched off in a run; by default none.</summary>
+/// <summary>Which rule is switched off in a run, or which fault is planted; by default none.</summary>
 internal sealed record Mutation
 {
     public static readonly Mutation None = new();
@@ -13,6 +13,7 @@ internal sealed record Mutation
     public ControllerRules Controller { get; init; } = ControllerRules.All;
     public NodeRules Core { get; init; } = NodeRules.All;
     public StandbyRules Standby { get; init; } = StandbyRules.All;
+    public CoreFaults Faults { get; init; } = CoreFaults.None;
     public EffectFaults Effects { get; init; } = EffectFaults.None;
     public ArchiveFaults Archive { get; init; } = ArchiveFaults.None;
     public OutcomeRule Outcome { get; init; } = OutcomeRule.Rules;

@@ -251,7 +251,7 @@ internal sealed class SimNode
         }
 
         _world.Steps++;
-        var output = core.Step(LocalNow, _world.WallClock + WallAhead, input);
+        var output = _world.Saboteur.Step(this, core, _world.WallClock + WallAhead, input);
         _world.Course.Add(_world.Now.Micros, Number, output);
         if (_world.DiesBeforePersisting(this))
         {

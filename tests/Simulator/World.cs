@@ -28,6 +28,7 @@ internal sealed class World
         Random = new Random(seed);
         Weights = weights ?? Weights.Draw(seed);
         Mutation = mutation ?? Mutation.None;
+        Saboteur = new Saboteur(this, Mutation.Faults);
         _time = beside?._time ?? new Timeline(verbose);
         Checkers = new Checkers(this);
         Archive = new SimArchive(this);
@@ -67,6 +68,7 @@ internal sealed class World
     public Random Random { get; }
     public Weights Weights { get; }
     public Mutation Mutation { get; }
+    public Saboteur Saboteur { get; }
     public SimNetwork Network { get; } = new();
     public Tally Tally { get; } = new();
     public Course Course { get; } = new();

@@ -121,7 +121,7 @@ public sealed class NodeCore
 
         Handle(input);
         Advance();
-        return _node.Out.Take(_node.Leases.Until, _node.Leases.FenceAt, !_node.Options.Rules.KeepPromises);
+        return _node.Out.Take(_node.Leases.Until, _node.Leases.FenceAt);
     }
 
     private void Handle(CoreInput input)

@@ -56,9 +56,6 @@ public sealed record NodeRules
     /// <summary>A controller waits for the longest lease that a leader may have.</summary>
     public bool ControllerCountsEpochsLease { get; init; } = true;
 
-    /// <summary>A lease begins when it was requested, not when the answer arrived.</summary>
-    public bool LeaseFromRequest { get; init; } = true;
-
     /// <summary>A new controller waits until every earlier lease is over.</summary>
     public bool NewControllerWaitsForLeases { get; init; } = true;
 
@@ -92,9 +89,6 @@ public sealed record NodeRules
     /// <summary>Urgent messages go as datagrams too.</summary>
     public bool UseDatagrams { get; init; } = true;
 
-    /// <summary>A lease is granted after a majority has confirmed the controller.</summary>
-    public bool GrantByQuorum { get; init; } = true;
-
     /// <summary>The next leader gets its lease when the old one's is over.</summary>
     public bool GrantAfterOldLease { get; init; } = true;
 
@@ -103,12 +97,6 @@ public sealed record NodeRules
 
     /// <summary>An agent that was paused does not take its own pause for silence of its mysqld.</summary>
     public bool ForgiveOwnPause { get; init; } = true;
-
-    /// <summary>R1: promises are on the disk before they are sent.</summary>
-    public bool KeepPromises { get; init; } = true;
-
-    /// <summary>Each epoch has a number of its own.</summary>
-    public bool NumberEpochsAnew { get; init; } = true;
 
     /// <summary>R10: a majority confirms the current epoch before mysqld is started.</summary>
     public bool ConfirmEpochBeforeStart { get; init; } = true;
@@ -122,14 +110,8 @@ public sealed record NodeRules
     /// <summary>A request counts only in the epoch that its operator saw.</summary>
     public bool CheckSeenEpoch { get; init; } = true;
 
-    /// <summary>Clients are sent to no server while there is no leader.</summary>
-    public bool RouteOnlyToLeader { get; init; } = true;
-
     /// <summary>Clients stop logging in to the next leader if the switchover is dropped.</summary>
     public bool ForgetFailedSuccessor { get; init; } = true;
-
-    /// <summary>The servers that clients may read from are updated all the time.</summary>
-    public bool UpdateReaders { get; init; } = true;
 
     /// <summary>A cluster is founded by members of one service group.</summary>
     public bool FoundWithinGroup { get; init; } = true;
@@ -142,12 +124,6 @@ public sealed record NodeRules
 
     /// <summary>The cluster's settings are set on every mysqld, whenever it was started.</summary>
     public bool SetAtEachStart { get; init; } = true;
-
-    /// <summary>A snapshot contains the cluster's settings.</summary>
-    public bool KeepSettingsInSnapshots { get; init; } = true;
-
-    /// <summary>A setting that the cluster no longer has goes back to its default.</summary>
-    public bool RestoreDefaults { get; init; } = true;
 
     /// <summary>If mysqld does not start with new settings, it is started with the last good ones.</summary>
     public bool FallBackToGoodSettings { get; init; } = true;
@@ -175,9 +151,6 @@ public sealed record NodeRules
 
     /// <summary>R21: the source is copied again after a failover that may have lost transactions.</summary>
     public bool CopyAgainAfterLoss { get; init; } = true;
-
-    /// <summary>Every node applies every command.</summary>
-    public bool ApplyEveryCommand { get; init; } = true;
 
     /// <summary>R27: the work of a client that fills the disk is ended before the server is.</summary>
     public bool EndFillingClients { get; init; } = true;

@@ -46,9 +46,9 @@ internal sealed class OutputBuilder
     public long Index { private get; set; }
 
     /// <summary>Returns everything since the last call.</summary>
-    public CoreOutput Take(Instant leaseUntil, Instant fenceAt, bool forgetPromises)
+    public CoreOutput Take(Instant leaseUntil, Instant fenceAt)
     {
-        var local = forgetPromises && _local is not null ? _local with { Promise = null } : _local;
+        var local = _local;
         var routes = _routes;
         _local = null;
         _routes = null;

@@ -11,9 +11,9 @@ internal static partial class RuleTable
     [
         .. RepairRows, .. SessionRows, .. LinkRows, .. UpgradeRows, .. RebootRows, .. OneFlushRules.Rows, .. StandbyRows.All,
         new("R1", PromiseScenarios.KeptPromise, "promises are not kept on disk",
-            new() { Core = new NodeRules { KeepPromises = false } }, "NothingLost"),
+            new() { Faults = new CoreFaults { ForgetsPromises = true } }, "NothingLost"),
         new("R1", PromiseScenarios.FencedFirst, "a leader promises unfenced",
-            new() { Mysqld = new MysqldRules { FenceBeforePromise = false } }, "NothingAddedLate"),
+            new() { Mysqld = new() { FenceBeforePromise = false }, Faults = new() { ReleasesUnfenced = true } }, "NothingAddedLate"),
         new("R1", PromiseScenarios.ReceiverOff, "a promise only sets a variable",
             new() { Effects = new EffectFaults { KeepsReceiving = true } }, "NothingLost"),
         new("R1", PromiseScenarios.LateAcknowledgement, "the sets are read before the receiver is off",
@@ -24,9 +24,9 @@ internal static partial class RuleTable
             new() { Core = new NodeRules { RefuseOldDisks = false } }, "Answered"),
 
         new("R2", LeaderSelectionScenarios.EnoughPromises, "promises from one acker less than needed",
-            new() { Controller = new ControllerRules { RequireAllPromises = false } }, "NothingLost"),
+            new() { Faults = new CoreFaults { NeedsOnePromiseLess = true } }, "NothingLost"),
         new("R2", LeaderSelectionScenarios.SecondFailover, "ackers are who promised, and only the closed epoch is covered",
-            new() { Controller = new ControllerRules { AckersAreVoters = false, CoverUnestablishedEpochs = false } }, "NothingLost"),
+            new() { Faults = new() { PromisersAck = true }, Controller = new() { CoverUnestablishedEpochs = false } }, "NothingLost"),
         new("R2", LeaderSelectionScenarios.TakenOverAtOnce, "a server that lets clients in counts as one whose commit was acknowledged",
             new() { Core = new NodeRules { ProveAdoptedEpoch = false } }, "NothingLost"),
         new("R2", LeaderSelectionScenarios.LateMarker, "a marker of whichever epoch establishes the one that is led",
@@ -67,7 +67,7 @@ internal static partial class RuleTable
             new() { Effects = new EffectFaults { DemotedByVariable = true } }, "NothingLost"),
 
         new("R8", SwitchoverScenarios.UnseenDemotion, "a mysqld that reads read-only is taken for demoted",
-            new() { Mysqld = new MysqldRules { ProveDemotion = false } }, "NothingLost"),
+            new() { Faults = new CoreFaults { ReleasesUnproven = true } }, "NothingLost"),
 
         new("R8", SwitchoverScenarios.MissingFinalSet, "who takes over does not wait for the last word",
             new() { Mysqld = new MysqldRules { WaitForFinalSet = false } }, "OneWriter"),
@@ -98,14 +98,14 @@ internal static partial class RuleTable
             "MajorityLeads"),
 
         new("R9", LeaderSelectionScenarios.MajorityLeads, "one acknowledgement is enough in five voters",
-            new() { Controller = new ControllerRules { AcknowledgeByMajority = false } }, "MajorityLeads"),
+            new() { Faults = new CoreFaults { NeedsOneAck = true } }, "MajorityLeads"),
 
         new("R9", AloneScenarios.Alone, "one node alone takes its own tail for unacknowledged",
-            new() { Mysqld = new MysqldRules { KeepTailOfSingleNode = false } }, "NothingCommittedIsCut"),
+            new() { Faults = new CoreFaults { CutsTailOfSingleNode = true } }, "NothingCommittedIsCut"),
         new("R9", AloneScenarios.NoPair, "a second voter before there is a third",
             new() { Controller = new ControllerRules { AvoidTwoVoters = false } }, "MajorityLeads"),
         new("R9", AloneScenarios.Grown, "new ackers are written into the epoch in which nobody had to acknowledge",
-            new() { Mysqld = new() { RestoreSemiSync = false }, Controller = new() { NewEpochForNewAckers = false } }, "NothingLost"),
+            new() { Mysqld = new() { RestoreSemiSync = false }, Faults = new() { ChangesAckersInPlace = true } }, "NothingLost"),
 
         new("R10", LeaderScenarios.StaysDown, "mysqld is started unasked",
             new() { Core = new NodeRules { ConfirmEpochBeforeStart = false } }, "StaysDown"),
@@ -317,7 +317,7 @@ internal static partial class RuleTable
         new("Leases", LeaseScenarios.OldLeaseFirst, "the next leader's lease does not wait for the old one's",
             new() { Core = new NodeRules { GrantAfterOldLease = false } }, "OneWriter"),
         new("Leases", LeaseScenarios.FromTheRequest, "the lease is counted from the answer",
-            new() { Core = new NodeRules { LeaseFromRequest = false } }, "OneWriter"),
+            new() { Faults = new CoreFaults { CountsLeaseFromAnswer = true } }, "OneWriter"),
         new("Leases", LeaseScenarios.LongerLease, "a leader counts by its own lease",
             new() { Core = new NodeRules { LeaderCountsEpochsLease = false } }, "OneWriter"),
         new("Leases", LeaseScenarios.ShorterLease, "a controller counts by its own lease",
@@ -346,7 +346,7 @@ internal static partial class RuleTable
             new() { Core = new NodeRules { CheckSeenEpoch = false } }, "Undisturbed"),
 
         new("Fence", LeaderScenarios.BusyMachine, "a mysqld that is slow to answer is killed",
-            new() { Mysqld = new MysqldRules { SpareSlowServers = false } }, "TheHealthyLive"),
+            new() { Faults = new CoreFaults { KillsSlowServers = true } }, "TheHealthyLive"),
         new("Fence", LossScenarios.SlowToStop, "a mysqld whose receiver stops late is killed",
             new() { Core = new NodeRules { RetrySlowStop = false } }, "TheHealthyLive"),
         new("Fence", LeaderScenarios.PausedAgent, "an agent takes its own pause for its mysqld's",

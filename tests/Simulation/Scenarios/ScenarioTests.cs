@@ -138,12 +138,12 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
         from part in new object[]
         {
             mutation, mutation.Mysqld, mutation.Controller, mutation.Core, mutation.Effects, mutation.Outcome, mutation.LostCommand,
-            mutation.Standby,
+            mutation.Standby, mutation.Faults,
         }
         from property in part.GetType().GetProperties()
         where property.PropertyType == typeof(bool)
         select ($"{part.GetType().Name}.{property.Name}",
-            (bool)property.GetValue(part)! == part is EffectFaults); // a rule is off, or a fault on
+            (bool)property.GetValue(part)! == part is EffectFaults or CoreFaults); // a rule is off, or a fault on
 
     [GeneratedRegex(@"^\| (?<rule>R\d+|Leases|Late effects|Fence|Data plane|Writable|Clones) \| .*\|$", RegexOptions.Multiline)]
     private static partial Regex RuleLine();

@@ -21,7 +21,7 @@ internal static class StandbyRows
         new("R25", StandbyScenarios.OldRevision, "a restarted agent acts on an older standby record",
             new() { Standby = new StandbyRules { RememberStandby = false } }, "NoWriteWhenReplaced"),
         new("R25", StandbyScenarios.LateClaim, "a primary stops waiting for its standby without a turn",
-            new() { Standby = new StandbyRules { ReopenOnlyByTurn = false } }, "NoWriteWhenReplaced"),
+            new() { Faults = new CoreFaults { ReopensWithoutTurn = true } }, "NoWriteWhenReplaced"),
         new("R25", StandbyScenarios.LateClaim, "a standby opens although its primary has kept the turn",
             new() { Standby = new StandbyRules { WinTurn = false } }, "PlannedLosesNothing"),
         new("R25", StandbyScenarios.TwoAtOnce, "a standby ignores that another has taken the turn",

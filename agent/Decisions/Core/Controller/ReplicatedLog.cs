@@ -94,9 +94,7 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
 
         if (node.AppliedIndex - raft.SnapshotIndex >= node.Options.SnapshotEvery)
         {
-            raft.Compact(
-                node.AppliedIndex,
-                Encode(node.Options.Rules.KeepSettingsInSnapshots ? node.State : node.State with { Settings = ClusterSettings.None }));
+            raft.Compact(node.AppliedIndex, Encode(node.State));
         }
 
         node.Controller.NoteRole();
@@ -172,23 +170,12 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
         var command = JsonSerializer.Deserialize(entry.Data.Span, FailoverJson.Default.ClusterCommand)
             ?? throw new InvalidOperationException($"log entry {entry.Index} holds no command");
         var before = node.State;
-        node.State = !node.Options.Rules.ApplyEveryCommand && entry.Index % 10 == 0 && node.Self == before.Members.Keys.First()
-            ? before
-            : Next(before, command);
+        node.State = before.Apply(command);
         if (!ReferenceEquals(before, node.State))
         {
             NotifyParts(before, command, entry.Index);
         }
     }
-
-    private ClusterState Next(ClusterState state, ClusterCommand command) =>
-        !node.Options.Rules.NumberEpochsAnew && command is OpenEpoch { Epoch: { Number: > 1 } epoch }
-            && state.Current is { Closed: true } closed && closed.Number + 1 == epoch.Number
-            ? state with { Epochs = state.Epochs.SetItem(state.Epochs.Length - 1, epoch with { Number = closed.Number }) }
-        : !node.Options.ControllerRules.NewEpochForNewAckers && command is OpenEpoch { Epoch: var changed }
-            && state.Current is { Closed: false } open && open.Number == changed.Number
-            ? state with { Epochs = state.Epochs.SetItem(state.Epochs.Length - 1, changed) }
-        : state.Apply(command);
 
     /// <summary>Informs the parts about each applied entry, in this order.</summary>
     private void NotifyParts(ClusterState before, ClusterCommand command, long index)

@@ -159,14 +159,7 @@ internal sealed class LeaseCoordinator
             return;
         }
 
-        if (!_node.Options.Rules.GrantByQuorum)
-        {
-            Grant(round);
-        }
-        else
-        {
-            _ = _node.Raft!.ReadIndex(_node.Now, round);
-        }
+        _ = _node.Raft!.ReadIndex(_node.Now, round);
     }
 
     /// <summary>A majority has confirmed this controller after the request had arrived.</summary>

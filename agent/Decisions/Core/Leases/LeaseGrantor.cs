@@ -100,7 +100,8 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
         }
 
         var current = state.Current!;
-        var olderOver = current.Established || OlderEnded(now)
+        var olderEnded = current.Established || OlderEnded(now);
+        var olderOver = olderEnded
             || state.EpochsToCover().Where(e => e.Number < current.Number).All(e => e.Leader == current.Leader || released(e));
         // After a hand-over the new leader waits for the old one's final GTID set anyway, whatever leases there are.
         if (!olderOver && !current.HandedOver && rules.GrantAfterOldLease)
@@ -109,7 +110,7 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
         }
 
         var context = _nextContext++;
-        _rounds[context] = (from, ask, olderOver);
+        _rounds[context] = (from, ask, olderEnded || (olderOver && rules.AgentRestartsEndWithEpoch));
         if (_rounds.Count > 256)
         {
             _ = _rounds.Remove(_rounds.Keys.Min());
@@ -136,8 +137,7 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
 
         UpdateTiming(state);
         _ends = Instant.Later(_ends, now + _counted.LeaseOfController);
-        var olderOver = !rules.AgentRestartsEndWithEpoch ? state.Current is { Established: true } || OlderEnded(now) : round.OlderOver;
-        if (round.Ask.Epoch == _epoch && _ends > now + (_counted.Lease * 1.5) && olderOver)
+        if (round.Ask.Epoch == _epoch && _ends > now + (_counted.Lease * 1.5) && round.OlderOver)
         {
             // The new leader did not need its whole time, and no older leader relies on a lease.
             _ends = now + _counted.LeaseOfController;

@@ -90,7 +90,7 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
             _shorter = answer.Length is { } length && length < configured.Lease.TotalMilliseconds && rules.LeaderCountsEpochsLease
                 ? configured with { Lease = TimeSpan.FromMilliseconds(length) }
                 : null;
-            var until = (!rules.LeaseFromRequest ? now : sent) + Counted.LeaseOfLeader;
+            var until = sent + Counted.LeaseOfLeader;
             var back = _extended && (NoteRenewal(now, sent) >= Counted.Lease || !rules.KeepLongLeaseUntilSteady);
             Until = back ? until : Instant.Later(Until, until);
             _extended &= !back;

@@ -254,7 +254,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         node.KeepLocal(node.Local with
         {
             Led = promote.Epoch,
-            Rewindable = promote.AcksNeeded > 0 || !node.Options.MysqldRules.KeepTailOfSingleNode ? promote.Epoch : 0,
+            Rewindable = promote.AcksNeeded > 0 ? promote.Epoch : 0,
             Errant = node.Errants.Known,
             Written = null,
         });

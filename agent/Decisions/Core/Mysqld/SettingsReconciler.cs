@@ -104,11 +104,6 @@ internal sealed class SettingsReconciler(NodeContext node)
         }
 
         var changed = Changed(wanted, local.Begun).Union(local.Touched);
-        if (!node.Options.Rules.RestoreDefaults)
-        {
-            changed = changed.Intersect(wanted.Values.Keys);
-        }
-
         if (changed.IsEmpty || (!node.Options.Rules.SetAtEachStart && _tracker.Version is null))
         {
             _tracker.Done(wanted);

@@ -90,15 +90,13 @@ internal sealed class ClientRouting(NodeContext node)
         var open = node.State.Current is { Closed: false } current ? current : null;
         var leader = open is null ? null : reports.GetValueOrDefault(open.Leader);
         var stopped = leader is { Demoted: true };
-        var formerWriter = node.Options.Rules.RouteOnlyToLeader ? null : Routes.Writer;
         var takesWrites = leader is not null && TakesWrites(leader, open!);
-        var writer = takesWrites ? Target(leader!.Node) : formerWriter;
+        var writer = takesWrites ? Target(leader!.Node) : null;
         var opensSoon = writer is null && !stopped && leader is not null && Serves(leader);
-        var keepsReaders = !node.Options.Rules.UpdateReaders && Routes.Readers.Length > 0;
         return new ClientRoutes(
             stopped ? 0 : open?.Number ?? 0,
             writer,
-            keepsReaders ? Routes.Readers : Readers(reports, open, writer),
+            Readers(reports, open, writer),
             [.. node.Reports.All.Keys.Where(KeepsItsReaders).Order()])
         {
             Next = opensSoon ? Target(leader!.Node) : null,

@@ -363,7 +363,7 @@ public static class ControllerPolicy
             Series = MysqlVersions.Series(leader.Status.Version),
             FirstSet = leader.Status.Executed,
             Ackers = ackers,
-            AcksNeeded = AcksNeeded(input, ackers),
+            AcksNeeded = AcksNeeded(ackers),
             OpenReason = reason,
             OpenedAt = input.WallClock,
             LeaseMilliseconds = leader.LeaseMilliseconds,
@@ -376,19 +376,12 @@ public static class ControllerPolicy
     /// </summary>
     internal static ImmutableSortedSet<NodeId> Ackers(ControllerInput input, NodeId leader)
     {
-        var voters = !input.Rules.AckersAreVoters && input.State.Current is { Closed: true } closed
-            ? Promisers(input, closed.Number)
-            : input.Voters;
         var able = input.State.Leaving is { } leaving && input.Rules.NewEpochBeforeRemoval
-            ? voters.Remove(leader).Remove(leaving.Node)
-            : voters.Remove(leader);
+            ? input.Voters.Remove(leader).Remove(leaving.Node)
+            : input.Voters.Remove(leader);
         return OperatorPreferences.Acknowledging(input, able);
     }
 
     /// <summary>W: together with the leader, more than half of the nodes that can complete a commit.</summary>
-    internal static int AcksNeeded(ControllerInput input, ImmutableSortedSet<NodeId> ackers) =>
-        input.Rules.AcknowledgeByMajority ? (ackers.Count + 1) / 2 : 1;
-
-    private static ImmutableSortedSet<NodeId> Promisers(ControllerInput input, long epoch) =>
-        [.. input.Voters.Where(v => input.ReportOf(v)?.StandingPromise(epoch) is not null)];
+    internal static int AcksNeeded(ImmutableSortedSet<NodeId> ackers) => (ackers.Count + 1) / 2;
 }

@@ -16,9 +16,6 @@ public sealed record ControllerRules
     /// <summary>R7: a promise does not count while something that its node acknowledged may be lost.</summary>
     public bool RequireCompleteAckHistory { get; init; } = true;
 
-    /// <summary>R2: the next epoch needs so many promises that every acknowledged commit is among them.</summary>
-    public bool RequireAllPromises { get; init; } = true;
-
     /// <summary>R2: the next leader has applied all that it received.</summary>
     public bool ApplyBeforeOpening { get; init; } = true;
 
@@ -28,9 +25,6 @@ public sealed record ControllerRules
     /// <summary>A newcomer votes when it has the log and the data.</summary>
     public bool CatchUpBeforeVoting { get; init; } = true;
 
-    /// <summary>A change of ackers needs a new epoch.</summary>
-    public bool NewEpochForNewAckers { get; init; } = true;
-
     /// <summary>R2: promises cover all epochs since the last one that was established.</summary>
     public bool CoverUnestablishedEpochs { get; init; } = true;
 
@@ -39,12 +33,6 @@ public sealed record ControllerRules
 
     /// <summary>R8: if followers do not attach to the next leader in time, the old one stops first.</summary>
     public bool AbandonSlowPreparation { get; init; } = true;
-
-    /// <summary>R2: ackers of the next epoch are all voters that may acknowledge, not only those that promised.</summary>
-    public bool AckersAreVoters { get; init; } = true;
-
-    /// <summary>R9: enough nodes acknowledge a commit for it to survive in any majority.</summary>
-    public bool AcknowledgeByMajority { get; init; } = true;
 
     /// <summary>R7: after a reboot the closed epoch's leader still proves its own commits, which are in its synced log.</summary>
     public bool TrustLeadersLog { get; init; } = true;

@@ -64,7 +64,7 @@ public static class LeaderReachability
     {
         var ackers = ControllerPolicy.Ackers(input, node);
         var able = ackers.Count(a => input.ReportOf(a)?.Reaches?.Contains(node) != false);
-        return able < ControllerPolicy.AcksNeeded(input, ackers);
+        return able < ControllerPolicy.AcksNeeded(ackers);
     }
 
     /// <summary>
@@ -81,8 +81,8 @@ public static class LeaderReachability
         var able = open.Ackers.Count(a => input.ReportOf(a) is { } report
             ? report.Mysqld == MysqldState.Running && !IsParted(report, open.Leader)
             : status.AttachedAckers >= open.AcksNeeded);
-        var needed = input.Rules.OneIsNotCutOff ? open.AcksNeeded : open.Ackers.Count;
-        return able < needed && open.Ackers.Any(a => IsParted(input, a, open));
+        var othersSuffice = able >= open.AcksNeeded && input.Rules.OneIsNotCutOff;
+        return !othersSuffice && open.Ackers.Any(a => IsParted(input, a, open));
     }
 
     private static NodeId? Better(ControllerInput input, EpochRecord open) =>
@@ -102,7 +102,7 @@ public static class LeaderReachability
         }
 
         var ackers = ControllerPolicy.Ackers(input, node);
-        var needed = ControllerPolicy.AcksNeeded(input, ackers);
+        var needed = ControllerPolicy.AcksNeeded(ackers);
         var reaching = ackers
             .Where(a => a != open.Leader && input.IsRunning(a))
             .Count(a => input.Reports[a].Reaches?.Contains(node) == true);

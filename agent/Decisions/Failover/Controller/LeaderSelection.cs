@@ -205,8 +205,7 @@ internal static class LeaderSelection
                 return false;
             }
 
-            var needed = epoch.PromisesNeeded - (input.Rules.RequireAllPromises ? 0 : 1);
-            if (epoch.Ackers.Count(a => held.GetValueOrDefault(a)) < needed)
+            if (epoch.Ackers.Count(a => held.GetValueOrDefault(a)) < epoch.PromisesNeeded)
             {
                 return false;
             }

@@ -39,7 +39,7 @@ public static class SwitchoverPreparation
 
         var next = target ?? able[0];
         var ackers = ControllerPolicy.Ackers(input, next);
-        var needed = ControllerPolicy.AcksNeeded(input, ackers);
+        var needed = ControllerPolicy.AcksNeeded(ackers);
         // W ackers stay attached to the old leader, the next leader among them. Those that move to the next leader do not acknowledge for
         // the old one.
         var rest = ControllerPolicy.AbleFollowers(input, open)

@@ -9,8 +9,6 @@ namespace MySqlHa.Failover;
 /// </summary>
 public static class Errants
 {
-    private static readonly MysqldRules AllRules = new();
-
     /// <summary>ER_XAER_NOTA of an applier: the leader ended an XA transaction that had already ended on this server.</summary>
     public const int UnknownBranch = 1397;
 
@@ -117,7 +115,7 @@ public static class Errants
             return false;
         }
 
-        if (CommittingLeader(input.Reports, open, AllRules) is not { } leader)
+        if (CommittingLeader(input.Reports, open, MysqldRules.All) is not { } leader)
         {
             return false;
         }

@@ -35,9 +35,7 @@ internal static class LogRewinding
         // Without required acknowledgements, every transaction in the log is part of the data.
         if (own.AcksNeeded == 0)
         {
-            var why =
-                new Reason("rewind", "unacknowledged transactions are removed from the binary log");
-            return input.Rules.KeepTailOfSingleNode ? null : Rewind(own, keep: own.FirstSet, why);
+            return null;
         }
 
         if (input.State.Current is { Closed: false } mine
@@ -65,11 +63,9 @@ internal static class LogRewinding
         var why = new Reason(
             "rewind",
             $"transactions that are not part of epoch {next.Number} are removed from the binary log");
-        return Rewind(own, keep: next.FirstSet.Union(input.Local.Errant), why);
+        var keep = next.FirstSet.Union(input.Local.Errant);
+        return new MysqldAction.Rewind(own.Number, own.ServerUuid, own.FirstSet, keep, why);
     }
-
-    private static MysqldAction.Rewind Rewind(EpochRecord own, GtidSet keep, Reason why) =>
-        new(own.Number, own.ServerUuid, own.FirstSet, keep, why);
 
     private static MysqldAction.Hold? WaitForSuccessor(MysqldInput input, long epoch)
     {
@@ -149,8 +145,7 @@ internal static class LogRewinding
     public static bool IsOver(MysqldInput input, MysqldStatus status) =>
         input.Local.Rewindable > 0
         && !status.SemiSyncSource
-        && input.Rules.NoRewindWithoutSemiSync
-        && input.Rules.KeepTailOfSingleNode;
+        && input.Rules.NoRewindWithoutSemiSync;
 
     private static bool OthersSuffice(MysqldInput input) => input.State.EpochsToCover().All(epoch =>
         epoch.Ackers.Count(a => IsAble(input, a)) >= epoch.PromisesNeeded

@@ -117,7 +117,7 @@ internal static class MembershipPolicy
     {
         var wanted = ControllerPolicy.Ackers(input, open.Leader);
         return !wanted.SetEquals(open.Ackers)
-            || ControllerPolicy.AcksNeeded(input, wanted) != open.AcksNeeded;
+            || ControllerPolicy.AcksNeeded(wanted) != open.AcksNeeded;
     }
 
     /// <summary>
@@ -139,13 +139,6 @@ internal static class MembershipPolicy
         }
 
         var ackers = ControllerPolicy.Ackers(input, open.Leader);
-        if (!input.Rules.NewEpochForNewAckers)
-        {
-            var needed = ControllerPolicy.AcksNeeded(input, ackers);
-            var changed = open with { Ackers = ackers, AcksNeeded = needed };
-            return ControllerDecision.Propose(new OpenEpoch(changed));
-        }
-
         var gone = open.Ackers.Except(ackers).Select(a => $"without {input.NameOf(a)}");
         var added = ackers.Except(open.Ackers).Select(a => $"with {input.NameOf(a)}");
         var changes = string.Join(", ", added.Concat(gone));
@@ -166,7 +159,7 @@ internal static class MembershipPolicy
         var refusals = wanted
             .SelectMany(a => ControllerPolicy.FollowerRefusals(input, open, a).Take(1))
             .ToList();
-        if (wanted.Count - refusals.Count >= ControllerPolicy.AcksNeeded(input, wanted))
+        if (wanted.Count - refusals.Count >= ControllerPolicy.AcksNeeded(wanted))
         {
             return null;
         }

@@ -66,7 +66,7 @@ public static class Fencing
         // variable is set early, and clients may still be told OK. Only an agent that saw the statement return may release the epoch (R8).
         var holdsEpoch = input.Local.Led > input.Local.Released;
         var wasFoundReadOnly = input.Mysqld is { Role: MysqldRole.None, Status.Writable: false };
-        if (!holdsEpoch || !wasFoundReadOnly || !input.Rules.ProveDemotion)
+        if (!holdsEpoch || !wasFoundReadOnly)
         {
             return null;
         }
@@ -163,9 +163,8 @@ public static class Fencing
     private static MysqldAction.Kill? Hangs(MysqldInput input)
     {
         var mysqld = input.Mysqld;
-        var slowIsDead = !input.Rules.SpareSlowServers && (mysqld.Hung || mysqld.Unanswered);
         var hangsTooLong = mysqld.Hung && (mysqld.HungForLong || IsWaitedFor(input));
-        return slowIsDead || hangsTooLong
+        return hangsTooLong
             ? Kill("mysqld-hangs", "mysqld answers nothing and accepts no connection")
             : null;
     }
@@ -197,10 +196,9 @@ public static class Fencing
             .OfType<MemberReport>()
             .Where(r => r is { Mysqld: MysqldState.Running, Status: not null })
             .ToList();
-        var attached = running.Count(r =>
-            input.Rules.CountOwnFollowers
-                ? SwitchoverPreparation.ReceivesFromLeader(input.State, r)
-                : r.Status!.ReceiverRunning);
+        var attached = running
+            .Where(r => r.Status!.ReceiverRunning)
+            .Count(r => SwitchoverPreparation.ReceivesFromLeader(input.State, r) || !input.Rules.CountOwnFollowers);
         return running.Count >= led.AcksNeeded && attached < led.AcksNeeded;
     }
 

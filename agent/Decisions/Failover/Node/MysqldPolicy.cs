@@ -61,10 +61,7 @@ public static class MysqldPolicy
         }
 
         var isGone = input.Mysqld.State is MysqldState.Stopped or MysqldState.Absent;
-        var wasFoundReadOnly = input.Mysqld
-            is { State: MysqldState.Running, Role: MysqldRole.None, Status.Writable: false };
-        var isOver = isGone || (wasFoundReadOnly && !input.Rules.ProveDemotion);
-        if (!isOver)
+        if (!isGone)
         {
             return null;
         }
@@ -152,8 +149,7 @@ public static class MysqldPolicy
                     + " waiting for the next leader");
         }
 
-        var leadsUnfenced = role == MysqldRole.Leading && !input.Rules.FenceBeforePromise;
-        if ((role == MysqldRole.Demoted || leadsUnfenced) && input.Local.Released < closed.Number)
+        if (role == MysqldRole.Demoted && input.Local.Released < closed.Number)
         {
             return new MysqldAction.Release(
                 closed.Number, new Reason("released", "mysqld is read-only for the switchover"));

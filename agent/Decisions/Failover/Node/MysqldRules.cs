@@ -53,9 +53,6 @@ public sealed record MysqldRules
     /// <summary>R27: a promotion begins only when that set is applied.</summary>
     public bool ApplyFinalSetFirst { get; init; } = true;
 
-    /// <summary>R8: a server that led counts as read-only only if this agent saw the statement return.</summary>
-    public bool ProveDemotion { get; init; } = true;
-
     /// <summary>Semi-sync is switched on again if it went off on a leader, for example after a jump of the clock.</summary>
     public bool RestoreSemiSync { get; init; } = true;
 
@@ -160,12 +157,6 @@ public sealed record MysqldRules
 
     /// <summary>R13: no node is cloned automatically while the cluster is paused.</summary>
     public bool KeepDataWhilePaused { get; init; } = true;
-
-    /// <summary>R9: a leader whose commits need no acknowledgement keeps its whole binary log.</summary>
-    public bool KeepTailOfSingleNode { get; init; } = true;
-
-    /// <summary>A mysqld that is slow to answer, but accepts connections, is not killed.</summary>
-    public bool SpareSlowServers { get; init; } = true;
 
     /// <summary>A leader is killed if a commit there keeps its own ackers from logging in.</summary>
     public bool FreeLogins { get; init; } = true;

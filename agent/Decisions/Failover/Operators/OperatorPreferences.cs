@@ -107,7 +107,7 @@ public static class OperatorPreferences
 
         var working =
             wanted.Count(n => IsAlive(input, n) && input.ReportOf(n) is not { CannotApply: true });
-        var tooFewWork = working < ControllerPolicy.AcksNeeded(input, wanted);
+        var tooFewWork = working < ControllerPolicy.AcksNeeded(wanted);
         return tooFewWork && input.Rules.ReplaceDeadAckers ? able : wanted;
     }
 
@@ -124,7 +124,7 @@ public static class OperatorPreferences
         }
 
         var next = ControllerPolicy.Ackers(input, open.Leader);
-        return Living(input, next) >= ControllerPolicy.AcksNeeded(input, next)
+        return Living(input, next) >= ControllerPolicy.AcksNeeded(next)
             ? "too few of the followers whose acknowledgements count are alive"
             : null;
     }

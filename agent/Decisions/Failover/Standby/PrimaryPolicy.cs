@@ -45,16 +45,14 @@ internal static class PrimaryPolicy
             return Run(StandbyStep.FindLostWrites);
         }
 
-        var reopened = record with { Phase = StandbyPhase.Primary, Turn = turn };
         return turn.Stage switch
         {
-            TurnStage.Open => Log(reopened),
+            TurnStage.Open => Log(record with { Phase = StandbyPhase.Primary, Turn = turn }),
             TurnStage.Asked when turn.Number > record.Turn.Number => Log(record with { Turn = turn }),
             TurnStage.Asked when input.State.Link is { Phase: not LinkPhase.Ended } =>
                 Keep(turn, "it has a link; run 'mysqlha link end' there"),
             TurnStage.Asked => Run(StandbyStep.Close),
             _ when input.SeenFor < LongestRelease => None,
-            _ when !input.Rules.ReopenOnlyByTurn => Log(reopened),
             _ => Keep(turn, "the standby did not take over in time; try again"),
         };
     }

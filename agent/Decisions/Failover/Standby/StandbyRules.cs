@@ -17,9 +17,6 @@ public sealed record StandbyRules
     /// <summary>R25: a restarted agent opens nothing by an older record than the one on which it has acted.</summary>
     public bool RememberStandby { get; init; } = true;
 
-    /// <summary>R25: a primary that has released its turn opens again only by a later turn.</summary>
-    public bool ReopenOnlyByTurn { get; init; } = true;
-
     /// <summary>R25: in a planned promotion, the standby first applies the primary's final set.</summary>
     public bool ApplyFinalSet { get; init; } = true;
 
