@@ -7,11 +7,15 @@ public sealed record OutcomeRule
 {
     public static readonly OutcomeRule Rules = new();
 
+    internal OutcomeRule()
+    {
+    }
+
     /// <summary>A mysqld that leads again without a restart may still be running the command.</summary>
-    public bool RequireRestart { get; init; } = true;
+    public bool RequireRestart { get; internal init; } = true;
 
     /// <summary>A transaction that is in no kept log may be the one in question.</summary>
-    public bool RequireEveryTransaction { get; init; } = true;
+    public bool RequireEveryTransaction { get; internal init; } = true;
 
     /// <summary>Null: only the leader of a later, established epoch can answer.</summary>
     /// <param name="serverAge">The time since this node's mysqld was started.</param>
