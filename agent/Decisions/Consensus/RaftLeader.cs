@@ -139,23 +139,23 @@ internal sealed class RaftLeader(RaftCore core)
     private long HighestOnMajority(long own, Func<Progress, long> value)
     {
         Array.Resize(ref _values, Math.Max(_values.Length, _progress.Count + 1));
-        var (values, count) = (_values, 0);
+        var count = 0;
         foreach (var progress in _progress.Values)
         {
             if (core.Counts(progress.Member))
             {
-                values[count++] = value(progress);
+                _values[count++] = value(progress);
             }
         }
 
         if (core.IsVoter)
         {
-            values[count++] = own;
+            _values[count++] = own;
         }
 
-        Array.Sort(values, 0, count);
+        Array.Sort(_values, 0, count);
         var majority = core.Configuration.Majority;
-        return count < majority ? 0 : values[count - majority];
+        return count < majority ? 0 : _values[count - majority];
     }
 
     /// <summary>This node's removal is committed: it tells the others, names a successor, and stops leading.</summary>

@@ -101,7 +101,8 @@ internal static class WireRules
             Require(entry!.Index == prevIndex + 1, $"entry {entry.Index} does not follow {prevIndex}");
             Require(entry.Term >= prevTerm, $"entry {entry.Index} has term {entry.Term} after term {prevTerm}");
             Require(entry.Term <= maxTerm, $"entry {entry.Index} has term {entry.Term}, newer than term {maxTerm}");
-            (prevIndex, prevTerm) = (entry.Index, entry.Term);
+            prevIndex = entry.Index;
+            prevTerm = entry.Term;
         }
     }
 

@@ -163,7 +163,11 @@ internal sealed class NodeContext
     public StatusReporter Reporter { get; }
     public ClientRouting Routing { get; }
 
-    public void BeginStep(Instant now, long wallClock) => (Now, WallClock) = (Instant.Later(Now, now), wallClock);
+    public void BeginStep(Instant now, long wallClock)
+    {
+        Now = Instant.Later(Now, now);
+        WallClock = wallClock;
+    }
 
     public void KeepLocal(LocalRecord record)
     {

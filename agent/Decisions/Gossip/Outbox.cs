@@ -103,7 +103,8 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
 
         if (!ReferenceEquals(_sized, oneself.Record))
         {
-            (_sized, _ownSize) = (oneself.Record, GossipCodec.Size(update));
+            _sized = oneself.Record;
+            _ownSize = GossipCodec.Size(update);
         }
 
         return _ownSize;

@@ -44,7 +44,8 @@ internal sealed class SortedRecords(params IEnumerable<MemberRecord> first) : IR
     /// <summary>The record's index or, if it is missing, the bitwise complement of its insertion point.</summary>
     private int IndexOf(NodeId id)
     {
-        var (from, to) = (0, _records.Count - 1);
+        var from = 0;
+        var to = _records.Count - 1;
         while (from <= to)
         {
             var middle = (from + to) / 2;
@@ -54,7 +55,14 @@ internal sealed class SortedRecords(params IEnumerable<MemberRecord> first) : IR
                 return middle;
             }
 
-            (from, to) = order < 0 ? (middle + 1, to) : (from, middle - 1);
+            if (order < 0)
+            {
+                from = middle + 1;
+            }
+            else
+            {
+                to = middle - 1;
+            }
         }
 
         return ~from;

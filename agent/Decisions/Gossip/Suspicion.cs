@@ -18,7 +18,10 @@ internal sealed class Suspicion
     /// <param name="expected">Further accusers needed for the shortest time.</param>
     public Suspicion(Instant start, NodeId accuser, int expected, TimeSpan min, TimeSpan max)
     {
-        (_start, _expected, _min, _max) = (start, expected, min, max);
+        _start = start;
+        _expected = expected;
+        _min = min;
+        _max = max;
         _ = _accusers.Add(accuser);
     }
 

@@ -48,7 +48,9 @@ public sealed class Swim
     {
         Check(MemberLimits.Problem(self), nameof(self));
         Check(self.Status == MemberStatus.Alive ? null : $"status {self.Status} is not alive", nameof(self));
-        (_options, _random, _now) = (options.Validated(), random, now);
+        _options = options.Validated();
+        _random = random;
+        _now = now;
         _health = new LocalHealth(options.MaxHealthScore);
         _oneself = new LocalMember(self, _rumours, _changes);
         _table = new MemberTable(_oneself, options, _rumours, _changes);
@@ -57,8 +59,11 @@ public sealed class Swim
 
         // A random start, so that nodes which start together do not probe at the same time.
         _prober = new Prober(_table, _outbox, _health, options, random, now + (options.Period * random.NextDouble()));
-        (_nextGossip, _nextRejoin, _nextSweep) = (now + options.GossipPeriod, now, now + options.Period);
-        (_nextExchange, _pace) = (now + (options.ExchangePeriod * (0.5 + random.NextDouble())), TimeSpan.FromDays(1));
+        _nextGossip = now + options.GossipPeriod;
+        _nextRejoin = now;
+        _nextSweep = now + options.Period;
+        _nextExchange = now + (options.ExchangePeriod * (0.5 + random.NextDouble()));
+        _pace = TimeSpan.FromDays(1);
         _rumours.Add(_oneself.Update);
     }
 
@@ -330,7 +335,8 @@ public sealed class Swim
         var alive = _table.Living.Where(m => m.Status == MemberStatus.Alive).ToImmutableArray();
         var longest = _options.ExchangePeriod * Math.Ceiling(Math.Log2(Math.Max(1, _table.Size / 32.0)) + 1);
         var next = _pace < longest ? _pace : longest;
-        (_nextExchange, _pace) = (_now + next, next * 2);
+        _nextExchange = _now + next;
+        _pace = next * 2;
         if (!alive.IsEmpty)
         {
             _outbox.Compare(alive[_random.Next(alive.Length)].Id);

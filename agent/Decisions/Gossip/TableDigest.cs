@@ -53,7 +53,8 @@ internal static class TableDigest
 
     private static long SumOf(MemberRecord record)
     {
-        var (address, facts) = (record.Address, record.Facts);
+        var address = record.Address;
+        var facts = record.Facts;
         var sum = Sum(Sum(Basis, record.Id.Hex), address.Host);
         sum = Sum(Sum(Sum(Sum(sum, facts.Group), facts.Name), facts.ClusterId), facts.AgentVersion);
         foreach (var number in (ReadOnlySpan<long>)[

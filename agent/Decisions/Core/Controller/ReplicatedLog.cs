@@ -53,7 +53,12 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
     }
 
     /// <summary>This node no longer belongs to the cluster.</summary>
-    public void Stop() => (node.Raft, node.State, node.AppliedIndex) = (null, ClusterState.Empty, 0);
+    public void Stop()
+    {
+        node.Raft = null;
+        node.State = ClusterState.Empty;
+        node.AppliedIndex = 0;
+    }
 
     public void Tick()
     {
@@ -136,7 +141,11 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
     }
 
     /// <summary>Forgets the proposals of earlier terms. Called when this node becomes the controller.</summary>
-    public void ForgetProposals() => (_proposedIndex, ClosingEpoch) = (0, 0);
+    public void ForgetProposals()
+    {
+        _proposedIndex = 0;
+        ClosingEpoch = 0;
+    }
 
     private void Restore(RaftSnapshot snapshot)
     {

@@ -55,7 +55,11 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
         }
     }
 
-    public void Drop() => (Until, Epoch) = (Instant.Zero, 0);
+    public void Drop()
+    {
+        Until = Instant.Zero;
+        Epoch = 0;
+    }
 
     /// <summary>
     /// When the next request is due: every heartbeat, and four times as often if the lease has ended or the last request has no answer,

@@ -121,7 +121,12 @@ internal sealed class MemberIdentities(Timing timing)
             return now - _earlier.From;
         }
 
-        public void Refuse(Instant now, long run, Reason why) => (_refusedAt, RefusedRun, Why) = (now, run, Why ?? why);
+        public void Refuse(Instant now, long run, Reason why)
+        {
+            _refusedAt = now;
+            RefusedRun = run;
+            Why ??= why;
+        }
 
         /// <summary>
         /// Whether only the accepted run is sending. It is accepted again when the other one, which was told to stop, is silent.

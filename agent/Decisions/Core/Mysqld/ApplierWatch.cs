@@ -71,5 +71,11 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
     }
 
     /// <summary>mysqld ended, and all sessions with it.</summary>
-    public void Exited() => (_executed, _underWay, _unknownSince, Sessions) = (null, null, null, []);
+    public void Exited()
+    {
+        _executed = null;
+        _underWay = null;
+        _unknownSince = null;
+        Sessions = [];
+    }
 }

@@ -98,7 +98,13 @@ internal sealed class ClientWatch(Timing timing, NodeRules rules)
     }
 
     /// <summary>This node does not lead, or its mysqld has ended.</summary>
-    public void Forget() => (_underWay, _next, Sessions, ClearFor) = (null, Instant.Zero, [], 0);
+    public void Forget()
+    {
+        _underWay = null;
+        _next = Instant.Zero;
+        Sessions = [];
+        ClearFor = 0;
+    }
 
     private bool WritesForLong(ClientSession session) => session.KeepsWritable && session.Milliseconds >= timing.Lease.TotalMilliseconds;
 }

@@ -25,9 +25,7 @@ internal sealed class MysqldTracker(Timing timing)
     private int _clonesFailed;
     private Instant _accessHeldUntil = Instant.Zero;
     private Instant _sourceHeldUntil = Instant.Zero;
-    private long _eventsId;
-    private long _eventsEpoch;
-    private Instant _eventsHeldUntil = Instant.Zero;
+    private readonly EventEnabling _events = new(retryAfter: timing.Lease);
 
     public ApplierStarts Applier { get; } = new();
 
@@ -103,7 +101,7 @@ internal sealed class MysqldTracker(Timing timing)
         Access = Access,
         AccessHeldBack = now < _accessHeldUntil,
         SourceHeldBack = now < _sourceHeldUntil,
-        EventsHandled = _eventsId > 0 || _eventsEpoch == RoleEpoch || now < _eventsHeldUntil,
+        EventsHandled = _events.IsHandled(RoleEpoch, now),
     };
 
     public MysqldState ShownState(Instant now) => IsHung(now) ? MysqldState.Hung : _killSent ? MysqldState.Stopping : State;
@@ -118,7 +116,9 @@ internal sealed class MysqldTracker(Timing timing)
 
     public void Begin(MysqldState state, int pid)
     {
-        (State, Pid, Found) = (state, pid, state == MysqldState.Running);
+        State = state;
+        Pid = pid;
+        Found = state == MysqldState.Running;
         if (state == MysqldState.Running)
         {
             _nextProbe = Instant.Zero;
@@ -136,10 +136,12 @@ internal sealed class MysqldTracker(Timing timing)
                 _killSent = true;
                 return;
             case ProbeMysqld:
-                (_probe, _probedAt, _nextProbe) = ((effect.Id, now), now, now + ProbeInterval);
+                _probe = (effect.Id, now);
+                _probedAt = now;
+                _nextProbe = now + ProbeInterval;
                 return;
             case EnableEvents:
-                _eventsId = effect.Id;
+                _events.Started(effect.Id);
                 return;
             case WriteMarker:
                 throw new InvalidOperationException("a marker needs its witnesses; call MarkerStarted");
@@ -151,8 +153,8 @@ internal sealed class MysqldTracker(Timing timing)
                 Starts.StartedAt = now;
                 break;
             case PromoteServer promote:
-                (Role, RoleEpoch) = (MysqldRole.Leading, promote.Epoch);
-                (_eventsEpoch, _eventsHeldUntil) = (0, Instant.Zero); // an earlier demotion stopped the scheduled events
+                SetRole(MysqldRole.Leading, promote.Epoch);
+                _events.MakeDue(); // an earlier demotion stopped the scheduled events
                 _nextProbe = Instant.Later(_nextProbe, now + timing.Probe);
                 break;
             case DemoteServer:
@@ -166,7 +168,7 @@ internal sealed class MysqldTracker(Timing timing)
                 Forget();
                 break;
             case StopReceiving or FollowSource or DropRelayLog or ReceiveCommits:
-                (Role, RoleEpoch) = (MysqldRole.None, 0);
+                SetRole(MysqldRole.None, 0);
                 break;
         }
 
@@ -185,19 +187,8 @@ internal sealed class MysqldTracker(Timing timing)
     /// <summary>Markers are limited, because each holds a connection.</summary>
     public bool TooManyMarkers => _markers.Count >= 16;
 
-    /// <summary>Whether this is the result of <see cref="EnableEvents"/>. After a failure it is tried again a lease later.</summary>
-    public bool EventsEnded(long id, EffectResult result, Instant now)
-    {
-        if (id != _eventsId)
-        {
-            return false;
-        }
-
-        _eventsId = 0;
-        _eventsEpoch = result.Ok ? RoleEpoch : _eventsEpoch;
-        _eventsHeldUntil = result.Ok ? Instant.Zero : now + timing.Lease;
-        return true;
-    }
+    /// <summary>Whether this is the result of <see cref="EnableEvents"/>.</summary>
+    public bool EventsEnded(long id, EffectResult result, Instant now) => _events.Ended(id, result, RoleEpoch, now);
 
     /// <summary>The effect that this result ends; null: it belongs to an earlier run of mysqld.</summary>
     public Effect? Ended(long id, EffectResult result, Instant now)
@@ -228,7 +219,7 @@ internal sealed class MysqldTracker(Timing timing)
         var ended = UnderWay;
         UnderWay = null;
         _firstValidProbe = _nextId;
-        Status = result.Status ?? (State != MysqldState.Running ? Status : Known(ended, result));
+        Status = result.Status ?? (State != MysqldState.Running ? Status : KnownStatus.After(Status, ended, result));
         Applier.TrackFailure(result.Status);
         _nextProbe = result.Status is not null ? now + ProbeInterval
             : ended is AwaitApplied or PromoteServer or DemoteServer && Status is not null ? now + timing.SwitchoverProbe
@@ -273,7 +264,11 @@ internal sealed class MysqldTracker(Timing timing)
         _steppedAt = now;
     }
 
-    public void SetRole(MysqldRole duty, long epoch) => (Role, RoleEpoch) = (duty, epoch);
+    public void SetRole(MysqldRole duty, long epoch)
+    {
+        Role = duty;
+        RoleEpoch = epoch;
+    }
 
     public Instant NextDeadline(Instant now)
     {
@@ -318,7 +313,9 @@ internal sealed class MysqldTracker(Timing timing)
 
                 break;
             case StartMysqld when result.Ok:
-                (State, Pid, Starts.CannotStart) = (MysqldState.Running, result.MysqldPid, false);
+                State = MysqldState.Running;
+                Pid = result.MysqldPid;
+                Starts.CannotStart = false;
                 break;
             case StartMysqld:
                 Exited(now);
@@ -342,13 +339,13 @@ internal sealed class MysqldTracker(Timing timing)
 
                 break;
             case FollowSource follow when result.Ok:
-                (Role, RoleEpoch) = (MysqldRole.Following, follow.Epoch);
+                SetRole(MysqldRole.Following, follow.Epoch);
                 break;
             case FollowSource:
                 Starts.Failed(now, atMost: 4);
                 break;
             case StopReceiving stop when result.Ok:
-                (Role, RoleEpoch) = (MysqldRole.Promised, stop.Epoch);
+                SetRole(MysqldRole.Promised, stop.Epoch);
                 break;
             case PromoteServer promote when result.Ok:
                 // The accounts of other members are locked before the server becomes writable. Missing accounts are created afterwards.
@@ -365,36 +362,26 @@ internal sealed class MysqldTracker(Timing timing)
                 _sourceHeldUntil = result.Ok ? Instant.Zero : now + timing.Lease;
                 break;
             case DemoteServer demote when result.Ok:
-                (Role, RoleEpoch) = (MysqldRole.Demoted, demote.Epoch);
+                SetRole(MysqldRole.Demoted, demote.Epoch);
                 FinalSet = result.Set;
                 DemotedAt = now;
                 break;
         }
     }
 
-    /// <summary>The status that is known without another query: what the effect has read, and the rest from before.</summary>
-    private MysqldStatus? Known(Effect ended, EffectResult result) => (Status, ended) switch
-    {
-        ({ } status, PromoteServer promoted) when result.Ok => status with
-        {
-            Writable = true,
-            ReadOnlyToClients = promoted.ReadOnly,
-            OfflineMode = status.OfflineMode || promoted.ClosesWith(result.Set),
-            Executed = status.Executed.Union(result.Set),
-            SemiSyncSource = promoted.AcksNeeded > 0,
-        },
-        ({ } status, DemoteServer) when result.Ok => status with { Writable = false, Executed = status.Executed.Union(result.Set) },
-        ({ } status, AwaitApplied) when result.Ok => status with { Executed = status.Executed.Union(result.Set) },
-        _ => null,
-    };
-
     private void Forget()
     {
-        (Role, RoleEpoch, Status, Pid, _probe, Access) = (MysqldRole.None, 0, null, 0, null, null);
+        SetRole(MysqldRole.None, 0);
+        Status = null;
+        Pid = 0;
+        _probe = null;
+        Access = null;
         _markers.Clear();
-        (_loginsWaitSince, _timedOutSince) = (null, null);
+        _loginsWaitSince = null;
+        _timedOutSince = null;
         _commits.Observe(Instant.Zero, null);
-        (_eventsId, _eventsEpoch, _eventsHeldUntil) = (0, 0, Instant.Zero);
-        (_firstValidProbe, _nextProbe) = (_nextId, Instant.Zero);
+        _events.Forget();
+        _firstValidProbe = _nextId;
+        _nextProbe = Instant.Zero;
     }
 }

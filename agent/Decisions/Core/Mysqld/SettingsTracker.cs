@@ -53,7 +53,11 @@ internal sealed class SettingsTracker
         RetryAt = Instant.Never;
     }
 
-    public void Began(long id, SettingsTaken wanted) => (_underWay, _tried) = ((id, wanted), wanted.Version);
+    public void Began(long id, SettingsTaken wanted)
+    {
+        _underWay = (id, wanted);
+        _tried = wanted.Version;
+    }
 
     /// <summary>Whether this effect was under way here.</summary>
     public bool Ended(long id, EffectResult result, SettingsTaken begun, Instant retryAt)

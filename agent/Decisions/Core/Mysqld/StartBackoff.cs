@@ -27,5 +27,11 @@ internal sealed class StartBackoff
     }
 
     /// <summary>mysqld is restarted on purpose, or gets new data, so earlier failures no longer count.</summary>
-    public void Reset() => (Failures, StartedAt, CannotStart, Until) = (0, Instant.Zero, false, Instant.Zero);
+    public void Reset()
+    {
+        Failures = 0;
+        StartedAt = Instant.Zero;
+        CannotStart = false;
+        Until = Instant.Zero;
+    }
 }
