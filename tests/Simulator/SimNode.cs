@@ -273,6 +273,10 @@ internal sealed class SimNode
         foreach (var one in output.Events)
         {
             _world.Log(this, one.Text);
+            if (one.Text.StartsWith(Preconditions.Refusal, StringComparison.Ordinal))
+            {
+                throw new InvalidOperationException($"n{Number}: {one.Text}");
+            }
         }
 
         foreach (var (host, port, message) in output.Datagrams)

@@ -35,7 +35,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         if (observed != _decidedOn)
         {
             _decidedOn = observed;
-            _act = MysqldPolicy.Decide(observed);
+            _act = Preconditions.Checked(MysqldPolicy.Decide(observed), observed);
             _surplusSince = _act.Why.Code == "surplus-seen" ? _surplusSince ?? node.Now : null;
             _ackersHoldSince = Fencing.AckersHoldWaitingCommits(observed) ? _ackersHoldSince ?? node.Now : null;
             node.Repairs.Observe(observed);
