@@ -12,8 +12,12 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class Founding(CoreOptions options)
 {
+    /// <summary>The pause between attempts. It trades the time until the cluster is founded for repeated messages.</summary>
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Then the founder may choose another set. It trades patience with a slow member for the delay by a dead one.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
     private ImmutableSortedSet<NodeId> _pledged = [];
     private Instant _nextTry = Instant.Zero;
     private Instant _began = Instant.Never;

@@ -9,9 +9,15 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class LinkDriver(NodeContext node)
 {
+    /// <summary>The pause between regular steps. Less would give fresher progress, and more queries on the source.</summary>
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+
+    /// <summary>A request that waits for longer is answered, well before <see cref="OperatorRequests"/> stops waiting.</summary>
     private static readonly TimeSpan LongestQueueing = TimeSpan.FromSeconds(10);
+
+    /// <summary>When the last hold of the proxies is due. More would spare long transactions, and keep the operator waiting.</summary>
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(5);
+
     private readonly LeaderReadiness _leader = new(node);
     private RunLinkStep? _step;
     private LinkRecord? _proposed;

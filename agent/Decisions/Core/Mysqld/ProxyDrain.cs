@@ -16,13 +16,23 @@ internal sealed record DrainOrder(long Id, Instant GiveUp, NodeId? Target, Switc
 
 /// <summary>
 /// R20, on a leader: a switchover, or a change of a link's direction, waits until the session proxies hold their clients between
-/// transactions. A hold that takes too long is released and tried again, for a limited time.
+/// transactions. Held clients wait for the slowest transaction, so a hold that takes too long is released, and tried again for twice as
+/// long. From <see cref="DrainOrder.GiveUp"/> on, a hold is a last one: the change proceeds when its time is over, complete or not.
 /// </summary>
 internal sealed class ProxyDrain(NodeContext node)
 {
+    /// <summary>A last hold is released too if the leader does not stop. Each repetition pauses all clients again.</summary>
     private const int MostLastHolds = 3;
+
+    /// <summary>The last hold with --force: <see cref="SessionRoute.ShortHold"/> for transactions, the rest for saving sessions.</summary>
     private static readonly TimeSpan ForcedHold = TimeSpan.FromSeconds(0.75);
+
+    /// <summary>
+    /// Limits a hold, and then the wait for the leader's stop. More would let longer transactions end, and pause all other clients longer.
+    /// </summary>
     private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(2);
+
+    /// <summary>Clients work for at least this long between two holds. More would ease their load, and delay the change.</summary>
     private static readonly TimeSpan BetweenHolds = TimeSpan.FromSeconds(0.5);
 
     /// <summary>Longer than the controller waits for a next leader that lags.</summary>
@@ -37,12 +47,25 @@ internal sealed class ProxyDrain(NodeContext node)
 
     private enum Phase
     {
+        /// <summary>No change waits, or no proxy is connected.</summary>
         Idle,
+
+        /// <summary>Clients work, while proxies log in at the next leader and see each session between two transactions once.</summary>
         Preparing,
+
+        /// <summary>A switchover waits for its followers, and for long statements, before any client is held.</summary>
         Prepared,
+
+        /// <summary>Proxies begin no transaction, and wait for those under way.</summary>
         Holding,
+
+        /// <summary>The hold is complete, or was a last one. The change may proceed, and clients stay held.</summary>
         Drained,
+
+        /// <summary>The hold took too long, or the change did not follow. Clients work until the next attempt.</summary>
         Released,
+
+        /// <summary>The last holds are used up. The change no longer waits for the proxies.</summary>
         GivenUp,
     }
 

@@ -5,7 +5,10 @@ namespace MySqlHa.Core;
 /// <summary>Counts failures of mysqld that follow each other closely, and delays its next start more with each.</summary>
 internal sealed class StartBackoff
 {
+    /// <summary>A mysqld that ends later after its start is started again at once, and its earlier failures are forgotten.</summary>
     private static readonly TimeSpan CrashLoopWindow = TimeSpan.FromSeconds(30);
+
+    /// <summary>The longest delay. It trades futile starts for the time that mysqld stays down after the cause is gone.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);
 
     public int Failures { get; private set; }

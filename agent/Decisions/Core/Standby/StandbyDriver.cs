@@ -6,8 +6,12 @@ namespace MySqlHa.Core;
 /// <summary>R25, on a leader: carries out the moves of <see cref="StandbyPolicy"/>, and has each record logged before the next.</summary>
 internal sealed class StandbyDriver(NodeContext node)
 {
+    /// <summary>The pause before a routine step, and after a failed one. It trades the standby's lag for requests to the backups.</summary>
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>Shorter than the wait of <see cref="OperatorRequests"/> for an answer, so the operator gets that of this driver.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(25);
+
     private readonly LeaderReadiness _leader = new(node);
     private (RunStandbyStep Effect, StandbyInput Input)? _step;
     private (NodeId From, ForwardedRequest Ask, Instant Since)? _caller;
