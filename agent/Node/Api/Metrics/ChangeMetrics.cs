@@ -8,15 +8,17 @@ namespace MySqlHa.Api;
 /// </summary>
 internal static class ChangeMetrics
 {
+    /// <summary>A failover is never dropped or cancelled.</summary>
     private static readonly (ChangeKind Kind, ChangeOutcome Outcome)[] Possible =
     [
-        .. from kind in new[] { ChangeKind.Failover, ChangeKind.Switchover, ChangeKind.Members }
-           from outcome in new[] { ChangeOutcome.Established, ChangeOutcome.Abandoned, ChangeOutcome.Dropped, ChangeOutcome.Cancelled }
-           where kind != ChangeKind.Failover || outcome is ChangeOutcome.Established or ChangeOutcome.Abandoned
-           select (kind, outcome),
+        (ChangeKind.Failover, ChangeOutcome.Established),
+        (ChangeKind.Failover, ChangeOutcome.Abandoned),
+        .. EveryOutcome(ChangeKind.Switchover),
+        .. EveryOutcome(ChangeKind.Members),
     ];
 
-    private static readonly ChangeCause[] Causes = [ChangeCause.Crash, ChangeCause.Loss, ChangeCause.Forced, ChangeCause.Switchover];
+    private static readonly ChangeCause[] Causes =
+        [ChangeCause.Crash, ChangeCause.Loss, ChangeCause.Forced, ChangeCause.Switchover];
 
     public static void Write(MetricsText text, ClusterView view)
     {
@@ -29,9 +31,11 @@ internal static class ChangeMetrics
                 (double?)changes.Outcomes.GetValueOrDefault(p))));
         text.Histograms(
             "mysqlha_failover_seconds",
-            "Seconds until clients could write again: "
-            + "from the end of mysqld (crash), the detection (loss) or the request (forced, switchover).",
-            Causes.Select(c => (Labels: new[] { ("cause", Word(c)) }, changes.Whole.GetValueOrDefault(c, TimeHistogram.Empty))));
+            "Seconds until clients could write again: from the end of mysqld (crash), "
+            + "the detection (loss) or the request (forced, switchover).",
+            Causes.Select(cause => (
+                Labels: new[] { ("cause", Word(cause)) },
+                changes.Whole.GetValueOrDefault(cause, TimeHistogram.Empty))));
         text.Histograms(
             "mysqlha_failover_phase_seconds",
             "Seconds from the same start until the end of each phase: end times, not durations.",
@@ -48,7 +52,10 @@ internal static class ChangeMetrics
     {
         if (view.History.LastOrDefault(e => e.Phases is not null) is { } last)
         {
-            text.Gauge("mysqlha_last_change_epoch", "Epoch that began with the last measured change of leader.", last.Number);
+            text.Gauge(
+                "mysqlha_last_change_epoch",
+                "Epoch that began with the last measured change of leader.",
+                last.Number);
             text.Gauge(
                 "mysqlha_last_change_timestamp_seconds",
                 "Unix time at which that epoch was opened.",
@@ -89,11 +96,22 @@ internal static class ChangeMetrics
     /// <summary>
     /// The phases to write for this cause: without those that do not occur, or are always 0 because the time is counted from them.
     /// </summary>
-    private static IEnumerable<string> PhasesOf(ChangeCause cause) => new EpochPhases { Zero = PhaseZero.Known }.Each().Select(p => p.Name)
-        .Where(n => n switch
+    private static IEnumerable<string> PhasesOf(ChangeCause cause)
+    {
+        var all = new EpochPhases { Zero = PhaseZero.Known }.Each();
+        return all.Select(phase => phase.Name).Where(name => name switch
         {
             "detect" => cause == ChangeCause.Crash,
             "release" => cause is ChangeCause.Forced or ChangeCause.Switchover,
             _ => true,
         });
+    }
+
+    private static (ChangeKind, ChangeOutcome)[] EveryOutcome(ChangeKind kind) =>
+    [
+        (kind, ChangeOutcome.Established),
+        (kind, ChangeOutcome.Abandoned),
+        (kind, ChangeOutcome.Dropped),
+        (kind, ChangeOutcome.Cancelled),
+    ];
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MySqlHa.Model;
+using Labels = (string Label, string Value)[];
 
 namespace MySqlHa.Api;
 
@@ -21,14 +22,20 @@ internal sealed class MetricsText
         }
     }
 
-    public void Gauges(string name, string help, IEnumerable<((string Label, string Value)[] Labels, double? Value)> samples) =>
+    /// <summary>Writes 1 or 0.</summary>
+    public void Flag(string name, string help, bool holds) => Gauge(name, help, holds ? 1 : 0);
+
+    public void Gauges(
+        string name, string help, IEnumerable<(Labels Labels, double? Value)> samples) =>
         Family(name, "gauge", help, samples);
 
-    public void Counters(string name, string help, IEnumerable<((string Label, string Value)[] Labels, double? Value)> samples) =>
+    public void Counters(
+        string name, string help, IEnumerable<(Labels Labels, double? Value)> samples) =>
         Family(name, "counter", help, samples);
 
     /// <summary>Writes times in seconds: cumulative buckets, then sum and count, as the format requires.</summary>
-    public void Histograms(string name, string help, IEnumerable<((string Label, string Value)[] Labels, TimeHistogram Times)> samples)
+    public void Histograms(
+        string name, string help, IEnumerable<(Labels Labels, TimeHistogram Times)> samples)
     {
         Head(name, "histogram", help);
         foreach (var (labels, times) in samples)
@@ -37,7 +44,8 @@ internal sealed class MetricsText
             for (var i = 0; i < times.Counts.Length; i++)
             {
                 below += times.Counts[i];
-                var bound = i < TimeHistogram.Bounds.Length ? Number(TimeHistogram.Bounds[i] / 1000.0) : "+Inf";
+                var isLast = i >= TimeHistogram.Bounds.Length;
+                var bound = isLast ? "+Inf" : Number(TimeHistogram.Bounds[i] / 1000.0);
                 Sample(name + "_bucket", [.. labels, ("le", bound)], below);
             }
 
@@ -48,7 +56,8 @@ internal sealed class MetricsText
 
     public override string ToString() => _text.ToString();
 
-    private void Family(string name, string type, string help, IEnumerable<((string Label, string Value)[] Labels, double? Value)> samples)
+    private void Family(
+        string name, string type, string help, IEnumerable<(Labels Labels, double? Value)> samples)
     {
         var known = samples.Where(s => s.Value is not null).ToList();
         if (known.Count == 0)
@@ -63,16 +72,20 @@ internal sealed class MetricsText
         }
     }
 
-    private void Head(string name, string type, string help) =>
-        _text.Append("# HELP ").Append(name).Append(' ').Append(Escaped(help, quotes: false)).Append('\n')
-            .Append("# TYPE ").Append(name).Append(' ').Append(type).Append('\n');
+    private void Head(string name, string type, string help)
+    {
+        var escaped = Escaped(help, quotes: false);
+        _ = _text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {escaped}\n");
+        _ = _text.Append(CultureInfo.InvariantCulture, $"# TYPE {name} {type}\n");
+    }
 
-    private void Sample(string name, (string Label, string Value)[] labels, double value)
+    private void Sample(string name, Labels labels, double value)
     {
         _ = _text.Append(name);
         if (labels.Length > 0)
         {
-            _ = _text.Append('{').AppendJoin(',', labels.Select(l => $"{l.Label}=\"{Escaped(l.Value, quotes: true)}\"")).Append('}');
+            var pairs = labels.Select(l => $"{l.Label}=\"{Escaped(l.Value, quotes: true)}\"");
+            _ = _text.Append('{').AppendJoin(',', pairs).Append('}');
         }
 
         _ = _text.Append(' ').Append(Number(value)).Append('\n');
@@ -87,7 +100,9 @@ internal sealed class MetricsText
 
     private static string Escaped(string text, bool quotes)
     {
-        var escaped = text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
+        var escaped = text
+            .Replace("\\", "\\\\", StringComparison.Ordinal)
+            .Replace("\n", "\\n", StringComparison.Ordinal);
         return quotes ? escaped.Replace("\"", "\\\"", StringComparison.Ordinal) : escaped;
     }
 }

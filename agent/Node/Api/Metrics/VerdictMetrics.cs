@@ -8,7 +8,9 @@ internal static class VerdictMetrics
     public static void Write(MetricsText text, ClusterView view)
     {
         var verdict = view.Verdict;
-        double? Holds(string code, NodeId? member) => verdict.Alarms.Any(a => a.Code == code && a.Member == member) ? 1 : 0;
+        double? Holds(string code, NodeId? member) =>
+            verdict.Alarms.Any(a => a.Code == code && a.Member == member) ? 1 : 0;
+        double? Planned(MemberView member) => verdict.Planned.Count(p => p.Member == member.Id);
 
         text.Gauges(
             "mysqlha_alarm",
@@ -19,10 +21,11 @@ internal static class VerdictMetrics
             "Alarms of the verdict about the member, by code; 1 while the condition holds.",
             from member in view.Members
             from code in Alarm.OfMembers
-            select (Metrics.LabelsOf(member).Append(("code", code)).ToArray(), Holds(code, member.Id)));
+            select (MemberMetrics.LabelsOf(member, code), Holds(code, member.Id)));
         text.Gauges(
             "mysqlha_member_planned_work",
-            "1 while a rolling reboot, a rolling restart, an upgrade or its first clone has the member out of service.",
-            view.Members.Select(m => (Metrics.LabelsOf(m), (double?)verdict.Planned.Count(p => p.Member == m.Id))));
+            "1 while a rolling reboot, a rolling restart, "
+            + "an upgrade or its first clone has the member out of service.",
+            view.Members.Select(m => (MemberMetrics.LabelsOf(m), Planned(m))));
     }
 }
