@@ -21,28 +21,52 @@ internal static class Answers
 
     private static readonly ApiJson ApiForAll = new(ForAll(ApiJson.Default.Options));
 
-    public static Task JsonAsync<T>(this HttpContext context, T value, JsonTypeInfo<T> type, int status = StatusCodes.Status200OK) =>
-        context.BytesAsync(JsonSerializer.SerializeToUtf8Bytes(value, context.Fit(type)), "application/json; charset=utf-8", status);
+    public static Task JsonAsync<T>(
+        this HttpContext context, T value, JsonTypeInfo<T> type, int status = 200)
+    {
+        var body = JsonSerializer.SerializeToUtf8Bytes(value, context.Fit(type));
+        return context.BytesAsync(body, "application/json; charset=utf-8", status);
+    }
 
     /// <summary>Marks the request as authenticated, so that the response may contain quoted text.</summary>
     public static void ShowQuotations(this HttpContext context) => context.Items[typeof(Quoted)] = true;
 
-    public static void HideDetailsWithoutToken(this HttpContext context) => context.Items[typeof(PublicView)] = true;
+    public static void HideDetailsWithoutToken(this HttpContext context) =>
+        context.Items[typeof(PublicView)] = true;
 
     /// <summary>The part of the view that this caller may see in the census and in health checks.</summary>
-    public static ClusterView Fit(this HttpContext context, ClusterView view) => context.HidesDetails() ? PublicView.Of(view) : view;
+    public static ClusterView Fit(this HttpContext context, ClusterView view) =>
+        context.HidesDetails() ? PublicView.Of(view) : view;
 
     public static ImmutableArray<Reason> Fit(this HttpContext context, ImmutableArray<Reason> reasons) =>
         context.HidesDetails() ? PublicView.Of(reasons) : reasons;
 
-    public static string Fit(this HttpContext context, string text) => context.IsAuthenticated() ? text : Quoted.Without(text);
+    public static string Fit(this HttpContext context, string text) =>
+        context.IsAuthenticated() ? text : Quoted.Without(text);
 
-    public static JsonTypeInfo<T> Fit<T>(this HttpContext context, JsonTypeInfo<T> type) => context.IsAuthenticated() ? type
-        : (JsonTypeInfo<T>)(type.OriginatingResolver is ApiJson ? ApiForAll.GetTypeInfo(typeof(T)) : ViewForAll.GetTypeInfo(typeof(T)))!;
+    public static JsonTypeInfo<T> Fit<T>(this HttpContext context, JsonTypeInfo<T> type)
+    {
+        if (context.IsAuthenticated())
+        {
+            return type;
+        }
 
-    public static Task ProblemAsync(this HttpContext context, int status, string code, string detail) =>
-        context.ProblemAsync(
-            new ProblemDocument("about:blank", Title(status), status, detail, code), ApiJson.Default.ProblemDocument);
+        JsonSerializerContext forAll = type.OriginatingResolver is ApiJson ? ApiForAll : ViewForAll;
+        return (JsonTypeInfo<T>)forAll.GetTypeInfo(typeof(T))!;
+    }
+
+    public static Task ProblemAsync(this HttpContext context, int status, string code, string detail)
+    {
+        var problem = new ProblemDocument("about:blank", Title(status), status, detail, code);
+        return context.ProblemAsync(problem, ApiJson.Default.ProblemDocument);
+    }
+
+    /// <summary>Whether the header Accept names exactly this type; a wildcard does not count.</summary>
+    public static bool Accepts(this HttpRequest request, string mediaType)
+    {
+        var accepted = request.GetTypedHeaders().Accept;
+        return accepted.Any(a => a.MediaType.Equals(mediaType, StringComparison.OrdinalIgnoreCase));
+    }
 
     /// <summary>
     /// Writes the outcome of a request: 200 if done; a problem if refused (409) or unknown (504), which also has the members of the answer.
@@ -54,18 +78,20 @@ internal static class Answers
             return context.JsonAsync(answer, ViewJson.Default.OperatorAnswer);
         }
 
-        var (reason, status) = (answer.Reason, answer.Outcome == OperatorOutcome.Refused ? 409 : 504);
-        return context.ProblemAsync(
-            new OutcomeProblem("about:blank", Title(status), status, reason.Text, reason.Code, answer.Outcome, reason)
-            {
-                Findings = answer.Findings,
-                Job = answer.Job,
-                Promotion = answer.Promotion,
-            },
-            ApiJson.Default.OutcomeProblem);
+        var reason = answer.Reason;
+        var status = answer.Outcome == OperatorOutcome.Refused ? 409 : 504;
+        var problem = new OutcomeProblem(
+            "about:blank", Title(status), status, reason.Text, reason.Code, answer.Outcome, reason)
+        {
+            Findings = answer.Findings,
+            Job = answer.Job,
+            Promotion = answer.Promotion,
+        };
+        return context.ProblemAsync(problem, ApiJson.Default.OutcomeProblem);
     }
 
-    public static async Task BytesAsync(this HttpContext context, byte[] body, string contentType, int status = StatusCodes.Status200OK)
+    public static async Task BytesAsync(
+        this HttpContext context, byte[] body, string contentType, int status = 200)
     {
         var response = context.Response;
         response.StatusCode = status;
@@ -97,27 +123,41 @@ internal static class Answers
             return;
         }
 
-        if (context.Response is { HasStarted: false, StatusCode: StatusCodes.Status404NotFound, ContentType: null })
+        var response = context.Response;
+        if (response.HasStarted)
         {
-            await context.ProblemAsync(404, "no-such-resource", $"{context.Request.Path} does not exist; GET / lists all resources.");
+            return;
         }
-        else if (context.Response is { HasStarted: false, StatusCode: StatusCodes.Status405MethodNotAllowed })
+
+        var request = context.Request;
+        if (response is { StatusCode: StatusCodes.Status404NotFound, ContentType: null })
         {
-            var detail = $"{context.Request.Path} does not support {context.Request.Method}; use {context.Response.Headers.Allow}.";
+            var detail = $"{request.Path} does not exist; GET / lists all resources.";
+            await context.ProblemAsync(404, "no-such-resource", detail);
+        }
+        else if (response.StatusCode == StatusCodes.Status405MethodNotAllowed)
+        {
+            var allowed = response.Headers.Allow;
+            var detail = $"{request.Path} does not support {request.Method}; use {allowed}.";
             await context.ProblemAsync(405, "no-such-method", detail);
         }
     }
 
     private static Task ProblemAsync<T>(this HttpContext context, T problem, JsonTypeInfo<T> type)
-        where T : ProblemDocument =>
-        context.BytesAsync(JsonSerializer.SerializeToUtf8Bytes(problem, context.Fit(type)), "application/problem+json", problem.Status);
+        where T : ProblemDocument
+    {
+        var body = JsonSerializer.SerializeToUtf8Bytes(problem, context.Fit(type));
+        return context.BytesAsync(body, "application/problem+json", problem.Status);
+    }
 
     private static bool HidesDetails(this HttpContext context) =>
         context.Items.ContainsKey(typeof(PublicView)) && !context.IsAuthenticated();
 
-    private static bool IsAuthenticated(this HttpContext context) => context.Items.ContainsKey(typeof(Quoted));
+    private static bool IsAuthenticated(this HttpContext context) =>
+        context.Items.ContainsKey(typeof(Quoted));
 
-    private static JsonSerializerOptions ForAll(JsonSerializerOptions options) => new(options) { Converters = { new Quoted.LeftOut() } };
+    private static JsonSerializerOptions ForAll(JsonSerializerOptions options) =>
+        new(options) { Converters = { new Quoted.LeftOut() } };
 
     private static string Title(int status) => status switch
     {

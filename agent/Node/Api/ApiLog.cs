@@ -12,6 +12,9 @@ internal static partial class ApiLog
     public static partial void Answered(ILogger logger, string who, string remote, string request, string outcome, string reason);
 
     [LoggerMessage(
-        6003, LogLevel.Warning, "Request from {Remote} refused: {Reason} ({Count} refused so far; this is logged once in ten minutes)")]
+        6003,
+        LogLevel.Warning,
+        "Request from {Remote} refused: {Reason} "
+        + "({Count} refused so far; this is logged once in ten minutes)")]
     public static partial void Refused(ILogger logger, string remote, string reason, long count);
 }

@@ -21,6 +21,7 @@ namespace MySqlHa.Api;
 public sealed class ApiServer : IAsyncDisposable
 {
     private const int MaxConnections = 256;
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);
     private readonly WebApplication _app;
 
     private readonly CancellationTokenSource _stopping;
@@ -30,7 +31,9 @@ public sealed class ApiServer : IAsyncDisposable
 
     private ApiServer(WebApplication app, Access access, CancellationTokenSource stopping)
     {
-        (_app, _access, _stopping) = (app, access, stopping);
+        _app = app;
+        _access = access;
+        _stopping = stopping;
         _watching = access.WatchAsync(stopping.Token);
         Port = new Uri(app.Urls.First()).Port;
     }
@@ -42,7 +45,9 @@ public sealed class ApiServer : IAsyncDisposable
     public long Refused => _access.Refused;
 
     internal IEnumerable<RouteEndpoint> Routes =>
-        ((IEndpointRouteBuilder)_app).DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>();
+        ((IEndpointRouteBuilder)_app).DataSources
+            .SelectMany(source => source.Endpoints)
+            .OfType<RouteEndpoint>();
 
     /// <summary>Starts the server. Throws <see cref="ApiListenException"/> if it cannot listen.</summary>
     public static async Task<ApiServer> StartAsync(
@@ -57,7 +62,8 @@ public sealed class ApiServer : IAsyncDisposable
         var app = Build(options, limiter, access, logger);
         var stopping = new CancellationTokenSource();
         var gateway = new OperatorGateway(port, limiter, access, logger);
-        var v1 = new V1Endpoints(gateway, new EventsEndpoint(port, limiter, access, options.StreamTimeout, stopping.Token), options);
+        var events = new EventsEndpoint(port, limiter, access, options.StreamTimeout, stopping.Token);
+        var v1 = new V1Endpoints(gateway, events, options);
         _ = app.Use(limiter.MarkUsedAsync);
         _ = app.Use(Answers.CompleteAsync);
         _ = app.Use(access.GuardAsync);
@@ -108,17 +114,15 @@ public sealed class ApiServer : IAsyncDisposable
     private static WebApplication Build(ApiOptions options, ConnectionLimiter limiter, Access access, ILogger logger)
     {
         // Not the slim builder, because that reads appsettings.json and ASPNETCORE_URLS from wherever the agent was started.
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = "mysqlha" });
+        var application = new WebApplicationOptions { ApplicationName = "mysqlha" };
+        var builder = WebApplication.CreateEmptyBuilder(application);
+        _ = builder.WebHost.UseKestrelCore();
         // Limits what is read ahead from a client that does not read its responses; the default is a megabyte per connection.
-        _ = builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.MaxReadBufferSize = 64 * 1024).ConfigureKestrel(kestrel =>
+        _ = builder.WebHost.UseSockets(sockets => sockets.MaxReadBufferSize = 64 * 1024);
+        _ = builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxRequestBodySize = 16 * 1024;
-            kestrel.Limits.MaxRequestHeadersTotalSize = 16 * 1024;
-            // Twice as many, because a connection that is closed to make room takes a moment to end.
-            kestrel.Limits.MaxConcurrentConnections = 2 * MaxConnections;
-            kestrel.Limits.MaxConcurrentUpgradedConnections = ProxyEndpoint.MostProxies;
-            kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
+            SetLimits(kestrel.Limits);
             kestrel.Listen(IPAddress.Parse(options.Host), options.Port, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1;
@@ -130,18 +134,31 @@ public sealed class ApiServer : IAsyncDisposable
         _ = builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
         _ = builder.Services.AddSingleton<ILoggerProvider>(new OneLogger(logger));
         _ = builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        _ = builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(1));
+        _ = builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownTimeout);
         return builder.Build();
+    }
+
+    private static void SetLimits(KestrelServerLimits limits)
+    {
+        limits.MaxRequestBodySize = 16 * 1024;
+        limits.MaxRequestHeadersTotalSize = 16 * 1024;
+        // Twice as many, because a connection that is closed to make room takes a moment to end.
+        limits.MaxConcurrentConnections = 2 * MaxConnections;
+        limits.MaxConcurrentUpgradedConnections = ProxyEndpoint.MostProxies;
+        limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
     }
 
     private static string DescribeListenError(ApiOptions options, Exception e)
     {
-        var socket = e as SocketException ?? e.InnerException as SocketException ?? e.InnerException?.InnerException as SocketException;
-        var why = (e.InnerException, socket?.SocketErrorCode) switch
+        Exception?[] causes = [e, e.InnerException, e.InnerException?.InnerException];
+        var error = e.InnerException is AddressInUseException
+            ? SocketError.AddressAlreadyInUse
+            : causes.OfType<SocketException>().FirstOrDefault()?.SocketErrorCode;
+        var why = error switch
         {
-            (AddressInUseException, _) or (_, SocketError.AddressAlreadyInUse) => "another process listens there",
-            (_, SocketError.AddressNotAvailable) => "this machine has no such address",
-            (_, SocketError.AccessDenied) => "this user may not use the port",
+            SocketError.AddressAlreadyInUse => "another process listens there",
+            SocketError.AddressNotAvailable => "this machine has no such address",
+            SocketError.AccessDenied => "this user may not use the port",
             _ => e.Message,
         };
         return $"the API cannot listen on {options.Host} port {options.Port} (tcp): {why}";

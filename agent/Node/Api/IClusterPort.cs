@@ -10,8 +10,7 @@ public interface IClusterPort
 
     /// <summary>
     /// The time left on this node's lease, by the clock and not from the view: a loop that hangs makes no new views, and <c>/leader</c>
-    /// must not
-    /// answer 200 after the lease has ended. Zero or negative: no lease.
+    /// must not answer 200 after the lease has ended. Zero or negative: no lease.
     /// </summary>
     TimeSpan LeaseLeft { get; }
 

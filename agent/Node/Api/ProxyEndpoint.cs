@@ -25,7 +25,8 @@ internal static class ProxyEndpoint
 
             if (!context.WebSockets.IsWebSocketRequest)
             {
-                await context.ProblemAsync(StatusCodes.Status400BadRequest, "bad-request", "this path is a WebSocket: use 'mysqlha proxy'");
+                const string Detail = "this path is a WebSocket: use 'mysqlha proxy'";
+                await context.ProblemAsync(400, "bad-request", Detail);
                 return;
             }
 

@@ -1,71 +1,77 @@
 using System.Text.Json;
 using MySqlHa.Model;
+using static MySqlHa.Api.BodyProperty;
 
 namespace MySqlHa.Api;
 
 /// <summary>Reads the body of <c>POST /operator</c>, see <see cref="RequestBody"/>.</summary>
 internal static class OperatorBody
 {
-    private const string Whole = "an object with the properties 'verb' and 'seenEpoch'";
+    private const string Shape = "an object with the properties 'verb' and 'seenEpoch'";
 
-    private static readonly BodyProperty SeenEpoch = BodyProperty.SeenEpoch with { Needed = true };
-    private static readonly BodyProperty Paused = BodyProperty.Flag("paused") with { Needed = true };
-    private static readonly BodyProperty DryRun = BodyProperty.Flag("dryRun");
+    private static readonly BodyProperty Seen = SeenEpoch with { Needed = true };
+    private static readonly BodyProperty Paused = Flag("paused") with { Needed = true };
+    private static readonly BodyProperty DryRun = Flag("dryRun");
+    private static readonly BodyProperty Force = Flag("force");
+    private static readonly BodyProperty NeededMost = Most with { Needed = true };
+    private static readonly BodyProperty NeededBy = By with { Needed = true };
+
+    private static readonly BodyProperty MaintenanceTime = ForMilliseconds with
+    {
+        Fits = value => IsNull(value) || ForMilliseconds.Fits(value),
+        Allowed = "a whole number of milliseconds, or null to end the maintenance",
+    };
 
     private static readonly Dictionary<string, BodyProperty[]> Verbs = new()
     {
-        ["switchover"] = [SeenEpoch, BodyProperty.To, .. BodyProperty.Grace],
-        ["switchover-check"] = [SeenEpoch, BodyProperty.To],
-        ["failover"] = [SeenEpoch, BodyProperty.To, BodyProperty.Flag("acceptDataLoss")],
-        ["step-down"] = [SeenEpoch, .. BodyProperty.Grace],
-        ["pause"] = [SeenEpoch, Paused],
-        ["link"] = [SeenEpoch, .. BodyProperty.Link],
-        ["standby"] = [SeenEpoch, .. BodyProperty.Standby],
-        ["upgrade"] = [SeenEpoch, .. BodyProperty.Upgrade],
-        ["reinit"] = [SeenEpoch, BodyProperty.Node, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
-        ["voters"] = [SeenEpoch, BodyProperty.Count],
-        ["remove"] = [SeenEpoch, BodyProperty.Node, DryRun],
-        ["add"] = [SeenEpoch, BodyProperty.Host, BodyProperty.Port, BodyProperty.VotesOrNot],
-        ["vote"] = [SeenEpoch, BodyProperty.Node, BodyProperty.Votes],
-        ["plan-switchover"] = [SeenEpoch, BodyProperty.To, BodyProperty.At, BodyProperty.InMilliseconds, DryRun],
-        ["cancel-switchover"] = [SeenEpoch],
-        ["drill"] = [SeenEpoch, DryRun],
-        ["config"] = [SeenEpoch, BodyProperty.Set, BodyProperty.Unset, BodyProperty.IfVersion, DryRun],
-        ["restart"] =
-            [SeenEpoch, BodyProperty.Node, BodyProperty.Flag("interruptWrites"), BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
-        ["rolling-restart"] = [SeenEpoch, BodyProperty.Flag("all"), DryRun, .. BodyProperty.Grace],
-        ["rolling-reboot"] = [SeenEpoch, .. BodyProperty.Reboot],
-        ["stop-rolling-restart"] = [SeenEpoch],
-        ["add-user"] = [SeenEpoch, BodyProperty.User, BodyProperty.For, BodyProperty.Database],
-        ["remove-user"] = [SeenEpoch, BodyProperty.User],
-        ["user-password"] = [SeenEpoch, BodyProperty.User],
-        ["list-users"] = [SeenEpoch],
-        ["repair-user"] = [SeenEpoch],
-        ["rotate-password"] = [SeenEpoch],
-        ["finish-rotation"] = [SeenEpoch],
-        ["slow-log"] = [SeenEpoch, BodyProperty.Node, BodyProperty.Most with { Needed = true }],
-        ["queries"] = [SeenEpoch, BodyProperty.Node, BodyProperty.By with { Needed = true }, BodyProperty.Most with { Needed = true }],
-        ["backup"] = [SeenEpoch, BodyProperty.Node],
-        ["list-backups"] = [SeenEpoch, BodyProperty.Node],
-        ["verify-backups"] = [SeenEpoch, BodyProperty.Node],
-        ["compare"] =
-            [SeenEpoch, BodyProperty.Node, BodyProperty.ObjectName("schema"), BodyProperty.ObjectName("table"), BodyProperty.Comparison],
-        ["keep-backup-key"] = [SeenEpoch, BodyProperty.Node, BodyProperty.KeyAnswer],
-        ["kill"] = [SeenEpoch, BodyProperty.Node, BodyProperty.Session],
-        ["maintenance"] =
-        [
-            SeenEpoch, BodyProperty.Node,
-            BodyProperty.ForMilliseconds with
-            {
-                Fits = e => BodyProperty.IsNull(e) || BodyProperty.ForMilliseconds.Fits(e),
-                Allowed = "a whole number of milliseconds, or null to end the maintenance",
-            },
-            BodyProperty.Reason,
-        ],
+        ["switchover"] = [Seen, To, .. Grace],
+        ["switchover-check"] = [Seen, To],
+        ["failover"] = [Seen, To, Flag("acceptDataLoss")],
+        ["step-down"] = [Seen, .. Grace],
+        ["pause"] = [Seen, Paused],
+        ["link"] = [Seen, .. Link],
+        ["standby"] = [Seen, .. Standby],
+        ["upgrade"] = [Seen, .. Upgrade],
+        ["reinit"] = [Seen, Node, WaitMilliseconds, Force],
+        ["voters"] = [Seen, Count],
+        ["remove"] = [Seen, Node, DryRun],
+        ["add"] = [Seen, Host, Port, VotesOrNot],
+        ["vote"] = [Seen, Node, Votes],
+        ["plan-switchover"] = [Seen, To, At, InMilliseconds, DryRun],
+        ["cancel-switchover"] = [Seen],
+        ["drill"] = [Seen, DryRun],
+        ["config"] = [Seen, Set, Unset, IfVersion, DryRun],
+        ["restart"] = [Seen, Node, Flag("interruptWrites"), WaitMilliseconds, Force],
+        ["rolling-restart"] = [Seen, Flag("all"), DryRun, .. Grace],
+        ["rolling-reboot"] = [Seen, .. Reboot],
+        ["stop-rolling-restart"] = [Seen],
+        ["add-user"] = [Seen, User, For, Database],
+        ["remove-user"] = [Seen, User],
+        ["user-password"] = [Seen, User],
+        ["list-users"] = [Seen],
+        ["repair-user"] = [Seen],
+        ["rotate-password"] = [Seen],
+        ["finish-rotation"] = [Seen],
+        ["slow-log"] = [Seen, Node, NeededMost],
+        ["queries"] = [Seen, Node, NeededBy, NeededMost],
+        ["backup"] = [Seen, Node],
+        ["list-backups"] = [Seen, Node],
+        ["verify-backups"] = [Seen, Node],
+        ["compare"] = [Seen, Node, ObjectName("schema"), ObjectName("table"), Comparison],
+        ["keep-backup-key"] = [Seen, Node, KeyAnswer],
+        ["kill"] = [Seen, Node, Session],
+        ["maintenance"] = [Seen, Node, MaintenanceTime, BodyProperty.Reason],
     };
 
     /// <summary>Throws <see cref="FormatException"/> with one sentence for users.</summary>
-    public static OperatorRequest Read(ReadOnlyMemory<byte> body) => RequestBody.Read(body, Whole, root =>
+    public static OperatorRequest Read(ReadOnlyMemory<byte> body) => RequestBody.Read(body, Shape, root =>
+    {
+        var verb = VerbIn(root);
+        RequestBody.Check(root, verb, Verbs[verb], besides: "verb");
+        return Checked(JsonSerializer.Deserialize(body.Span, OperatorJson.Default.OperatorRequest)!);
+    });
+
+    private static string VerbIn(JsonElement root)
     {
         var verbs = string.Join(", ", Verbs.Keys);
         if (!root.TryGetProperty("verb", out var named))
@@ -73,17 +79,24 @@ internal static class OperatorBody
             throw new FormatException($"the property 'verb' is missing; allowed: {verbs}");
         }
 
-        if (!BodyProperty.IsText(named) || named.GetString() is not { } verb || !Verbs.TryGetValue(verb, out var known))
+        var verb = IsText(named) ? named.GetString() : null;
+        if (verb is null || !Verbs.ContainsKey(verb))
         {
-            throw new FormatException($"verb: {RequestBody.Shown(named)} is unknown; allowed: {verbs}");
+            var shown = RequestBody.Shown(named);
+            throw new FormatException($"verb: {shown} is unknown; allowed: {verbs}");
         }
 
-        RequestBody.Check(root, verb, known, besides: "verb");
-        var request = JsonSerializer.Deserialize(body.Span, OperatorJson.Default.OperatorRequest)!;
-        return request is PlanSwitchoverRequest plan && plan.At is null == plan.InMilliseconds is null
-            ? throw new FormatException("plan-switchover needs one of the properties 'at' and 'inMilliseconds', and not both")
-            : request is AddUserRequest add ? V1Request.AddUser(add)
-            : request is StandbyRequest standby ? V1Request.Checked(standby)
-            : request;
-    });
+        return verb;
+    }
+
+    /// <summary>Checks the rules that concern several properties together.</summary>
+    private static OperatorRequest Checked(OperatorRequest request) => request switch
+    {
+        PlanSwitchoverRequest plan when plan.At.HasValue == plan.InMilliseconds.HasValue =>
+            throw new FormatException(
+                "plan-switchover needs one of the properties 'at' and 'inMilliseconds', and not both"),
+        AddUserRequest add => V1Request.AddUser(add),
+        StandbyRequest standby => V1Request.Checked(standby),
+        _ => request,
+    };
 }

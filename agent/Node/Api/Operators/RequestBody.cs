@@ -16,55 +16,85 @@ internal static class RequestBody
         try
         {
             using var json = JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = 4 });
-            if (json.RootElement.ValueKind != JsonValueKind.Object)
+            var root = json.RootElement;
+            if (root.ValueKind != JsonValueKind.Object)
             {
-                throw new FormatException($"it is {Shown(json.RootElement)}; allowed: {whole}");
+                throw new FormatException($"it is {Shown(root)}; allowed: {whole}");
             }
 
-            var given = new HashSet<string>();
-            return json.RootElement.EnumerateObject().Select(p => p.Name).FirstOrDefault(n => !given.Add(n)) is { } twice
-                ? throw new FormatException($"the property '{Shown(twice)}' appears twice")
-                : read(json.RootElement);
+            RequireUniqueNames(root);
+            return read(root);
         }
         catch (JsonException e)
         {
+            var place = $"at byte {e.BytePositionInLine ?? 0} of line {(e.LineNumber ?? 0) + 1}";
             throw new FormatException(
-                $"the JSON is invalid or nested too deeply "
-                + $"at byte {e.BytePositionInLine ?? 0} of line {(e.LineNumber ?? 0) + 1}; allowed: {whole}", e);
+                $"the JSON is invalid or nested too deeply {place}; allowed: {whole}", e);
         }
         catch (InvalidOperationException e)
         {
-            throw new FormatException("a string is not valid Unicode", e); // an unpaired surrogate, or invalid UTF-8
+            // An unpaired surrogate, or invalid UTF-8.
+            throw new FormatException("a string is not valid Unicode", e);
         }
     }
 
     /// <summary>Checks that all properties are known and valid, and that none is missing.</summary>
     /// <param name="besides">A property that was already read.</param>
-    public static void Check(JsonElement root, string verb, IReadOnlyCollection<BodyProperty> known, string besides = "")
+    public static void Check(
+        JsonElement root, string verb, IReadOnlyCollection<BodyProperty> known, string besides = "")
     {
         var given = root.EnumerateObject().Where(p => p.Name != besides).ToList();
         foreach (var property in given)
         {
-            var one = known.FirstOrDefault(k => k.Name == property.Name) ?? throw new FormatException(
-                $"{verb} has no property '{Shown(property.Name)}'; allowed: {string.Join(", ", known.Select(k => k.Name))}");
-            if (!one.Fits(property.Value))
-            {
-                throw new FormatException($"{one.Name}: {Shown(property.Value)} is not allowed; allowed: {one.Allowed}");
-            }
+            CheckOne(property, verb, known);
         }
 
-        if (known.FirstOrDefault(k => k.Needed && given.All(g => g.Name != k.Name)) is { } missing)
+        var missing = known.FirstOrDefault(k => k.Needed && given.All(g => g.Name != k.Name));
+        if (missing is not null)
         {
-            throw new FormatException($"{verb} needs the property '{missing.Name}'; allowed: {missing.Allowed}");
+            throw new FormatException(
+                $"{verb} needs the property '{missing.Name}'; allowed: {missing.Allowed}");
         }
     }
 
     public static string Shown(JsonElement element) => Shown(element.GetRawText());
 
     /// <summary>The beginning of the text in one line, long enough to recognise it.</summary>
-    private static string Shown(string text)
+    public static string Shown(string text)
     {
-        var shown = string.Concat(text.EnumerateRunes().Take(LongestShown).Select(r => Rune.IsControl(r) ? " " : r.ToString()));
-        return text.EnumerateRunes().Skip(LongestShown).Any() ? shown + "…" : shown;
+        var beginning = text.EnumerateRunes().Take(LongestShown);
+        var shown = string.Concat(beginning.Select(r => Rune.IsControl(r) ? " " : r.ToString()));
+        var isCut = text.EnumerateRunes().Skip(LongestShown).Any();
+        return isCut ? shown + "…" : shown;
+    }
+
+    private static void RequireUniqueNames(JsonElement root)
+    {
+        var seen = new HashSet<string>();
+        foreach (var property in root.EnumerateObject())
+        {
+            var isFirst = seen.Add(property.Name);
+            if (!isFirst)
+            {
+                throw new FormatException($"the property '{Shown(property.Name)}' appears twice");
+            }
+        }
+    }
+
+    private static void CheckOne(JsonProperty given, string verb, IReadOnlyCollection<BodyProperty> known)
+    {
+        var property = known.FirstOrDefault(k => k.Name == given.Name);
+        if (property is null)
+        {
+            var names = string.Join(", ", known.Select(k => k.Name));
+            throw new FormatException($"{verb} has no property '{Shown(given.Name)}'; allowed: {names}");
+        }
+
+        if (!property.Fits(given.Value))
+        {
+            var shown = Shown(given.Value);
+            throw new FormatException(
+                $"{property.Name}: {shown} is not allowed; allowed: {property.Allowed}");
+        }
     }
 }

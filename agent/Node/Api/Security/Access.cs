@@ -61,7 +61,8 @@ internal sealed class Access(AccessOptions options, ILogger logger)
     {
         Certificate.Refresh();
         _ = Tokens.Current();
-        var problem = string.Join("; ", new[] { Tokens.Problem, Certificate.Problem }.Where(p => p.Length > 0));
+        string[] problems = [Tokens.Problem, Certificate.Problem];
+        var problem = string.Join("; ", problems.Where(p => p.Length > 0));
         if (problem != _lastProblem)
         {
             _lastProblem = problem;
@@ -72,7 +73,7 @@ internal sealed class Access(AccessOptions options, ILogger logger)
     /// <summary>Middleware that runs before every path's handler.</summary>
     public async Task GuardAsync(HttpContext context, RequestDelegate next)
     {
-        var need = context.GetEndpoint()?.Metadata.GetMetadata<NeedOf>()?.Need ?? Need.Read;
+        var need = MarkOf(context)?.Need ?? Need.Read;
         if (need == Need.Check && TokenOf(context) is not null)
         {
             context.ShowQuotations();
@@ -83,15 +84,25 @@ internal sealed class Access(AccessOptions options, ILogger logger)
             context.HideDetailsWithoutToken();
         }
 
+        var lacksTls = options.TlsRequired && !context.Request.IsHttps;
+        if (need != Need.Check && lacksTls)
+        {
+            const string Detail = "this node answers over TLS only (api.tls: required): use https://";
+            _ = await RefuseAsync(context, 403, "tls-required", Detail);
+            return;
+        }
+
         var isChecked = need == Need.Read || IsBeyondCensus(context);
-        if (need != Need.Check && options.TlsRequired && !context.Request.IsHttps)
+        if (isChecked)
         {
-            await RefuseAsync(context, 403, "tls-required", "this node answers over TLS only (api.tls: required): use https://");
+            var caller = await CallerAsync(context, changes: false);
+            if (caller is null)
+            {
+                return;
+            }
         }
-        else if (!isChecked || await CallerAsync(context, changes: false) is not null)
-        {
-            await next(context);
-        }
+
+        await next(context);
     }
 
     /// <summary>
@@ -103,7 +114,8 @@ internal sealed class Access(AccessOptions options, ILogger logger)
         var from = From(context);
         if (IsOtherSite(context.Request))
         {
-            return await RefuseAsync(context, 403, "other-site", "the request comes from a page of another site");
+            const string Detail = "the request comes from a page of another site";
+            return await RefuseAsync(context, 403, "other-site", Detail);
         }
 
         var given = context.Request.Headers.Authorization;
@@ -116,14 +128,15 @@ internal sealed class Access(AccessOptions options, ILogger logger)
 
         if (!IsSecureChannel(context))
         {
-            return await RefuseAsync(
-                context, 403, "token-in-plain",
-                "the token was sent without TLS: use https://, and replace the token if it could have been intercepted");
+            const string Detail = "the token was sent without TLS: use https://, "
+                + "and replace the token if it could have been intercepted";
+            return await RefuseAsync(context, 403, "token-in-plain", Detail);
         }
 
         if (Tokens.Find(TokenIn(given)) is not { } token)
         {
-            return await RefuseAsync(context, 401, "token-unknown", "this node does not know the token: send a valid one");
+            const string Detail = "this node does not know the token: send a valid one";
+            return await RefuseAsync(context, 401, "token-unknown", Detail);
         }
 
         if (changes && token.Role != Caller.Admin)
@@ -137,14 +150,32 @@ internal sealed class Access(AccessOptions options, ILogger logger)
     }
 
     /// <summary>False: the request was refused, and the response was sent.</summary>
-    public async Task<bool> IsProxyAsync(HttpContext context) => await CallerAsync(context, changes: false) is { } caller
-        && (caller.Role is Caller.Proxy or Caller.Admin
-            || await RefuseAsync(context, 403, "role-missing", "this path is for session proxies: send a token of role proxy") is not null);
+    public async Task<bool> IsProxyAsync(HttpContext context)
+    {
+        var caller = await CallerAsync(context, changes: false);
+        if (caller is null)
+        {
+            return false;
+        }
+
+        if (caller.Role is Caller.Proxy or Caller.Admin)
+        {
+            return true;
+        }
+
+        const string Detail = "this path is for session proxies: send a token of role proxy";
+        _ = await RefuseAsync(context, 403, "role-missing", Detail);
+        return false;
+    }
 
     /// <summary>Whether a running stream may continue: its token may have been removed since it began.</summary>
-    public bool MayStillRead(HttpContext context) => context.Request.Headers.Authorization is { Count: > 0 } given
-        ? Tokens.Find(TokenIn(given)) is not null
-        : WhyTokenIsNeeded(context, changes: false) is null;
+    public bool MayStillRead(HttpContext context)
+    {
+        var given = context.Request.Headers.Authorization;
+        return given.Count > 0
+            ? Tokens.Find(TokenIn(given)) is not null
+            : WhyTokenIsNeeded(context, changes: false) is null;
+    }
 
     /// <summary>Null: the request needs none.</summary>
     private string? WhyTokenIsNeeded(HttpContext context, bool changes)
@@ -157,46 +188,77 @@ internal sealed class Access(AccessOptions options, ILogger logger)
 
         if (options.ReadNeedsToken)
         {
-            return "this node requires a token (api.read: token): send 'Authorization: Bearer TOKEN'";
+            return "this node requires a token (api.read: token):"
+                + " send 'Authorization: Bearer TOKEN'";
         }
 
         return IsBeyondCensus(context)
-            ? "without a token this node shows only its census and health checks (api.without-token: census):"
+            ? "without a token this node shows only its census and health checks"
+                + " (api.without-token: census):"
                 + " send 'Authorization: Bearer TOKEN', or run mysqlha with sudo on a node"
             : null;
     }
 
     /// <summary>With <see cref="AccessOptions.CensusOnly"/>, a path is closed unless it is marked otherwise.</summary>
-    private bool IsBeyondCensus(HttpContext context) => options.CensusOnly
-        && context.GetEndpoint()?.Metadata.GetMetadata<NeedOf>() is not ({ Need: Need.Check } or { IsOfCensus: true });
+    private bool IsBeyondCensus(HttpContext context)
+    {
+        var staysOpen = MarkOf(context) is { Need: Need.Check } or { IsOfCensus: true };
+        return options.CensusOnly && !staysOpen;
+    }
+
+    private static NeedOf? MarkOf(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.GetMetadata<NeedOf>();
 
     /// <summary>Returns the token that came with a request that needs none; null: no token, or not a valid one.</summary>
-    private TokenEntry? TokenOf(HttpContext context) =>
-        context.Request.Headers.Authorization is { Count: > 0 } given && IsSecureChannel(context) ? Tokens.Find(TokenIn(given)) : null;
+    private TokenEntry? TokenOf(HttpContext context)
+    {
+        var given = context.Request.Headers.Authorization;
+        return given.Count > 0 && IsSecureChannel(context) ? Tokens.Find(TokenIn(given)) : null;
+    }
 
-    private static bool IsSecureChannel(HttpContext context) => context.Request.IsHttps || IsLocal(context.Connection.RemoteIpAddress);
+    private static bool IsSecureChannel(HttpContext context) =>
+        context.Request.IsHttps || IsLocal(context.Connection.RemoteIpAddress);
 
-    public static string From(HttpContext context) => Plain(context.Connection.RemoteIpAddress)?.ToString() ?? "?";
+    public static string From(HttpContext context) =>
+        Plain(context.Connection.RemoteIpAddress)?.ToString() ?? "?";
 
     /// <summary>Whether the connection comes from this machine.</summary>
-    internal static bool IsLocal(IPAddress? remote) => Plain(remote) is { } ip && IPAddress.IsLoopback(ip);
+    internal static bool IsLocal(IPAddress? remote) =>
+        Plain(remote) is { } ip && IPAddress.IsLoopback(ip);
 
-    private static IPAddress? Plain(IPAddress? ip) => ip is { IsIPv4MappedToIPv6: true } ? ip.MapToIPv4() : ip;
+    private static IPAddress? Plain(IPAddress? ip) =>
+        ip is { IsIPv4MappedToIPv6: true } ? ip.MapToIPv4() : ip;
 
-    private static string TokenIn(StringValues given) =>
-        given is [{ } one] && one.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? one[Scheme.Length..].Trim() : "";
+    /// <summary>Empty: the header is there several times, or has another scheme.</summary>
+    private static string TokenIn(StringValues given)
+    {
+        if (given is not [{ } header])
+        {
+            return "";
+        }
+
+        var isBearer = header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase);
+        return isBearer ? header[Scheme.Length..].Trim() : "";
+    }
 
     /// <summary>Browsers send the origin of the page with every request that could change something.</summary>
-    private static bool IsOtherSite(HttpRequest request) =>
-        request.Headers.Origin is [{ } origin, ..] && !origin.EndsWith($"://{request.Host}", StringComparison.OrdinalIgnoreCase);
+    private static bool IsOtherSite(HttpRequest request)
+    {
+        if (request.Headers.Origin is not [{ } origin, ..])
+        {
+            return false;
+        }
+
+        return !origin.EndsWith($"://{request.Host}", StringComparison.OrdinalIgnoreCase);
+    }
 
     private async Task<Caller?> RefuseAsync(HttpContext context, int status, string code, string detail)
     {
         _refused.Note(From(context), code, detail);
         if (status == StatusCodes.Status401Unauthorized)
         {
-            context.Response.Headers.WWWAuthenticate =
-                code == "token-unknown" ? "Bearer realm=\"mysqlha\", error=\"invalid_token\"" : "Bearer realm=\"mysqlha\"";
+            var error = code == "token-unknown" ? ", error=\"invalid_token\"" : "";
+            context.Response.Headers.WWWAuthenticate = $"Bearer realm=\"mysqlha\"{error}";
         }
 
         await context.ProblemAsync(status, code, detail);

@@ -20,7 +20,8 @@ internal sealed class ConnectionLimiter(int most)
         ConnectionContext? tooMany;
         lock (_lock)
         {
-            tooMany = _byId.Count < most ? null : _longestFirst.FirstOrDefault(c => !_kept.Contains(c.ConnectionId));
+            var isFull = _byId.Count >= most;
+            tooMany = isFull ? _longestFirst.FirstOrDefault(MayBeClosed) : null;
             if (tooMany is not null)
             {
                 Forget(tooMany.ConnectionId);
@@ -87,6 +88,8 @@ internal sealed class ConnectionLimiter(int most)
             Forget(context.Connection.Id);
         }
     }
+
+    private bool MayBeClosed(ConnectionContext open) => !_kept.Contains(open.ConnectionId);
 
     private void Forget(string id)
     {

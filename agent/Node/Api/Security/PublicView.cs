@@ -41,7 +41,8 @@ internal static class PublicView
     public static ImmutableArray<Reason> Of(ImmutableArray<Reason> reasons) =>
         [.. reasons.Select(reason => new Reason(reason.Code, reason.Code))];
 
-    private static StandbyView Of(StandbyView standby) => new(standby.Phase, standby.Primary, standby.ReadOnly, Alarm.Standby)
+    private static StandbyView Of(StandbyView standby) => new(
+        standby.Phase, standby.Primary, standby.ReadOnly, Alarm.Standby)
     {
         HasData = standby.HasData,
         HasPassword = standby.HasPassword,

@@ -16,6 +16,8 @@ internal sealed class RefusedCallers(ILogger logger, TimeProvider time)
 
     public long Count => Interlocked.Read(ref _count);
 
+    private bool IsFull => _loggedAt.Count >= Most;
+
     public void Note(string from, string code, string why)
     {
         var count = Interlocked.Increment(ref _count);
@@ -30,21 +32,16 @@ internal sealed class RefusedCallers(ILogger logger, TimeProvider time)
         lock (_gate)
         {
             var now = time.GetTimestamp();
-            if (_loggedAt.TryGetValue((from, code), out var at))
+            var isKnown = _loggedAt.TryGetValue((from, code), out var loggedAt);
+            if (isKnown && IsRecent(loggedAt, now))
             {
-                if (time.GetElapsedTime(at, now) < Quiet)
-                {
-                    return false;
-                }
+                return false;
             }
-            else if (_loggedAt.Count >= Most)
-            {
-                foreach (var old in _loggedAt.Where(p => time.GetElapsedTime(p.Value, now) >= Quiet).Select(p => p.Key).ToList())
-                {
-                    _ = _loggedAt.Remove(old);
-                }
 
-                if (_loggedAt.Count >= Most)
+            if (!isKnown && IsFull)
+            {
+                ForgetOld(now);
+                if (IsFull)
                 {
                     return false;
                 }
@@ -52,6 +49,17 @@ internal sealed class RefusedCallers(ILogger logger, TimeProvider time)
 
             _loggedAt[(from, code)] = now;
             return true;
+        }
+    }
+
+    private bool IsRecent(long loggedAt, long now) => time.GetElapsedTime(loggedAt, now) < Quiet;
+
+    private void ForgetOld(long now)
+    {
+        var old = _loggedAt.Where(pair => !IsRecent(pair.Value, now)).ToList();
+        foreach (var pair in old)
+        {
+            _ = _loggedAt.Remove(pair.Key);
         }
     }
 }

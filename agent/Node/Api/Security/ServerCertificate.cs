@@ -14,7 +14,8 @@ internal sealed class ServerCertificate(AccessOptions options)
     private const int LongestFile = 256 * 1024;
 
     private readonly Lock _gate = new();
-    private SslStreamCertificateContext? _ring = options.RingCertificate is { } own ? OfRing(own) : null;
+    private SslStreamCertificateContext? _ring =
+        options.RingCertificate is { } own ? OfRing(own) : null;
 
     private byte[] _read = [];
     private SslStreamCertificateContext? _fromFile;
@@ -27,11 +28,17 @@ internal sealed class ServerCertificate(AccessOptions options)
     public SslStreamCertificateContext? For(string name)
     {
         var ring = Volatile.Read(ref _ring);
-        return name == options.RingServerName && ring is not null ? ring : Volatile.Read(ref _fromFile) ?? ring;
+        if (name == options.RingServerName && ring is not null)
+        {
+            return ring;
+        }
+
+        return Volatile.Read(ref _fromFile) ?? ring;
     }
 
     /// <summary>Replaces the ring's certificate.</summary>
-    public void UseRing(X509Certificate2 certificate) => Volatile.Write(ref _ring, OfRing(certificate));
+    public void UseRing(X509Certificate2 certificate) =>
+        Volatile.Write(ref _ring, OfRing(certificate));
 
     /// <summary>Reads the files again.</summary>
     public void Refresh()
@@ -45,25 +52,20 @@ internal sealed class ServerCertificate(AccessOptions options)
         {
             try
             {
-                var (chain, key) = (FilePiece.Read(path, LongestFile), FilePiece.Read(keyPath, LongestFile));
-                byte[] both = [.. chain, .. key];
-                if (!both.AsSpan().SequenceEqual(_read) || Problem.Length > 0)
-                {
-                    Volatile.Write(ref _fromFile, Parse(Encoding.ASCII.GetString(chain), Encoding.ASCII.GetString(key)));
-                    (_read, Problem) = (both, "");
-                }
+                Load(path, keyPath);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException || IsCertificateError(e))
             {
-                var force = _fromFile is not null ? "the previous one" : _ring is not null ? "the ring's own" : "none";
-                Problem = $"the certificate in {path} with the key in {keyPath} cannot be used ({e.Message}); active certificate: {force}";
+                Problem = $"the certificate in {path} with the key in {keyPath} cannot be used "
+                    + $"({e.Message}); active certificate: {DescribeActive()}";
             }
         }
     }
 
     /// <summary>Whether the runtime throws this for invalid PEM, or for a certificate that a server cannot use.</summary>
     internal static bool IsCertificateError(Exception e) =>
-        e is CryptographicException or ArgumentException or NotSupportedException or InvalidOperationException;
+        e is CryptographicException or ArgumentException
+            or NotSupportedException or InvalidOperationException;
 
     /// <summary>
     /// Throws (see <see cref="IsCertificateError"/>) if the text is not valid PEM, or if key and certificate do not match.
@@ -75,6 +77,33 @@ internal sealed class ServerCertificate(AccessOptions options)
         more.ImportFromPem(chain);
         more.RemoveAt(0);
         return SslStreamCertificateContext.Create(certificate, more, offline: true);
+    }
+
+    private void Load(string path, string keyPath)
+    {
+        var chain = FilePiece.Read(path, LongestFile);
+        var key = FilePiece.Read(keyPath, LongestFile);
+        byte[] both = [.. chain, .. key];
+        var isLoaded = both.AsSpan().SequenceEqual(_read) && Problem.Length == 0;
+        if (isLoaded)
+        {
+            return;
+        }
+
+        var parsed = Parse(Encoding.ASCII.GetString(chain), Encoding.ASCII.GetString(key));
+        Volatile.Write(ref _fromFile, parsed);
+        _read = both;
+        Problem = "";
+    }
+
+    private string DescribeActive()
+    {
+        if (_fromFile is not null)
+        {
+            return "the previous one";
+        }
+
+        return _ring is not null ? "the ring's own" : "none";
     }
 
     private static SslStreamCertificateContext OfRing(X509Certificate2 certificate) =>

@@ -15,12 +15,15 @@ namespace MySqlHa.Api;
 internal sealed class TlsOrPlain(ServerCertificate certificate)
 {
     private const byte HandshakeRecord = 0x16;
-    private static readonly TimeSpan FirstByte = TimeSpan.FromSeconds(130); // Kestrel's limit for idle connections
+
+    /// <summary>Kestrel's limit for idle connections.</summary>
+    private static readonly TimeSpan FirstByte = TimeSpan.FromSeconds(130);
     private static readonly TimeSpan Handshake = TimeSpan.FromSeconds(10);
 
     public async Task DispatchAsync(ConnectionContext connection, Func<Task> next)
     {
-        if (await BeginsTlsAsync(connection) is not { } tls)
+        var beginsTls = await BeginsTlsAsync(connection);
+        if (beginsTls is not { } tls)
         {
             return;
         }
@@ -57,21 +60,14 @@ internal sealed class TlsOrPlain(ServerCertificate certificate)
     private async Task OverTlsAsync(ConnectionContext connection, Func<Task> next)
     {
         var raw = connection.Transport;
-        var duplex = FullDuplexStream.Splice(raw.Input.AsStream(leaveOpen: true), raw.Output.AsStream(leaveOpen: true));
+        var rawInput = raw.Input.AsStream(leaveOpen: true);
+        var rawOutput = raw.Output.AsStream(leaveOpen: true);
+        var duplex = FullDuplexStream.Splice(rawInput, rawOutput);
         await using var stream = new SslStream(duplex, leaveInnerStreamOpen: false);
-        using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
+        var isSecured = await ShakeHandsAsync(stream, connection.ConnectionClosed);
+        if (!isSecured)
         {
-            timeout.CancelAfter(Handshake);
-            try
-            {
-                await stream.AuthenticateAsServerAsync(
-                    (_, hello, _, _) => ValueTask.FromResult(OptionsFor(hello.ServerName)), state: null, timeout.Token);
-            }
-            catch (Exception)
-            {
-                // Clients choose the bytes, and for some of them SslStream throws exceptions that it does not document.
-                return;
-            }
+            return;
         }
 
         connection.Features.Set<ITlsConnectionFeature>(new Secured());
@@ -87,6 +83,25 @@ internal sealed class TlsOrPlain(ServerCertificate certificate)
             await input.CompleteAsync();
             await output.CompleteAsync();
             connection.Transport = raw;
+        }
+    }
+
+    private async Task<bool> ShakeHandsAsync(SslStream stream, CancellationToken closed)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(closed);
+        timeout.CancelAfter(Handshake);
+        try
+        {
+            await stream.AuthenticateAsServerAsync(
+                (_, hello, _, _) => ValueTask.FromResult(OptionsFor(hello.ServerName)),
+                state: null,
+                timeout.Token);
+            return true;
+        }
+        catch (Exception)
+        {
+            // Clients choose the bytes, and for some of them SslStream throws exceptions that it does not document.
+            return false;
         }
     }
 
@@ -106,6 +121,7 @@ internal sealed class TlsOrPlain(ServerCertificate certificate)
     {
         public X509Certificate2? ClientCertificate { get; set; }
 
-        public Task<X509Certificate2?> GetClientCertificateAsync(CancellationToken cancellationToken) => Task.FromResult(ClientCertificate);
+        public Task<X509Certificate2?> GetClientCertificateAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(ClientCertificate);
     }
 }

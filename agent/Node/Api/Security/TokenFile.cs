@@ -20,16 +20,27 @@ internal static partial class TokenFile
         var lines = text.ReplaceLineEndings("\n").Split('\n');
         for (var i = 0; i < lines.Length; i++)
         {
-            if (lines[i].Split('#')[0].Trim() is { Length: > 0 } line)
+            var line = lines[i].Split('#')[0].Trim();
+            if (line.Length == 0)
             {
-                var entry = EntryOf(line, i + 1);
-                if (entries.Count == MaxTokens || !entries.TryAdd(entry.Name, entry))
-                {
-                    throw new FormatException(entries.Count == MaxTokens
-                        ? $"line {i + 1} is one too many; allowed: {MaxTokens} tokens"
-                        : $"line {i + 1}: the name '{entry.Name}' appears twice; allowed: a unique name for each token");
-                }
+                continue;
             }
+
+            var number = i + 1;
+            var entry = EntryOf(line, number);
+            if (entries.Count == MaxTokens)
+            {
+                throw new FormatException($"line {number} is one too many; allowed: {MaxTokens} tokens");
+            }
+
+            if (entries.ContainsKey(entry.Name))
+            {
+                throw new FormatException(
+                    $"line {number}: the name '{entry.Name}' appears twice; "
+                    + "allowed: a unique name for each token");
+            }
+
+            entries.Add(entry.Name, entry);
         }
 
         return [.. entries.Values];
@@ -42,11 +53,21 @@ internal static partial class TokenFile
             throw new FormatException($"line {number} is not a token entry; allowed: {Form}");
         }
 
-        var (name, role) = (found.Groups[1].Value, found.Groups[2].Value);
-        return !TokenText.IsName(name) ? throw new FormatException($"line {number}: the name is not allowed; allowed: {TokenText.Names}")
-            : role is not (Caller.Admin or Caller.Reader or Caller.Proxy)
-                ? throw new FormatException($"line {number}: the role is not allowed; allowed: admin, read or proxy")
-            : new TokenEntry(name, role, Convert.FromHexString(found.Groups[3].Value));
+        var name = found.Groups[1].Value;
+        if (!TokenText.IsName(name))
+        {
+            throw new FormatException(
+                $"line {number}: the name is not allowed; allowed: {TokenText.Names}");
+        }
+
+        var role = found.Groups[2].Value;
+        if (role is not (Caller.Admin or Caller.Reader or Caller.Proxy))
+        {
+            throw new FormatException(
+                $"line {number}: the role is not allowed; allowed: admin, read or proxy");
+        }
+
+        return new TokenEntry(name, role, Convert.FromHexString(found.Groups[3].Value));
     }
 
     [GeneratedRegex(@"\A(\S{1,64})[ \t]+(\S{1,16})[ \t]+sha256:([0-9a-fA-F]{64})\z")]

@@ -64,22 +64,36 @@ internal sealed class TokenStore(AccessOptions options)
 
             try
             {
-                var bytes = FilePiece.Read(path, LongestFile);
-                if (!bytes.AsSpan().SequenceEqual(_read) || Problem.Length > 0)
-                {
-                    _fromFile = TokenFile.Parse(new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes));
-                    (_read, Problem) = (bytes, "");
-                }
+                Load(path);
             }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or DecoderFallbackException)
+            catch (Exception e) when (IsFileProblem(e))
             {
                 var why = e is DecoderFallbackException ? "not UTF-8 text" : e.Message;
-                Problem = $"the tokens in {path} cannot be loaded ({why}); {_fromFile.Length} loaded earlier and the ring's stay valid";
+                Problem = $"the tokens in {path} cannot be loaded ({why}); "
+                    + $"{_fromFile.Length} loaded earlier and the ring's stay valid";
             }
 
             return [.. _ring, .. _fromFile];
         }
     }
+
+    private void Load(string path)
+    {
+        var bytes = FilePiece.Read(path, LongestFile);
+        var isLoaded = bytes.AsSpan().SequenceEqual(_read) && Problem.Length == 0;
+        if (isLoaded)
+        {
+            return;
+        }
+
+        var text = new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes);
+        _fromFile = TokenFile.Parse(text);
+        _read = bytes;
+        Problem = "";
+    }
+
+    private static bool IsFileProblem(Exception e) =>
+        e is IOException or UnauthorizedAccessException or FormatException or DecoderFallbackException;
 
     private static ImmutableArray<TokenEntry> OfRing(IEnumerable<string> tokens) =>
     [

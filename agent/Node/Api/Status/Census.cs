@@ -7,19 +7,24 @@ namespace MySqlHa.Api;
 internal static class Census
 {
     /// <param name="shown">Reduces the view of a group to what the caller may see.</param>
-    public static CensusDocument Of(ClusterView view, Func<ClusterView, ClusterView> shown) => new(
-        Changed: true,
-        CensusGroups: view.Groups.Where(g => g.Group != view.ServiceGroup)
-            .Select(g => GroupOf(shown(SeenByGossip(view, g))) with { KnownBy = "gossip" })
-            .Prepend(GroupOf(shown(view))).ToDictionary(g => g.ServiceGroup, g => g),
-        LocalMemberId: view.Self.Hex,
-        // In Habitat these count the changes of each type of rumour. Here the Raft log orders all changes, so its index is used.
-        LastServiceCounter: view.AppliedIndex,
-        LastElectionCounter: view.Epoch,
-        LastElectionUpdateCounter: 0,
-        LastMembershipCounter: view.AppliedIndex,
-        LastServiceConfigCounter: view.AckersVersion,
-        LastServiceFileCounter: 0);
+    public static CensusDocument Of(ClusterView view, Func<ClusterView, ClusterView> shown)
+    {
+        var own = GroupOf(shown(view));
+        var others = view.Groups
+            .Where(group => group.Group != view.ServiceGroup)
+            .Select(group => GroupOf(shown(SeenByGossip(view, group))) with { KnownBy = "gossip" });
+        return new CensusDocument(
+            Changed: true,
+            CensusGroups: others.Prepend(own).ToDictionary(group => group.ServiceGroup),
+            LocalMemberId: view.Self.Hex,
+            // In Habitat these count the changes of each type of rumour. Here the Raft log orders all changes, so its index is used.
+            LastServiceCounter: view.AppliedIndex,
+            LastElectionCounter: view.Epoch,
+            LastElectionUpdateCounter: 0,
+            LastMembershipCounter: view.AppliedIndex,
+            LastServiceConfigCounter: view.AckersVersion,
+            LastServiceFileCounter: 0);
+    }
 
     public static CensusMember MemberOf(ClusterView view, MemberView m)
     {
@@ -36,7 +41,7 @@ internal static class Census
             ElectionIsRunning = view.Election == ElectionStatus.Running,
             ElectionIsNoQuorum = view.Election == ElectionStatus.NoQuorum,
             ElectionIsFinished = view.Election == ElectionStatus.Finished,
-            Sys = new CensusSystem(m.Address.Host, m.Name, m.Address.Host, m.Address.RingPort, m.Address.Host, m.Address.HttpPort),
+            Sys = SystemOf(m),
             Alive = m.Liveness == MemberLiveness.Alive,
             Suspect = m.Liveness == MemberLiveness.Suspect,
             Confirmed = m.Liveness == MemberLiveness.Dead,
@@ -68,11 +73,41 @@ internal static class Census
         };
     }
 
-    public static CensusPackage PackageOf(MemberView m) => new("mysqlha", "mysql", m.MysqlVersion, m.AgentVersion);
+    public static CensusPackage PackageOf(MemberView m) =>
+        new("mysqlha", "mysql", m.MysqlVersion, m.AgentVersion);
 
-    private static CensusPhases PhasesOf(EpochPhases p) => new(
-        WireNames.Of(p.Zero),
-        p.Detect, p.Release, p.Close, p.Promise, p.Open, p.Apply, p.Writable, p.Established, p.Clients);
+    private static CensusSystem SystemOf(MemberView m) => new(
+        Ip: m.Address.Host,
+        Hostname: m.Name,
+        GossipIp: m.Address.Host,
+        GossipPort: m.Address.RingPort,
+        HttpGatewayIp: m.Address.Host,
+        HttpGatewayPort: m.Address.HttpPort);
+
+    /// <summary>Null: the change to the current epoch was not measured.</summary>
+    private static CensusPhases? PhasesOf(ClusterView view)
+    {
+        if (view.History is not [.., { Phases: { } p } last] || last.Number != view.Epoch)
+        {
+            return null;
+        }
+
+        return new CensusPhases(
+            WireNames.Of(p.Zero),
+            p.Detect, p.Release, p.Close, p.Promise, p.Open,
+            p.Apply, p.Writable, p.Established, p.Clients);
+    }
+
+    private static CensusPlan? PlanOf(ClusterView view) =>
+        view.Plan is { } plan ? new CensusPlan(plan.At, plan.To?.Hex, plan.Made) : null;
+
+    private static IEnumerable<string> FollowersOf(ClusterView view) =>
+        view.Members.Where(m => m.Role == MemberRole.Follower).Select(m => m.Id.Hex);
+
+    private static IEnumerable<CensusArchive> ArchivesOf(EpochView epoch) =>
+        from tail in epoch.Archived
+        let transactions = tail.Transactions.ToString()
+        select new CensusArchive(tail.Node.Hex, epoch.Number, transactions, tail.Path, tail.At);
 
     /// <summary>A view of another group of the ring. Values that gossip does not carry are set to unknown.</summary>
     private static ClusterView SeenByGossip(ClusterView view, GroupView group) => new()
@@ -111,7 +146,7 @@ internal static class Census
         LocalMemberId = view.Self.Hex,
         Population = view.Members.ToDictionary(m => m.Id.Hex, m => MemberOf(view, m)),
         ClusterId = view.ClusterId,
-        Followers = [.. view.Members.Where(m => m.Role == MemberRole.Follower).Select(m => m.Id.Hex)],
+        Followers = [.. FollowersOf(view)],
         Term = view.Term,
         ControllerId = view.Controller?.Hex,
         Epoch = view.Epoch,
@@ -126,10 +161,9 @@ internal static class Census
         VotersTarget = view.VotersTarget,
         Paused = view.Paused,
         Switchover = view.Switchover,
-        PlannedSwitchover = view.Plan is { } plan ? new CensusPlan(plan.At, plan.To?.Hex, plan.Made) : null,
-        Phases = view.History is [.., { Phases: { } phases } last] && last.Number == view.Epoch ? PhasesOf(phases) : null,
+        PlannedSwitchover = PlanOf(view),
+        Phases = PhasesOf(view),
         Reasons = ReasonDocument.Of(view.Reasons),
-        Archived = [.. view.History.SelectMany(e => e.Archived.Select(a =>
-            new CensusArchive(a.Node.Hex, e.Number, a.Transactions.ToString(), a.Path, a.At)))],
+        Archived = [.. view.History.SelectMany(ArchivesOf)],
     };
 }

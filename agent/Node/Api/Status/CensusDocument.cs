@@ -30,7 +30,8 @@ internal sealed record CensusGroup
     public required string LocalMemberId { get; init; }
     public required IReadOnlyDictionary<string, CensusMember> Population { get; init; }
     public IReadOnlyList<string> ChangedServiceFiles { get; init; } = [];
-    public IReadOnlyDictionary<string, string> ServiceFiles { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> ServiceFiles { get; init; } =
+        ImmutableDictionary<string, string>.Empty;
 
     // The following members are not in Habitat.
 
@@ -149,7 +150,9 @@ internal sealed record CensusPlan(DateTimeOffset At, string? To, DateTimeOffset 
 /// The moment from which the phases are counted: mysqldEnd, known, asked or close. Phases that were not seen are null.
 /// </param>
 internal sealed record CensusPhases(
-    string Zero, int? Detect, int? Release, int? Close, int? Promise, int? Open, int? Apply, int? Writable, int? Established, int? Clients);
+    string Zero,
+    int? Detect, int? Release, int? Close, int? Promise, int? Open,
+    int? Apply, int? Writable, int? Established, int? Clients);
 
 internal sealed record CensusPackage(string Origin, string Name, string Version, string Release);
 

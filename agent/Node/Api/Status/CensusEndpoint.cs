@@ -16,9 +16,11 @@ internal static class CensusEndpoint
         context.Response.Headers.Vary = "Accept";
         if (!Browser.AcceptsHtml(context.Request))
         {
-            if (await access.CallerAsync(context, changes: false) is not null)
+            var caller = await access.CallerAsync(context, changes: false);
+            if (caller is not null)
             {
-                await context.JsonAsync(Census.Of(port.View, context.Fit), ApiJson.Default.CensusDocument);
+                var census = Census.Of(port.View, context.Fit);
+                await context.JsonAsync(census, ApiJson.Default.CensusDocument);
             }
 
             return;

@@ -15,28 +15,37 @@ internal static class CensusPage
     /// <summary>The order matters: the last file starts the page.</summary>
     public static readonly string[] Scripts =
     [
-        "base.js", "words.js", "asking.js", "verdict.js", "standby.js", "topology.js", "history.js", "trends.js", "members.js", "load.js",
-        "events.js", "actions.js", "work.js", "dialog.js", "main.js",
+        "base.js", "words.js", "asking.js", "verdict.js", "standby.js", "topology.js", "history.js",
+        "trends.js", "members.js", "load.js", "events.js", "actions.js", "work.js", "dialog.js",
+        "main.js",
     ];
 
     private static readonly string Style = string.Concat(Styles.Select(Part));
     private static readonly string Script = string.Concat(Scripts.Select(Part));
 
     public static byte[] Html { get; } = Encoding.UTF8.GetBytes(
-        Part("page.html").Replace("/*style*/", Style, StringComparison.Ordinal).Replace("/*script*/", Script, StringComparison.Ordinal));
+        Part("page.html")
+            .Replace("/*style*/", Style, StringComparison.Ordinal)
+            .Replace("/*script*/", Script, StringComparison.Ordinal));
 
     /// <summary>
     /// Allows exactly this style and this script, and requests to the node itself. So text from the cluster can never run as a script.
     /// </summary>
     public static string ContentSecurityPolicy { get; } =
-        $"default-src 'none'; style-src '{Hash(Style)}'; script-src '{Hash(Script)}'; connect-src 'self'; img-src data:; "
+        $"default-src 'none'; style-src '{Hash(Style)}'; script-src '{Hash(Script)}'; "
+        + "connect-src 'self'; img-src data:; "
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private static string Hash(string text) => $"sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}";
+    private static string Hash(string text)
+    {
+        var digest = SHA256.HashData(Encoding.UTF8.GetBytes(text));
+        return $"sha256-{Convert.ToBase64String(digest)}";
+    }
 
     private static string Part(string name)
     {
-        using var stream = typeof(CensusPage).Assembly.GetManifestResourceStream($"MySqlHa.Api.Page.{name}")
+        var resource = $"MySqlHa.Api.Page.{name}";
+        using var stream = typeof(CensusPage).Assembly.GetManifestResourceStream(resource)
             ?? throw new InvalidOperationException($"the page's part {name} is not in this build");
         using var reader = new StreamReader(stream, Encoding.UTF8);
         return reader.ReadToEnd();

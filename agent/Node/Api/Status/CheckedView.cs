@@ -12,7 +12,12 @@ internal static class CheckedView
     {
         var view = port.View;
         var pause = port.SinceStep;
-        return pause < LongestPause ? view
-            : view with { Reasons = view.Reasons.AddRange(HealthChecks.LivenessFailures(view, pause, port.Lease)) };
+        if (pause < LongestPause)
+        {
+            return view;
+        }
+
+        var failures = HealthChecks.LivenessFailures(view, pause, port.Lease);
+        return view with { Reasons = view.Reasons.AddRange(failures) };
     }
 }

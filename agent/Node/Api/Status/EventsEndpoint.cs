@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
 using MySqlHa.Model;
 
 namespace MySqlHa.Api;
@@ -12,7 +13,8 @@ namespace MySqlHa.Api;
 /// </summary>
 /// <param name="timeout">See <see cref="ApiOptions.StreamTimeout"/>.</param>
 internal sealed class EventsEndpoint(
-    IClusterPort port, ConnectionLimiter limiter, Access access, TimeSpan timeout, CancellationToken stopping)
+    IClusterPort port, ConnectionLimiter limiter, Access access, TimeSpan timeout,
+    CancellationToken stopping)
 {
     public const string Stream = "text/event-stream";
 
@@ -29,26 +31,53 @@ internal sealed class EventsEndpoint(
     public Task AnswerAsync(HttpContext context)
     {
         context.Response.Headers.Vary = "Accept";
-        var streams = context.Request.GetTypedHeaders().Accept.Any(a => a.MediaType.Equals(Stream, StringComparison.OrdinalIgnoreCase));
-        var given = context.Request.Query["after"] is { Count: > 0 } query ? query : streams ? context.Request.Headers[Resume] : default;
-        long after = 0;
-        if (given.Count > 1 || (given.Count == 1 && !long.TryParse(given[0], NumberStyles.None, CultureInfo.InvariantCulture, out after)))
+        var streams = context.Request.Accepts(Stream);
+        var (place, given) = LastSeen(context.Request, streams);
+        if (IdIn(given) is not { } after)
         {
             var shown = PlainText.OneLine(given.ToString());
-            return context.ProblemAsync(400, "bad-query", $"after: '{shown}' is not allowed; allowed: the id of an event, once");
+            var detail = $"{place}: '{shown}' is not allowed; allowed: the id of an event, once";
+            return context.ProblemAsync(400, "bad-query", detail);
         }
 
-        return !streams ? context.JsonAsync([.. port.Events.After(after)], ViewJson.Default.ClusterEventArray)
-            : HttpMethods.IsHead(context.Request.Method) ? context.BytesAsync([], Stream)
+        if (!streams)
+        {
+            ClusterEvent[] stored = [.. port.Events.After(after)];
+            return context.JsonAsync(stored, ViewJson.Default.ClusterEventArray);
+        }
+
+        return HttpMethods.IsHead(context.Request.Method)
+            ? context.BytesAsync([], Stream)
             : BoundedAsync(context, after);
+    }
+
+    /// <summary>Where the client names its last event: in the query, or else, for a stream, in a header.</summary>
+    private static (string Place, StringValues Given) LastSeen(HttpRequest request, bool streams)
+    {
+        var query = request.Query["after"];
+        return query.Count == 0 && streams ? (Resume, request.Headers[Resume]) : ("after", query);
+    }
+
+    /// <summary>0: none is given. Null: it is no id, or there are several.</summary>
+    private static long? IdIn(StringValues given)
+    {
+        if (given.Count != 1)
+        {
+            return given.Count == 0 ? 0 : null;
+        }
+
+        var isId = long.TryParse(given[0], NumberStyles.None, CultureInfo.InvariantCulture, out var id);
+        return isId ? id : null;
     }
 
     private async Task BoundedAsync(HttpContext context, long after)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
-        if (!_places.Take(end))
+        var hasPlace = _places.Take(end);
+        if (!hasPlace)
         {
-            var detail = $"all {MaxStreams} event streams are in use, and none is {timeout.TotalSeconds:0} s old yet; try again later";
+            var detail = $"all {MaxStreams} event streams are in use, "
+                + $"and none is {timeout.TotalSeconds:0} s old yet; try again later";
             await context.ProblemAsync(503, "too-many-streams", detail);
             return;
         }
@@ -98,12 +127,17 @@ internal sealed class EventsEndpoint(
                 }
 
                 after = one.Id;
-                var json = JsonSerializer.Serialize(one, context.Fit(ViewJson.Default.ClusterEvent));
-                _ = text.Append(CultureInfo.InvariantCulture, $"id: {one.Id}\nevent: {one.Code}\ndata: {json}\n\n");
+                _ = text.Append(MessageOf(one, context));
             }
 
             await WriteAsync(context, text.ToString(), end);
         }
+    }
+
+    private static string MessageOf(ClusterEvent one, HttpContext context)
+    {
+        var json = JsonSerializer.Serialize(one, context.Fit(ViewJson.Default.ClusterEvent));
+        return FormattableString.Invariant($"id: {one.Id}\nevent: {one.Code}\ndata: {json}\n\n");
     }
 
     /// <summary>Returns an empty list if nothing happened until the next heartbeat is due.</summary>

@@ -19,17 +19,22 @@ internal static class ExplainEndpoint
         context.Response.Headers.Vary = "Accept";
         if (v1.Port.View.Explanation is not { } explained)
         {
-            return context.ProblemAsync(StatusCodes.Status503ServiceUnavailable, "not-founded", NotYet(v1.Port.View));
+            return context.ProblemAsync(503, "not-founded", NotYet(v1.Port.View));
         }
 
-        return AsksForText(context.Request)
-            ? context.BytesAsync(Encoding.UTF8.GetBytes(context.Fit(ExplanationText.Of(explained))), "text/plain; charset=utf-8")
-            : context.JsonAsync(explained, ViewJson.Default.Explanation);
+        var asksForText = Browser.AcceptsHtml(context.Request) || context.Request.Accepts("text/plain");
+        if (!asksForText)
+        {
+            return context.JsonAsync(explained, ViewJson.Default.Explanation);
+        }
+
+        var text = context.Fit(ExplanationText.Of(explained));
+        return context.BytesAsync(Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8");
     }
 
-    private static string NotYet(ClusterView view) =>
-        $"This node is not in a cluster yet{string.Concat(view.Reasons.Take(1).Select(r => ": " + PlainText.OneLine(r.Text)))}.";
-
-    private static bool AsksForText(HttpRequest request) => Browser.AcceptsHtml(request)
-        || request.GetTypedHeaders().Accept.Any(a => a.MediaType.Equals("text/plain", StringComparison.OrdinalIgnoreCase));
+    private static string NotYet(ClusterView view)
+    {
+        var why = view.Reasons is [var first, ..] ? $": {PlainText.OneLine(first.Text)}" : "";
+        return $"This node is not in a cluster yet{why}.";
+    }
 }

@@ -7,17 +7,27 @@ namespace MySqlHa.Api;
 /// <summary>Decides whether this node does its job, and if not, why. Pure functions for <see cref="HealthEndpoints"/>.</summary>
 internal static class HealthChecks
 {
-    private static readonly Reason Rebooting = new("rebooting", "a rolling reboot has taken this node out of service");
+    private static readonly Reason Rebooting =
+        new("rebooting", "a rolling reboot has taken this node out of service");
 
     /// <summary>
     /// Empty: this node leads with a lease, or follows. A node that does neither is of no use to clients, whatever the cause.
     /// </summary>
-    public static ImmutableArray<Reason> HealthCheckFailures(ClusterView view, TimeSpan leaseLeft) => view.Member(view.Self) switch
+    public static ImmutableArray<Reason> HealthCheckFailures(ClusterView view, TimeSpan leaseLeft)
     {
-        { Role: MemberRole.Leader } me => [.. LeadingFailures(view, leaseLeft), .. MemberFailures(me)],
-        { } me when Follows(view, me) => FollowingFailures(view, maxLag: null),
-        var me => [new Reason("no-role", "this node neither leads nor follows"), .. me?.Problems ?? [], .. view.Reasons],
-    };
+        var me = view.Member(view.Self);
+        if (me is { Role: MemberRole.Leader })
+        {
+            return [.. LeadingFailures(view, leaseLeft), .. MemberFailures(me)];
+        }
+
+        if (me is not null && Follows(view, me))
+        {
+            return FollowingFailures(view, maxLag: null);
+        }
+
+        return WithCauses(new Reason("no-role", "this node neither leads nor follows"), view);
+    }
 
     /// <summary>Empty: this node leads, and its cluster is the primary. So a load balancer for several regions finds one node.</summary>
     public static ImmutableArray<Reason> LeaderCheckFailures(ClusterView view, TimeSpan leaseLeft) =>
@@ -39,13 +49,15 @@ internal static class HealthChecks
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (leaseLeft <= TimeSpan.Zero)
         {
-            reasons.Add(new Reason("no-lease", "this node leads the epoch, but its lease has run out"));
+            reasons.Add(new Reason(
+                "no-lease", "this node leads the epoch, but its lease has run out"));
         }
 
         var mayBeReadOnly = view is { Link: not null } or { Standby.ReadOnly: true };
         if (!me.Writable && !(mayBeReadOnly && view.LeaderServes))
         {
-            reasons.Add(new Reason("not-writable", "this node leads the epoch, but is not writable"));
+            reasons.Add(new Reason(
+                "not-writable", "this node leads the epoch, but is not writable"));
         }
 
         return reasons.ToImmutable();
@@ -56,26 +68,41 @@ internal static class HealthChecks
         RequireData(view, FollowingFailures(view, maxLag));
 
     /// <summary>Empty: clients may read from this node. It leads, or it follows with a lag within the limit.</summary>
-    public static ImmutableArray<Reason> ReaderCheckFailures(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
-        RequireData(view, view.SelfLeads() ? LeadingFailures(view, leaseLeft) : FollowingFailures(view, maxLag));
+    public static ImmutableArray<Reason> ReaderCheckFailures(
+        ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag)
+    {
+        var failures = view.SelfLeads()
+            ? LeadingFailures(view, leaseLeft)
+            : FollowingFailures(view, maxLag);
+        return RequireData(view, failures);
+    }
 
     /// <summary>Empty: this node leads, or it receives from a leader and clients may read from it.</summary>
-    public static ImmutableArray<Reason> ReadinessFailures(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
-        RequireData(view, view.SelfLeads() ? LeadingFailures(view, leaseLeft) : FollowingFailures(view, maxLag, receives: true));
+    public static ImmutableArray<Reason> ReadinessFailures(
+        ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag)
+    {
+        var failures = view.SelfLeads()
+            ? LeadingFailures(view, leaseLeft)
+            : FollowingFailures(view, maxLag, receives: true);
+        return RequireData(view, failures);
+    }
 
     /// <summary>
     /// Empty: the agent's loop makes progress. On a leader it may hang for one lease, because after that its mysqld is killed. On other
     /// nodes, where nothing is lost, it may take twice as long.
     /// </summary>
-    public static ImmutableArray<Reason> LivenessFailures(ClusterView view, TimeSpan sinceStep, TimeSpan lease)
+    public static ImmutableArray<Reason> LivenessFailures(
+        ClusterView view, TimeSpan sinceStep, TimeSpan lease)
     {
         var allowed = view.SelfLeads() ? lease : lease * 2;
-        return sinceStep <= allowed ? [] :
-        [
-            new Reason("loop-held-up", string.Create(
-                CultureInfo.InvariantCulture,
-                $"the agent's loop ended its last step {sinceStep.TotalSeconds:0.###} s ago; {allowed.TotalSeconds:0.###} s are allowed")),
-        ];
+        if (sinceStep <= allowed)
+        {
+            return [];
+        }
+
+        var text = $"the agent's loop ended its last step {Seconds(sinceStep.TotalSeconds)} ago; "
+            + $"{Seconds(allowed.TotalSeconds)} are allowed";
+        return [new Reason("loop-held-up", text)];
     }
 
     /// <summary>Empty: this node's session proxy should get new clients. It needs neither this node's mysqld nor a leader.</summary>
@@ -93,18 +120,31 @@ internal static class HealthChecks
     /// Whether the node follows. While the next leader is being elected, the followers of the closed epoch count too: nobody writes then,
     /// so their data is not stale. A node without a majority cannot know that.
     /// </summary>
-    private static bool Follows(ClusterView view, MemberView me) => me.Role == MemberRole.Follower
-        || (view is { EpochOpen: false, Election: ElectionStatus.Running }
-            && me is { Role: MemberRole.None, Readable: true, Writable: false, ApplierRunning: true });
+    private static bool Follows(ClusterView view, MemberView me)
+    {
+        var isElecting = view is { EpochOpen: false, Election: ElectionStatus.Running };
+        var hasFollowed = me is { Role: MemberRole.None, Readable: true, Writable: false, ApplierRunning: true };
+        return me.Role == MemberRole.Follower || (isElecting && hasFollowed);
+    }
+
+    /// <summary>The failure, then this node's problems and the cluster's, which may explain it.</summary>
+    private static ImmutableArray<Reason> WithCauses(Reason failure, ClusterView view) =>
+        [failure, .. view.Member(view.Self)?.Problems ?? [], .. view.Reasons];
+
+    private static string Seconds(double seconds) =>
+        string.Create(CultureInfo.InvariantCulture, $"{seconds:0.###} s");
 
     private static ImmutableArray<Reason> RequireData(ClusterView view, ImmutableArray<Reason> failures) =>
         view.Standby is { HasData: false }
             ? failures.Add(new Reason("standby", "this standby has no copy of the primary's data yet"))
             : failures;
 
-    private static ImmutableArray<Reason> FollowingFailures(ClusterView view, TimeSpan? maxLag) =>
+    private static ImmutableArray<Reason> FollowingFailures(ClusterView view, TimeSpan? maxLag)
+    {
         // Without a leader no receiver can run. The data can still be read, unless the caller limits the lag.
-        FollowingFailures(view, maxLag, receives: view is { EpochOpen: true, Leader: not null } || maxLag is not null);
+        var hasLeader = view is { EpochOpen: true, Leader: not null };
+        return FollowingFailures(view, maxLag, receives: hasLeader || maxLag is not null);
+    }
 
     private static ImmutableArray<Reason> FollowingFailures(ClusterView view, TimeSpan? maxLag, bool receives)
     {
@@ -112,7 +152,7 @@ internal static class HealthChecks
         {
             return view.Leader == view.Self
                 ? [new Reason("not-a-follower", "this node is the leader")]
-                : [new Reason("not-a-follower", "this node does not follow"), .. view.Member(view.Self)?.Problems ?? [], .. view.Reasons];
+                : WithCauses(new Reason("not-a-follower", "this node does not follow"), view);
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
@@ -124,12 +164,14 @@ internal static class HealthChecks
 
         if (receives && !me.ReceiverRunning)
         {
-            reasons.Add(new Reason("receiver-stopped", "this node is not receiving from the leader"));
+            reasons.Add(new Reason(
+                "receiver-stopped", "this node is not receiving from the leader"));
         }
 
         if (!me.ApplierRunning)
         {
-            reasons.Add(new Reason("applier-stopped", "this node is not applying received transactions"));
+            reasons.Add(new Reason(
+                "applier-stopped", "this node is not applying received transactions"));
         }
 
         reasons.AddRange(me.Problems.Where(p => p.Code is "catching-up" or "configuration-refused"));
@@ -140,8 +182,8 @@ internal static class HealthChecks
 
         if (me.Maintenance is { } maintenance)
         {
-            reasons.Add(new Reason(
-                "maintenance", string.Create(CultureInfo.InvariantCulture, $"in maintenance until {maintenance.Until.UtcDateTime:s}Z")));
+            var until = maintenance.Until.UtcDateTime.ToString("s", CultureInfo.InvariantCulture);
+            reasons.Add(new Reason("maintenance", $"in maintenance until {until}Z"));
         }
         else if (me.Tags.Contains("noload"))
         {
@@ -164,7 +206,7 @@ internal static class HealthChecks
         }
         else if (seconds > limit.TotalSeconds)
         {
-            var text = string.Create(CultureInfo.InvariantCulture, $"{seconds:0.###} s behind, {limit.TotalSeconds:0.###} s are allowed");
+            var text = $"{Seconds(seconds)} behind, {Seconds(limit.TotalSeconds)} are allowed";
             reasons.Add(new Reason("lag-too-high", text));
         }
     }
@@ -173,7 +215,8 @@ internal static class HealthChecks
     {
         if (me.Mysqld != MysqldState.Running)
         {
-            yield return new Reason("mysqld-not-running", $"mysqld is {me.Mysqld.ToString().ToLowerInvariant()}");
+            var state = me.Mysqld.ToString().ToLowerInvariant();
+            yield return new Reason("mysqld-not-running", $"mysqld is {state}");
         }
 
         if (me.Health is MemberHealth.Ok or MemberHealth.Warning)

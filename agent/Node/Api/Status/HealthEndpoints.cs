@@ -14,6 +14,11 @@ namespace MySqlHa.Api;
 /// </summary>
 internal static class HealthEndpoints
 {
+    private const string AllowedLag = "pass a time, not a size: seconds or a number with a unit, "
+        + "at most a day, once: 5, 0.5, 5s, 500ms, 2m";
+
+    private static readonly TimeSpan LongestLag = TimeSpan.FromDays(1);
+
     /// <summary>Different names for the same check.</summary>
     private static readonly string[] Leader = ["/leader", "/primary", "/master", "/read-write"];
 
@@ -21,76 +26,86 @@ internal static class HealthEndpoints
 
     public static void Map(IEndpointRouteBuilder routes, IClusterPort port)
     {
-        Map(routes, port, ["/health"], HealthChecks.HealthCheckFailures);
-        Map(routes, port, Leader, HealthChecks.LeaderCheckFailures);
-        Map(routes, port, ["/sessions"], (view, _) => HealthChecks.SessionFailures(view));
+        Check(["/health"], HealthChecks.HealthCheckFailures);
+        Check(Leader, HealthChecks.LeaderCheckFailures);
+        Check(["/sessions"], (view, _) => HealthChecks.SessionFailures(view));
         // SinceStep is read after the view, because reading the view makes a working loop take a step.
-        Map(routes, port, ["/liveness"], (view, _) => HealthChecks.LivenessFailures(view, port.SinceStep, port.Lease));
-        MapWithLag(routes, port, Follower, (view, _, lag) => HealthChecks.FollowerCheckFailures(view, lag));
-        MapWithLag(routes, port, ["/read-only"], HealthChecks.ReaderCheckFailures);
-        MapWithLag(routes, port, ["/readiness"], HealthChecks.ReadinessFailures);
+        Check(["/liveness"], (view, _) => HealthChecks.LivenessFailures(view, port.SinceStep, port.Lease));
+        CheckWithLag(Follower, (view, _, lag) => HealthChecks.FollowerCheckFailures(view, lag));
+        CheckWithLag(["/read-only"], HealthChecks.ReaderCheckFailures);
+        CheckWithLag(["/readiness"], HealthChecks.ReadinessFailures);
         // Patroni's own example uses OPTIONS without a path. GET / returns the list of resources.
-        _ = routes.MapMethods("/", [HttpMethods.Options], context => Answer(context, port, HealthChecks.LeaderCheckFailures))
-            .WithMetadata(new NeedOf(Need.Check));
-    }
+        Route("/", [HttpMethods.Options], context => Answer(context, port, HealthChecks.LeaderCheckFailures));
 
-    private static void Map(IEndpointRouteBuilder routes, IClusterPort port, string[] paths, HealthCheck check)
-    {
-        foreach (var path in paths)
+        void Check(string[] paths, HealthCheck check)
         {
-            _ = routes.MapMethods(path, Answers.Checking, context => UnknownKey(context) is { } key
-                ? context.ProblemAsync(400, "bad-query", $"{path} has no parameter '{key}'; it takes no parameters")
-                : Answer(context, port, check)).WithMetadata(new NeedOf(Need.Check));
-        }
-    }
-
-    private static void MapWithLag(IEndpointRouteBuilder routes, IClusterPort port, string[] paths, LagCheck check)
-    {
-        foreach (var path in paths)
-        {
-            _ = routes.MapMethods(path, Answers.Checking, context =>
+            foreach (var path in paths)
             {
-                if (UnknownKey(context, "lag") is { } key)
-                {
-                    return context.ProblemAsync(400, "bad-query", $"{path} has no parameter '{key}'; allowed: lag, a time like 5s");
-                }
-
-                var given = context.Request.Query["lag"];
-                TimeSpan? limit = null;
-                if (given.Count > 0)
-                {
-                    if (given.Count > 1 || !TryLag(given[0]!, out var read))
-                    {
-                        var shown = PlainText.OneLine(given.ToString());
-                        return context.ProblemAsync(400, "bad-lag", $"lag: '{shown}' is not allowed; {AllowedLag}");
-                    }
-
-                    limit = read;
-                }
-
-                return Answer(context, port, (view, leaseLeft) => check(view, leaseLeft, limit));
-            }).WithMetadata(new NeedOf(Need.Check));
+                Route(path, Answers.Checking, context => AnswerPlain(context, path, port, check));
+            }
         }
+
+        void CheckWithLag(string[] paths, LagCheck check)
+        {
+            foreach (var path in paths)
+            {
+                Route(path, Answers.Checking, context => AnswerWithLag(context, path, port, check));
+            }
+        }
+
+        void Route(string path, string[] methods, RequestDelegate answer) =>
+            _ = routes.MapMethods(path, methods, answer).WithMetadata(new NeedOf(Need.Check));
     }
 
-    private const string AllowedLag =
-        "pass a time, not a size: seconds or a number with a unit, at most a day, once: 5, 0.5, 5s, 500ms, 2m";
-
-    private static string? UnknownKey(HttpContext context, params string[] known) => context.Request.Query.Keys
-        .Where(key => !known.Contains(key, StringComparer.OrdinalIgnoreCase)).Select(PlainText.OneLine).FirstOrDefault();
-
-    private static bool TryLag(string text, out TimeSpan lag)
+    private static Task AnswerPlain(HttpContext context, string path, IClusterPort port, HealthCheck check)
     {
-        if (DurationText.TryParse(text, out lag))
+        if (UnknownKey(context) is { } key)
         {
-            return lag <= TimeSpan.FromDays(1);
+            var detail = $"{path} has no parameter '{key}'; it takes no parameters";
+            return context.ProblemAsync(400, "bad-query", detail);
+        }
+
+        return Answer(context, port, check);
+    }
+
+    private static Task AnswerWithLag(HttpContext context, string path, IClusterPort port, LagCheck check)
+    {
+        if (UnknownKey(context, "lag") is { } key)
+        {
+            var detail = $"{path} has no parameter '{key}'; allowed: lag, a time like 5s";
+            return context.ProblemAsync(400, "bad-query", detail);
+        }
+
+        var given = context.Request.Query["lag"];
+        var limit = given.Count == 1 ? LagIn(given[0]!) : null;
+        if (given.Count > 0 && limit is null)
+        {
+            var shown = PlainText.OneLine(given.ToString());
+            var detail = $"lag: '{shown}' is not allowed; {AllowedLag}";
+            return context.ProblemAsync(400, "bad-lag", detail);
+        }
+
+        return Answer(context, port, (view, leaseLeft) => check(view, leaseLeft, limit));
+    }
+
+    private static string? UnknownKey(HttpContext context, params string[] known) =>
+        context.Request.Query.Keys
+            .Where(key => !known.Contains(key, StringComparer.OrdinalIgnoreCase))
+            .Select(PlainText.OneLine)
+            .FirstOrDefault();
+
+    /// <summary>Null: it is no time, or too long.</summary>
+    private static TimeSpan? LagIn(string text)
+    {
+        if (DurationText.TryParse(text, out var lag))
+        {
+            return lag <= LongestLag ? lag : null;
         }
 
         // At most a day here too: Patroni's lag=1048576 is a number of bytes, and taken as seconds it would allow any lag.
-        var good = double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
-            && seconds <= TimeSpan.FromDays(1).TotalSeconds;
-        lag = good ? TimeSpan.FromSeconds(seconds) : default;
-        return good;
+        var isNumber = double.TryParse(
+            text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds);
+        return isNumber && seconds <= LongestLag.TotalSeconds ? TimeSpan.FromSeconds(seconds) : null;
     }
 
     private static Task Answer(HttpContext context, IClusterPort port, HealthCheck check)
@@ -100,7 +115,8 @@ internal static class HealthEndpoints
         var view = port.View;
         var reasons = check(view, leaseLeft);
         var document = DutyDocument.Of(context.Fit(view), context.Fit(reasons));
-        return context.JsonAsync(document, ApiJson.Default.DutyDocument, reasons.IsEmpty ? 200 : 503);
+        var status = reasons.IsEmpty ? 200 : 503;
+        return context.JsonAsync(document, ApiJson.Default.DutyDocument, status);
     }
 
     /// <summary>Returns why the check fails; empty: it succeeds, with status 200.</summary>
@@ -146,13 +162,21 @@ internal sealed record DutyDocument(
 }
 
 /// <summary>The leader, and the address of its mysqld.</summary>
-internal sealed record LeaderDocument(string MemberId, int Number, string Name, string Ip, int MysqlPort, int HttpGatewayPort)
+internal sealed record LeaderDocument(
+    string MemberId, int Number, string Name, string Ip, int MysqlPort, int HttpGatewayPort)
 {
     /// <summary>Null: there is no leader, or this node does not know its address yet.</summary>
-    public static LeaderDocument? Of(ClusterView view) =>
-        view is { EpochOpen: true, Leader: { } id } && view.Member(id) is { } m
-            ? new LeaderDocument(id.Hex, m.Number, m.Name, m.Address.Host, m.Address.MysqlPort, m.Address.HttpPort)
-            : null;
+    public static LeaderDocument? Of(ClusterView view)
+    {
+        if (view is not { EpochOpen: true, Leader: { } id } || view.Member(id) is not { } leader)
+        {
+            return null;
+        }
+
+        var address = leader.Address;
+        return new LeaderDocument(
+            id.Hex, leader.Number, leader.Name, address.Host, address.MysqlPort, address.HttpPort);
+    }
 }
 
 /// <summary>A reason: a code that never changes, and a sentence.</summary>

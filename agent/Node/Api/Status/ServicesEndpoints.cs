@@ -11,32 +11,54 @@ internal static class ServicesEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes, IClusterPort port)
     {
-        _ = routes.MapMethods("/services", Answers.Reading, context =>
-            context.JsonAsync([ServiceDocument.Of(port.View)], ApiJson.Default.ServiceDocumentArray));
-        _ = routes.MapMethods("/services/{service}/{group}", Answers.Reading, context => WithGroup(context, port, view =>
-            context.JsonAsync(ServiceDocument.Of(view), ApiJson.Default.ServiceDocument)));
-        _ = routes.MapMethods("/services/{service}/{group}/health", Answers.Checking, context => WithGroup(context, port, view =>
-            context.JsonAsync(ServiceHealthDocument.Of(context.Fit(view)), ApiJson.Default.ServiceHealthDocument, StatusOf(view))))
+        const string OfGroup = "/services/{service}/{group}";
+        _ = routes.MapMethods("/services", Answers.Reading, context => ListAsync(context, port.View));
+        _ = routes.MapMethods(OfGroup, Answers.Reading, InOwnGroup(port, ServiceAsync));
+        _ = routes.MapMethods($"{OfGroup}/health", Answers.Checking, InOwnGroup(port, HealthAsync))
             .WithMetadata(new NeedOf(Need.Check));
     }
 
-    private static Task WithGroup(HttpContext context, IClusterPort port, Func<ClusterView, Task> answer)
+    private static Task ListAsync(HttpContext context, ClusterView view) =>
+        context.JsonAsync([ServiceDocument.Of(view)], ApiJson.Default.ServiceDocumentArray);
+
+    private static Task ServiceAsync(HttpContext context, ClusterView view) =>
+        context.JsonAsync(ServiceDocument.Of(view), ApiJson.Default.ServiceDocument);
+
+    private static Task HealthAsync(HttpContext context, ClusterView view)
+    {
+        var health = ServiceHealthDocument.Of(context.Fit(view));
+        return context.JsonAsync(health, ApiJson.Default.ServiceHealthDocument, StatusOf(view));
+    }
+
+    /// <summary>Answers only if the path names this node's service group.</summary>
+    private static RequestDelegate InOwnGroup(
+        IClusterPort port, Func<HttpContext, ClusterView, Task> answer) => context =>
     {
         var view = port.View;
-        var asked = $"{context.Request.RouteValues["service"]}.{context.Request.RouteValues["group"]}";
-        return asked == view.ServiceGroup.ToString() ? answer(view)
-            : view.Groups.FirstOrDefault(g => g.Group.ToString() == asked) is { } other
-                ? context.ProblemAsync(404, "other-group", WhereOf(view, other))
-            : context.ProblemAsync(404, "no-such-service", PlainText.OneLine($"This node runs {view.ServiceGroup}, not {asked}."));
-    }
+        var path = context.Request.RouteValues;
+        var asked = $"{path["service"]}.{path["group"]}";
+        if (asked == view.ServiceGroup.ToString())
+        {
+            return answer(context, view);
+        }
+
+        if (view.Groups.FirstOrDefault(g => g.Group.ToString() == asked) is { } other)
+        {
+            return context.ProblemAsync(404, "other-group", WhereOf(view, other));
+        }
+
+        var detail = PlainText.OneLine($"This node runs {view.ServiceGroup}, not {asked}.");
+        return context.ProblemAsync(404, "no-such-service", detail);
+    };
 
     private static string WhereOf(ClusterView view, GroupView other)
     {
         var member = other.Members.FirstOrDefault(m => m.Id == other.Leader)
             ?? other.Members.FirstOrDefault(m => m.Liveness == MemberLiveness.Alive);
-        return $"This node runs {view.ServiceGroup}; " + (member is null
-            ? $"{other.Group} is in this ring, but has no live member."
-            : $"{other.Group} is in this ring: ask {member.Name} at {member.Address.Host}:{member.Address.HttpPort}.");
+        var inRing = $"This node runs {view.ServiceGroup}; {other.Group} is in this ring";
+        return member is null
+            ? $"{inRing}, but has no live member."
+            : $"{inRing}: ask {member.Name} at {member.Address.Host}:{member.Address.HttpPort}.";
     }
 
     /// <summary>The same status codes as in Habitat.</summary>
@@ -64,6 +86,8 @@ internal sealed record ServiceDocument
     {
         var me = view.Member(view.Self) ?? Placeholder(view.Self);
         var member = Census.MemberOf(view, me);
+        int? pid = me.MysqldPid == 0 ? null : me.MysqldPid;
+        var state = me.Mysqld == MysqldState.Running ? "up" : "down";
         return new ServiceDocument
         {
             ServiceGroup = view.ServiceGroup.ToString(),
@@ -71,7 +95,7 @@ internal sealed record ServiceDocument
             Topology = view.Standalone ? "standalone" : "leader",
             HealthCheck = WireNames.Of(me.Health),
             LastElectionStatus = WireNames.OfHabitat(view.Election),
-            Process = new ServiceProcess(me.MysqldPid == 0 ? null : me.MysqldPid, me.Mysqld == MysqldState.Running ? "up" : "down"),
+            Process = new ServiceProcess(pid, state),
             Sys = member.Sys,
             Cfg = member.Cfg,
         };
@@ -92,7 +116,8 @@ internal sealed record ServiceDocument
 internal sealed record ServiceProcess(int? Pid, string State);
 
 /// <summary>Habitat's answer to a health check: a word in capitals, and the output of the check.</summary>
-internal sealed record ServiceHealthDocument(string Status, string Stdout, string Stderr, ImmutableArray<ReasonDocument> Reasons)
+internal sealed record ServiceHealthDocument(
+    string Status, string Stdout, string Stderr, ImmutableArray<ReasonDocument> Reasons)
 {
     public static ServiceHealthDocument Of(ClusterView view)
     {

@@ -27,7 +27,8 @@ internal sealed class StreamSlots(int most, TimeSpan atLeast, TimeProvider time)
                 }
 
                 _longestFirst.RemoveFirst();
-                _ = longest.CancelAsync(); // async, so that the callbacks do not run inside of the lock
+                // Async, so that the callbacks do not run inside of the lock.
+                _ = longest.CancelAsync();
             }
 
             _ = _longestFirst.AddLast((end, time.GetTimestamp()));

@@ -10,7 +10,8 @@ internal static class ViewEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes, IClusterPort port)
     {
-        _ = routes.MapMethods("/view", Answers.Reading, context => context.JsonAsync(CheckedView.Of(port), ViewJson.Default.ClusterView));
+        _ = routes.MapMethods("/view", Answers.Reading, context =>
+            context.JsonAsync(CheckedView.Of(port), ViewJson.Default.ClusterView));
         _ = routes.MapMethods("/history", Answers.Reading, context =>
             context.JsonAsync(port.View.History, ViewJson.Default.ImmutableArrayEpochView));
     }

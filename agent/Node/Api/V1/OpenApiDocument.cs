@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Microsoft.AspNetCore.Http;
 using MySqlHa.Model;
 
 namespace MySqlHa.Api;
@@ -19,31 +18,48 @@ internal static class OpenApiDocument
     private const string ProblemJson = "application/problem+json";
 
     // Strict, because the schemas describe what is written. That numbers are also accepted as strings matters only for reading.
-    private static readonly ViewJson Written =
-        new(new JsonSerializerOptions(ViewJson.Default.Options) { NumberHandling = JsonNumberHandling.Strict });
+    private static readonly ViewJson Written = new(new JsonSerializerOptions(ViewJson.Default.Options)
+    {
+        NumberHandling = JsonNumberHandling.Strict,
+    });
+
+    private static readonly V1Parameter MemberInPath = new(
+        "member", "Number, name, address, id, or the beginning of an id", """{"type":"string"}""");
 
     private static readonly JsonTypeInfo[] Types =
     [
-        Written.ClusterView, Written.MemberView, Written.EpochView, Written.Explanation, Written.AuditView, Written.ClusterEvent,
-        Written.GroupView, Written.ConfigurationView, Written.Trend, Written.RollingView, Written.OperatorAnswer, Written.Reason,
+        Written.ClusterView, Written.MemberView, Written.EpochView, Written.Explanation,
+        Written.AuditView, Written.ClusterEvent, Written.GroupView, Written.ConfigurationView,
+        Written.Trend, Written.RollingView, Written.OperatorAnswer, Written.Reason,
         Written.ConnectView, ApiJson.Default.ProblemDocument, ApiJson.Default.OutcomeProblem,
     ];
 
-    public static byte[] Bytes { get; } = JsonSerializer.SerializeToUtf8Bytes(Make(), ApiJson.Default.JsonObject);
+    public static byte[] Bytes { get; } =
+        JsonSerializer.SerializeToUtf8Bytes(Make(), ApiJson.Default.JsonObject);
 
     private static JsonObject Make()
     {
+        var exporting = new JsonSchemaExporterOptions
+        {
+            TreatNullObliviousAsNonNullable = true,
+            TransformSchemaNode = Transform,
+        };
         var schemas = new JsonObject();
         foreach (var type in Types)
         {
-            schemas[type.Type.Name] = JsonSchemaExporter.GetJsonSchemaAsNode(
-                type, new JsonSchemaExporterOptions { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Transform });
+            schemas[type.Type.Name] = JsonSchemaExporter.GetJsonSchemaAsNode(type, exporting);
         }
 
         var paths = new JsonObject();
         foreach (var path in V1.All.GroupBy(o => o.Path))
         {
-            paths[path.Key] = new JsonObject(path.Select(o => KeyValuePair.Create(o.Method.ToLowerInvariant(), (JsonNode?)OperationOf(o))));
+            var methods = new JsonObject();
+            foreach (var operation in path)
+            {
+                methods.Add(operation.Method.ToLowerInvariant(), OperationOf(operation));
+            }
+
+            paths[path.Key] = methods;
         }
 
         return new JsonObject
@@ -68,7 +84,8 @@ internal static class OpenApiDocument
                         ["type"] = "http",
                         ["scheme"] = "bearer",
                         ["description"] =
-                            "A token of role read or admin, over TLS or from the node itself. The ring's token has the role admin.",
+                            "A token of role read or admin, over TLS or from the node itself. "
+                            + "The ring's token has the role admin.",
                     },
                 },
             },
@@ -77,7 +94,11 @@ internal static class OpenApiDocument
 
     private static JsonObject OperationOf(V1Operation operation)
     {
-        var described = new JsonObject { ["operationId"] = operation.Id, ["summary"] = operation.Summary };
+        var described = new JsonObject
+        {
+            ["operationId"] = operation.Id,
+            ["summary"] = operation.Summary,
+        };
         if (operation.Command is { } command)
         {
             described["x-mysqlha-command"] = command;
@@ -93,13 +114,12 @@ internal static class OpenApiDocument
         var parameters = new JsonArray();
         if (operation.HasMember)
         {
-            parameters.Add(
-                (JsonNode)ParameterOf("path", "member", "Number, name, address, id, or the beginning of an id", """{"type":"string"}"""));
+            parameters.Add((JsonNode)ParameterOf("path", MemberInPath));
         }
 
         foreach (var query in operation.Query)
         {
-            parameters.Add((JsonNode)ParameterOf("query", query.Name, query.Description, query.Schema));
+            parameters.Add((JsonNode)ParameterOf("query", query));
         }
 
         if (parameters.Count > 0)
@@ -112,7 +132,7 @@ internal static class OpenApiDocument
             described["requestBody"] = new JsonObject
             {
                 ["required"] = body.Any(b => b.Needed),
-                ["content"] = new JsonObject { [Json] = new JsonObject { ["schema"] = SchemaOf(body) } },
+                ["content"] = Content(Json, SchemaOf(body)),
             };
         }
 
@@ -122,24 +142,24 @@ internal static class OpenApiDocument
 
     private static JsonObject AnswersOf(V1Operation operation)
     {
+        var success = operation.Ask is null ? "The requested resource" : "Done";
         var answers = new JsonObject
         {
-            ["200"] = Answer(operation.Ask is null ? "The requested resource" : "Done", operation.Answer, Json, operation.AlsoAs),
+            ["200"] = Answer(success, operation.Answer, Json, operation.AlsoAs),
         };
         var problems = new SortedDictionary<int, string>(operation.Problems.ToDictionary())
         {
-            [StatusCodes.Status400BadRequest] = "bad-query, bad-request: a part of the request is not understood",
-            [StatusCodes.Status401Unauthorized] = "token-missing, token-unknown: a token is needed",
-            [StatusCodes.Status403Forbidden] =
-                "role-missing, token-in-plain, tls-required, other-site: not allowed with this token, or not in this way",
+            [400] = "bad-query, bad-request: a part of the request is not understood",
+            [401] = "token-missing, token-unknown: a token is needed",
+            [403] = "role-missing, token-in-plain, tls-required, other-site: "
+                + "not allowed with this token, or not in this way",
         };
         if (operation.Ask is not null)
         {
-            answers["409"] = Answer("Refused, with the reason; nothing was done", nameof(OutcomeProblem), ProblemJson, []);
-            answers["504"] = Answer(
-                "The result is unknown: check before you repeat the request", nameof(OutcomeProblem), ProblemJson, []);
-            problems[StatusCodes.Status413PayloadTooLarge] = "bad-request: the body is too long";
-            problems[StatusCodes.Status415UnsupportedMediaType] = "not-json: the body has to be application/json";
+            answers["409"] = Outcome("Refused, with the reason; nothing was done");
+            answers["504"] = Outcome("The result is unknown: check before you repeat the request");
+            problems[413] = "bad-request: the body is too long";
+            problems[415] = "not-json: the body has to be application/json";
         }
 
         foreach (var (status, text) in problems)
@@ -150,9 +170,16 @@ internal static class OpenApiDocument
         return answers;
     }
 
-    private static JsonObject Answer(string description, string? schema, string media, IReadOnlyList<string> others)
+    private static JsonObject Outcome(string description) =>
+        Answer(description, nameof(OutcomeProblem), ProblemJson, []);
+
+    private static JsonObject Content(string media, JsonObject schema) =>
+        new() { [media] = new JsonObject { ["schema"] = schema } };
+
+    private static JsonObject Answer(
+        string description, string? schema, string media, IReadOnlyList<string> others)
     {
-        var content = new JsonObject { [media] = new JsonObject { ["schema"] = SchemaOf(schema) } };
+        var content = Content(media, SchemaOf(schema));
         foreach (var other in others)
         {
             content[other] = new JsonObject { ["schema"] = new JsonObject { ["type"] = "string" } };
@@ -161,20 +188,24 @@ internal static class OpenApiDocument
         return new JsonObject { ["description"] = description, ["content"] = content };
     }
 
-    private static JsonObject SchemaOf(string? name) =>
-        name is null ? new JsonObject { ["type"] = "object" }
-        : name.EndsWith("[]", StringComparison.Ordinal) ? new JsonObject { ["type"] = "array", ["items"] = Reference(name[..^2]) }
-        : Reference(name);
+    private static JsonObject SchemaOf(string? name) => name switch
+    {
+        null => new JsonObject { ["type"] = "object" },
+        [.. var item, '[', ']'] => new JsonObject { ["type"] = "array", ["items"] = Reference(item) },
+        _ => Reference(name),
+    };
 
     private static JsonObject SchemaOf(IReadOnlyList<BodyProperty> body)
     {
+        var properties = body.Select(b => KeyValuePair.Create(b.Name, (JsonNode?)b.SchemaNode));
         var schema = new JsonObject
         {
             ["type"] = "object",
-            ["properties"] = new JsonObject(body.Select(b => KeyValuePair.Create(b.Name, (JsonNode?)b.SchemaNode))),
+            ["properties"] = new JsonObject(properties),
             ["additionalProperties"] = false,
         };
-        if (body.Where(b => b.Needed).Select(b => (JsonNode?)b.Name).ToArray() is { Length: > 0 } needed)
+        var needed = body.Where(b => b.Needed).Select(b => (JsonNode?)b.Name).ToArray();
+        if (needed.Length > 0)
         {
             schema["required"] = new JsonArray(needed);
         }
@@ -182,26 +213,27 @@ internal static class OpenApiDocument
         return schema;
     }
 
-    private static JsonObject ParameterOf(string where, string name, string description, string schema) => new()
+    private static JsonObject ParameterOf(string where, V1Parameter parameter) => new()
     {
-        ["name"] = name,
+        ["name"] = parameter.Name,
         ["in"] = where,
         ["required"] = where == "path",
-        ["description"] = description,
-        ["schema"] = JsonNode.Parse(schema),
+        ["description"] = parameter.Description,
+        ["schema"] = JsonNode.Parse(parameter.Schema),
     };
 
     private static JsonObject TokenOnly() => new() { ["token"] = new JsonArray() };
 
-    private static JsonObject Reference(string name) => new() { ["$ref"] = $"#/components/schemas/{name}" };
+    private static JsonObject Reference(string name) =>
+        new() { ["$ref"] = $"#/components/schemas/{name}" };
 
     /// <summary>Refers to types that have a schema of their own by name, and describes types that are written as strings.</summary>
     private static JsonNode Transform(JsonSchemaExporterContext context, JsonNode schema)
     {
         var type = Nullable.GetUnderlyingType(context.TypeInfo.Type) ?? context.TypeInfo.Type;
-        var mayBeNull = type != context.TypeInfo.Type
-            || (type == typeof(GtidSet) && context.PropertyInfo is { IsGetNullable: true })
-            || (schema is JsonObject { } known && known["type"] is JsonArray kinds && kinds.Any(k => k?.GetValue<string>() == "null"));
+        var isNullableValue = type != context.TypeInfo.Type;
+        var isNullableSet = type == typeof(GtidSet) && context.PropertyInfo is { IsGetNullable: true };
+        var mayBeNull = isNullableValue || isNullableSet || AllowsNull(schema);
         JsonNode Text(string key, string value) => new JsonObject
         {
             ["type"] = mayBeNull ? new JsonArray("string", "null") : "string",
@@ -222,8 +254,19 @@ internal static class OpenApiDocument
             return schema;
         }
 
-        return mayBeNull
-            ? new JsonObject { ["anyOf"] = new JsonArray(Reference(type.Name), new JsonObject { ["type"] = "null" }) }
-            : Reference(type.Name);
+        var reference = Reference(type.Name);
+        if (!mayBeNull)
+        {
+            return reference;
+        }
+
+        var nothing = new JsonObject { ["type"] = "null" };
+        return new JsonObject { ["anyOf"] = new JsonArray(reference, nothing) };
+    }
+
+    private static bool AllowsNull(JsonNode schema)
+    {
+        var kinds = (schema as JsonObject)?["type"] as JsonArray;
+        return kinds is not null && kinds.Any(kind => kind?.GetValue<string>() == "null");
     }
 }

@@ -7,7 +7,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Api;
 
 /// <summary>Serves the operations of <see cref="V1"/>.</summary>
-internal sealed class V1Endpoints(OperatorGateway gateway, EventsEndpoint events, ApiOptions options)
+internal sealed class V1Endpoints(
+    OperatorGateway gateway, EventsEndpoint events, ApiOptions options)
 {
     public IClusterPort Port => gateway.Port;
 
@@ -26,49 +27,63 @@ internal sealed class V1Endpoints(OperatorGateway gateway, EventsEndpoint events
     }
 
     /// <summary>Calls <paramref name="answer"/> with the member in the path, or responds with a problem.</summary>
-    public Task MemberAsync(HttpContext context, Func<MemberView, Task> answer) =>
-        MemberWords.Find(Port.View, Named(context)) switch
-        {
-            ({ } member, _) => answer(member),
-            var (_, why) => context.ProblemAsync(404, "no-such-member", PlainText.OneLine(why)),
-        };
+    public Task MemberAsync(HttpContext context, Func<MemberView, Task> answer)
+    {
+        var (member, why) = MemberInPath(context);
+        return member is null ? NoMemberAsync(context, why) : answer(member);
+    }
 
-    private static string Named(HttpContext context) => context.Request.RouteValues["member"] as string ?? "";
+    private (MemberView? Member, string Why) MemberInPath(HttpContext context)
+    {
+        var name = context.Request.RouteValues["member"] as string ?? "";
+        return MemberWords.Find(Port.View, name);
+    }
+
+    private static Task NoMemberAsync(HttpContext context, string why) =>
+        context.ProblemAsync(404, "no-such-member", PlainText.OneLine(why));
 
     private Task HandleAsync(HttpContext context, V1Operation operation)
     {
-        if (context.Request.Query.Keys.FirstOrDefault(k => operation.Query.All(q => q.Name != k)) is { } key)
+        var names = operation.Query.Select(parameter => parameter.Name).ToList();
+        var unknown = context.Request.Query.Keys.FirstOrDefault(key => !names.Contains(key));
+        if (unknown is not null)
         {
-            var allowed = operation.Query.Count == 0 ? "none" : string.Join(", ", operation.Query.Select(q => q.Name));
-            var detail = PlainText.OneLine($"{operation.Path} has no parameter '{key}'; allowed: {allowed}");
-            return context.ProblemAsync(400, "bad-query", detail);
+            var allowed = names.Count == 0 ? "none" : string.Join(", ", names);
+            var detail = $"{operation.Path} has no parameter '{unknown}'; allowed: {allowed}";
+            return context.ProblemAsync(400, "bad-query", PlainText.OneLine(detail));
         }
 
-        return operation.Read is { } look
-            ? look(this, context)
-            : gateway.HandleAsync(context, body => ReadAsync(context, operation, body), operation.AlwaysChanges);
+        if (operation.Read is { } read)
+        {
+            return read(this, context);
+        }
+
+        return gateway.HandleAsync(
+            context, body => ReadAsync(context, operation, body), operation.AlwaysChanges);
     }
 
     /// <summary>Null: the member in the path does not exist, and the response was sent.</summary>
-    private async Task<OperatorRequest?> ReadAsync(HttpContext context, V1Operation operation, ReadOnlyMemory<byte> body)
+    private async Task<OperatorRequest?> ReadAsync(
+        HttpContext context, V1Operation operation, ReadOnlyMemory<byte> body)
     {
-        var (view, member) = (Port.View, default(NodeId));
+        var view = Port.View;
+        var member = default(NodeId);
         if (operation.HasMember)
         {
-            await MemberAsync(context, named =>
+            var (named, why) = MemberInPath(context);
+            if (named is null)
             {
-                member = named.Id;
-                return Task.CompletedTask;
-            });
-            if (context.Response.HasStarted)
-            {
+                await NoMemberAsync(context, why);
                 return null;
             }
+
+            member = named.Id;
         }
 
         var known = operation.Body!;
         var whole = $"an object with properties of {string.Join(", ", known.Select(k => k.Name))}";
-        return RequestBody.Read(body.IsEmpty ? "{}"u8.ToArray() : body, whole, root =>
+        var json = body.IsEmpty ? "{}"u8.ToArray() : body;
+        return RequestBody.Read(json, whole, root =>
         {
             RequestBody.Check(root, operation.Id, known);
             return operation.Ask!(new V1Request(root, view, member));

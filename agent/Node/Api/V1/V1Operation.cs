@@ -8,6 +8,12 @@ namespace MySqlHa.Api;
 /// </summary>
 internal sealed record V1Operation
 {
+    /// <summary>The problem of every operation with a member in its path.</summary>
+    public static readonly IReadOnlyDictionary<int, string> NoMember = new Dictionary<int, string>
+    {
+        [404] = "no-such-member: no member has this name, or more than one",
+    };
+
     /// <summary>The operationId in the OpenAPI document, from which generated clients take their method names.</summary>
     public required string Id { get; init; }
     public required string Method { get; init; }
@@ -30,7 +36,8 @@ internal sealed record V1Operation
     public IReadOnlyList<string> AlsoAs { get; init; } = [];
 
     /// <summary>Problems of this operation, by status, in addition to those that every path can have.</summary>
-    public IReadOnlyDictionary<int, string> Problems { get; init; } = new Dictionary<int, string>();
+    public IReadOnlyDictionary<int, string> Problems { get; init; } =
+        new Dictionary<int, string>();
 
     /// <summary>Handles an operation that only reads; otherwise null.</summary>
     public Func<V1Endpoints, HttpContext, Task>? Read { get; init; }

@@ -31,84 +31,131 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
 
     public bool? VotesOrNot => Given("votes")?.GetBoolean();
 
-    public IPEndPoint Address => BodyProperty.TryRing(Given("address")!.Value.GetString()!, out var place)
-        ? place
-        : throw new FormatException($"address: use {BodyProperty.Address.Allowed}");
+    public IPEndPoint Address => BodyProperty.EndPointIn(Text("address")!)
+        ?? throw new FormatException($"address: use {BodyProperty.Address.Allowed}");
+
+    public OperatorRequest Switchover => (At, InMilliseconds) switch
+    {
+        (null, null) when DryRun => new SwitchoverCheckRequest(SeenEpoch, To),
+        (null, null) => new SwitchoverRequest(SeenEpoch, To, WaitMilliseconds, Force, WritersOnly),
+        (null, _) or (_, null) => new PlanSwitchoverRequest(SeenEpoch, To, At, InMilliseconds, DryRun),
+        _ => throw new FormatException(
+            "a planned switchover needs one of the properties 'at' and 'inMilliseconds', and not both"),
+    };
 
     public LinkRequest Link => new(
-        SeenEpoch, Enum.Parse<LinkAction>(Given("action")!.Value.GetString()!, ignoreCase: true), Given("from")?.GetString(),
-        Given("password")?.GetString(), Given("ca")?.GetString(), Force, Given("transaction")?.GetString());
+        SeenEpoch, Action<LinkAction>(), Text("from"), Text("password"), Text("ca"), Force,
+        Text("transaction"));
 
-    public StandbyRequest Standby => Checked(new StandbyRequest(
-        SeenEpoch, Enum.Parse<StandbyAction>(Given("action")!.Value.GetString()!, ignoreCase: true), AcceptDataLoss, Force,
-        Given("cluster")?.GetString()));
+    public StandbyRequest Standby => Checked(
+        new StandbyRequest(SeenEpoch, Action<StandbyAction>(), AcceptDataLoss, Force, Text("cluster")));
 
     /// <summary>Throws <see cref="FormatException"/> if the properties do not fit the action.</summary>
     internal static StandbyRequest Checked(StandbyRequest request) => request switch
     {
-        { Action: StandbyAction.Forget, Cluster: null } => throw new FormatException("cluster: name the standby to forget"),
+        { Action: StandbyAction.Forget, Cluster: null } =>
+            throw new FormatException("cluster: name the standby to forget"),
         { Action: not StandbyAction.Forget, Cluster: not null } =>
-            throw new FormatException("cluster: applies only to forget; send other actions to the cluster that they change"),
+            throw new FormatException(
+                "cluster: applies only to forget; "
+                + "send other actions to the cluster that they change"),
         { Action: not StandbyAction.Promote } when request.AcceptDataLoss || request.Force =>
-            throw new FormatException("acceptDataLoss and force apply only to promote; leave them out"),
+            throw new FormatException(
+                "acceptDataLoss and force apply only to promote; leave them out"),
         _ => request,
     };
 
     public RebootRequest Reboot =>
-        new(SeenEpoch, All, DryRun, InterruptWrites, Given("timeoutMilliseconds")?.GetInt64(), WaitMilliseconds, Force);
+        new(SeenEpoch, All, DryRun, InterruptWrites, TimeoutMilliseconds, WaitMilliseconds, Force);
 
-    public UpgradeRequest Upgrade => new(
-        SeenEpoch, Enum.Parse<UpgradeAction>(Given("action")!.Value.GetString()!, ignoreCase: true), Given("mysqld")?.GetString(),
-        Flag("noRehearsal"), InterruptWrites);
+    public UpgradeRequest Upgrade =>
+        new(SeenEpoch, Action<UpgradeAction>(), Text("mysqld"), Flag("noRehearsal"), InterruptWrites);
+
+    private long? TimeoutMilliseconds => Given("timeoutMilliseconds")?.GetInt64();
 
     public int Count => Given("count")!.Value.GetInt32();
 
     public long ForMilliseconds => Given("forMilliseconds")!.Value.GetInt64();
 
-    public string? Reason => Given("reason")?.GetString();
+    public string? Reason => Text("reason");
 
-    public ImmutableSortedDictionary<string, string>? Set =>
-        Given("set")?.EnumerateObject().ToImmutableSortedDictionary(s => s.Name, s => s.Value.GetString()!, StringComparer.Ordinal);
+    public ImmutableSortedDictionary<string, string>? Set => Given("set")?.EnumerateObject()
+        .ToImmutableSortedDictionary(s => s.Name, s => s.Value.GetString()!, StringComparer.Ordinal);
 
-    public ImmutableSortedSet<string>? Unset =>
-        Given("unset")?.EnumerateArray().Select(u => u.GetString()!).ToImmutableSortedSet(StringComparer.Ordinal);
+    public ImmutableSortedSet<string>? Unset => Given("unset")?.EnumerateArray()
+        .Select(name => name.GetString()!)
+        .ToImmutableSortedSet(StringComparer.Ordinal);
 
     public long? IfVersion => Given("ifVersion")?.GetInt64();
 
-    public string Name => Given("name")!.Value.GetString()!;
+    public string Name => Text("name")!;
 
-    public string By => Given("by")?.GetString() ?? ServerLoad.Orders[0];
+    public string By => Text("by") ?? ServerLoad.Orders[0];
 
-    public string Answer => Given("answer")!.Value.GetString()!;
+    public string Answer => Text("answer")!;
 
     public int Most => Given("most")?.GetInt32() ?? 10;
 
     public long Session => Given("session")!.Value.GetInt64();
 
-    public CompareRequest Compare => Given("table") is not null && Given("schema") is null
-        ? throw new FormatException("table: name its schema too")
-        : new CompareRequest(SeenEpoch, Member, Given("schema")?.GetString(), Given("table")?.GetString(), Given("comparison")?.GetInt64());
+    public CompareRequest Compare
+    {
+        get
+        {
+            var schema = Text("schema");
+            var table = Text("table");
+            if (table is not null && schema is null)
+            {
+                throw new FormatException("table: name its schema too");
+            }
+
+            var comparison = Given("comparison")?.GetInt64();
+            return new CompareRequest(SeenEpoch, Member, schema, table, comparison);
+        }
+    }
 
     public AddUserRequest NewUser =>
-        AddUser(new AddUserRequest(SeenEpoch, Name, Given("for")!.Value.GetString()!, Given("schema")?.GetString()));
+        AddUser(new AddUserRequest(SeenEpoch, Name, Text("for")!, Text("schema")));
 
     /// <summary>Throws <see cref="FormatException"/> if the schema is not allowed, or not with this purpose.</summary>
-    internal static AddUserRequest AddUser(AddUserRequest add) =>
-        UserRules.AgainstSchema(add.Schema, add.For) is { } wrong ? throw new FormatException(wrong.TrimStart('-')) : add;
+    internal static AddUserRequest AddUser(AddUserRequest add)
+    {
+        if (UserRules.AgainstSchema(add.Schema, add.For) is { } wrong)
+        {
+            throw new FormatException(wrong.TrimStart('-'));
+        }
+
+        return add;
+    }
 
     public DateTimeOffset? At => Given("at")?.GetDateTimeOffset();
 
     public long? InMilliseconds => Given("inMilliseconds")?.GetInt64();
 
     /// <summary>Throws <see cref="FormatException"/> if the name does not match exactly one member.</summary>
-    public NodeId? To => Given("to")?.GetString() is not { } text ? null
-        : MemberWords.Find(View, text) is ({ } member, _) ? member.Id
-        : throw new FormatException(PlainText.OneLine(
-            $"to: '{text}' does not match exactly one member; allowed: the number, name, address or id of one of "
-            + string.Join(", ", View.Members.Select(m => m.Name).Take(7))));
+    public NodeId? To => Text("to") is { } text ? Find(text) : null;
+
+    private NodeId Find(string text)
+    {
+        var (member, _) = MemberWords.Find(View, text);
+        if (member is not null)
+        {
+            return member.Id;
+        }
+
+        var names = string.Join(", ", View.Members.Select(m => m.Name).Take(7));
+        var problem = $"to: '{text}' does not match exactly one member; "
+            + $"allowed: the number, name, address or id of one of {names}";
+        throw new FormatException(PlainText.OneLine(problem));
+    }
+
+    private T Action<T>()
+        where T : struct, Enum => Enum.Parse<T>(Text("action")!, ignoreCase: true);
+
+    private string? Text(string name) => Given(name)?.GetString();
 
     private bool Flag(string name) => Given(name)?.GetBoolean() ?? false;
 
     private JsonElement? Given(string name) =>
-        Body.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
+        Body.TryGetProperty(name, out var value) && !BodyProperty.IsNull(value) ? value : null;
 }
