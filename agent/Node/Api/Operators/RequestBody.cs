@@ -5,7 +5,8 @@ namespace MySqlHa.Api;
 
 /// <summary>
 /// Reads request bodies strictly: unknown and duplicate properties are errors, and so are missing ones that are required. An error is a
-/// <see cref="FormatException"/> with one sentence for users, which names the property, its value and the allowed values.
+/// <see cref="FormatException"/> with one sentence for users, which names the property, its value and the allowed values. Of a value that
+/// may be secret it names only the kind.
 /// </summary>
 internal static class RequestBody
 {
@@ -19,7 +20,10 @@ internal static class RequestBody
             var root = json.RootElement;
             if (root.ValueKind != JsonValueKind.Object)
             {
-                throw new FormatException($"it is {Shown(root)}; allowed: {whole}");
+                // A list, or JSON that was encoded twice, may contain a whole request with its password.
+                var mayHoldRequest = root.ValueKind is JsonValueKind.Array or JsonValueKind.String;
+                var shown = mayHoldRequest ? KindOf(root) : Shown(root);
+                throw new FormatException($"it is {shown}; allowed: {whole}");
             }
 
             RequireUniqueNames(root);
@@ -33,8 +37,8 @@ internal static class RequestBody
         }
         catch (InvalidOperationException e)
         {
-            // An unpaired surrogate, or invalid UTF-8.
-            throw new FormatException("a string is not valid Unicode", e);
+            var place = FirstInvalidString(body.Span) is { } start ? $" at byte {start}" : "";
+            throw new FormatException($"a string is not valid Unicode{place}", e);
         }
     }
 
@@ -68,6 +72,37 @@ internal static class RequestBody
         return isCut ? shown + "…" : shown;
     }
 
+    private static string KindOf(JsonElement element) => element.ValueKind switch
+    {
+        JsonValueKind.String => "a text",
+        JsonValueKind.Number => "a number",
+        JsonValueKind.Array => "a list",
+        JsonValueKind.Object => "an object",
+        _ => element.GetRawText(),
+    };
+
+    /// <summary>Where the first string with an unpaired surrogate or invalid UTF-8 begins; null: there is none.</summary>
+    private static long? FirstInvalidString(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json);
+        try
+        {
+            while (reader.Read())
+            {
+                if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName)
+                {
+                    _ = reader.GetString();
+                }
+            }
+
+            return null;
+        }
+        catch (InvalidOperationException)
+        {
+            return reader.TokenStartIndex;
+        }
+    }
+
     private static void RequireUniqueNames(JsonElement root)
     {
         var seen = new HashSet<string>();
@@ -92,7 +127,7 @@ internal static class RequestBody
 
         if (!property.Fits(given.Value))
         {
-            var shown = Shown(given.Value);
+            var shown = property.MayBeSecret ? $"{KindOf(given.Value)} (not shown)" : Shown(given.Value);
             throw new FormatException(
                 $"{property.Name}: {shown} is not allowed; allowed: {property.Allowed}");
         }

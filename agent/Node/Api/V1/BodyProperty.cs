@@ -36,12 +36,13 @@ internal sealed record BodyProperty(
     public static BodyProperty[] Link { get; } =
     [
         Action("check", "start", "recopy", "switch", "back", "skip", "end"),
-        Optional("from", text => LinkLogin.Read(text) is not null, LinkLogin.Allowed),
-        Optional("password", _ => true, "a text"),
+        Optional("from", text => LinkLogin.Read(text) is not null, LinkLogin.Allowed)
+            with { MayBeSecret = true },
+        Optional("password", _ => true, "a text") with { MayBeSecret = true },
         Optional(
             "ca",
             text => text.Length <= LinkRequest.LongestCa,
-            "certificates as PEM, at most 12,000 characters"),
+            "certificates as PEM, at most 12,000 characters") with { MayBeSecret = true },
         Optional("transaction", text => IsLine(text, longest: 300), "the link's stoppedAt"),
         Flag("force"),
     ];
@@ -208,13 +209,17 @@ internal sealed record BodyProperty(
         Text(digest => digest.Length == 64 && digest.All(char.IsAsciiHexDigitLower)),
         "the SHA-256 of the question decrypted with the backup key, in 64 hex digits",
         """{"type":"string","pattern":"^[0-9a-f]{64}$"}""",
-        Needed: true);
+        Needed: true)
+    { MayBeSecret = true };
 
     public static BodyProperty Comparison { get; } = new(
         "comparison",
         OrNull(IsEpoch),
         "the id in an earlier answer, or null for a new comparison",
         """{"type":["integer","null"],"minimum":0}""");
+
+    /// <summary>A refusal does not quote the value: it is a secret, or a user may paste a password or a private key into it.</summary>
+    public bool MayBeSecret { get; init; }
 
     public JsonNode SchemaNode => JsonNode.Parse(Schema)!;
 

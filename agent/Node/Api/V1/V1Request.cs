@@ -57,11 +57,12 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
             throw new FormatException("cluster: name the standby to forget"),
         { Action: not StandbyAction.Forget, Cluster: not null } =>
             throw new FormatException(
-                "cluster: applies only to forget; "
+                $"cluster: applies only to forget, not to {WireNames.Of(request.Action)}; "
                 + "send other actions to the cluster that they change"),
         { Action: not StandbyAction.Promote } when request.AcceptDataLoss || request.Force =>
             throw new FormatException(
-                "acceptDataLoss and force apply only to promote; leave them out"),
+                $"acceptDataLoss and force apply only to promote, not to {WireNames.Of(request.Action)}; "
+                + "leave them out"),
         _ => request,
     };
 
@@ -106,7 +107,8 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
             var table = Text("table");
             if (table is not null && schema is null)
             {
-                throw new FormatException("table: name its schema too");
+                throw new FormatException(
+                    $"table: name its schema too; '{RequestBody.Shown(table)}' has none");
             }
 
             var comparison = Given("comparison")?.GetInt64();
