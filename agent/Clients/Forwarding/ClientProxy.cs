@@ -22,7 +22,10 @@ public sealed class ClientProxy : IDisposable
 
     private ClientProxy(ProxyOptions options, Socket readWrite, Socket readOnly, ILogger logger)
     {
-        (_options, _readWrite, _readOnly, _logger) = (options, readWrite, readOnly, logger);
+        _options = options;
+        _readWrite = readWrite;
+        _readOnly = readOnly;
+        _logger = logger;
         _crew = new ProxyCrew(options, Counters);
         _threads =
         [
@@ -53,7 +56,8 @@ public sealed class ClientProxy : IDisposable
         var room = Math.Max(1, (options.MostFiles - Math.Min(FilesForOthers, options.MostFiles / 2)) / 2);
         if (room < options.MostConnections)
         {
-            var (wanted, needed) = (options.MostConnections, (2 * options.MostConnections) + FilesForOthers);
+            var wanted = options.MostConnections;
+            var needed = (2 * options.MostConnections) + FilesForOthers;
             ProxyLog.FewFiles(logger, room, wanted, options.MostFiles, needed);
             options = options with
             {

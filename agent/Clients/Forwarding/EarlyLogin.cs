@@ -84,7 +84,8 @@ internal sealed class EarlyLogin(bool announced)
                 return;
             }
 
-            (_clientSpoke, _tls) = (true, AsksForTls(bytes));
+            _clientSpoke = true;
+            _tls = AsksForTls(bytes);
             bytes = _tls ? bytes[(PacketHead + RequestLength)..] : bytes;
         }
 
@@ -173,7 +174,8 @@ internal sealed class EarlyLogin(bool announced)
             };
             _before = bytes[at];
             var end = at + RecordHead + length;
-            (at, _rest) = (Math.Min(end, bytes.Length), Math.Max(end - bytes.Length, 0));
+            at = Math.Min(end, bytes.Length);
+            _rest = Math.Max(end - bytes.Length, 0);
         }
 
         return data;

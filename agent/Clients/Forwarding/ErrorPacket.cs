@@ -33,7 +33,10 @@ internal static class ErrorPacket
     {
         var packet = new byte[7 + Encoding.UTF8.GetByteCount(text)];
         var length = packet.Length - 4;
-        (packet[0], packet[1], packet[2], packet[4]) = ((byte)length, (byte)(length >> 8), (byte)(length >> 16), 0xff);
+        packet[0] = (byte)length;
+        packet[1] = (byte)(length >> 8);
+        packet[2] = (byte)(length >> 16);
+        packet[4] = 0xff;
         BinaryPrimitives.WriteUInt16LittleEndian(packet.AsSpan(5), code);
         _ = Encoding.UTF8.GetBytes(text, packet.AsSpan(7));
         return packet;

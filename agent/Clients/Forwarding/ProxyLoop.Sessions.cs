@@ -171,7 +171,10 @@ internal sealed partial class ProxyLoop
         }
 
         Leave(session, SessionStage.Connecting);
-        (session.Target, session.Epoch, session.Server.Socket, session.Early) = (target, epoch, socket, early);
+        session.Target = target;
+        session.Epoch = epoch;
+        session.Server.Socket = socket;
+        session.Early = early;
         _sessions.Time(session, _now + (long)_options.ConnectWithin.TotalMilliseconds);
         _interest.Set(session, Readiness.PeerEnded, Readiness.Output);
         return true;

@@ -177,7 +177,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
 
     private void Exchange(Session session, SocketEnd end, Readiness ready)
     {
-        var (client, server) = (session.Client, session.Server);
+        var client = session.Client;
+        var server = session.Server;
         if (session is { ReadWrite: true, Early: null } && _gate.WouldBeLate(session))
         {
             _counters.Add(ProxyCount.ClosedByEpoch);
@@ -241,7 +242,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     /// <summary>Handles a packet that may complete the login to a leader that is not writable yet.</summary>
     private bool RelayLogin(Session session, EarlyLogin early)
     {
-        var (client, server) = (session.Client, session.Server);
+        var client = session.Client;
+        var server = session.Server;
         var good = _relay.Take(server, client, out var said);
         if (!said.IsEmpty)
         {
@@ -277,7 +279,12 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         }
 
         var ask = _now >= _askAgainAt;
-        (_nextCheckAt, _askAgainAt) = (_now + Beat, ask ? _now + AskAgainAfter : _askAgainAt);
+        _nextCheckAt = _now + Beat;
+        if (ask)
+        {
+            _askAgainAt = _now + AskAgainAfter;
+        }
+
         _listener.ListenAgain(_now);
 
         for (var i = _sessions.Timed.Count - 1; i >= 0; i--)

@@ -81,7 +81,8 @@ internal sealed class Relay(long mostHeld)
         }
 
         to.Took(sent);
-        (Held, Carried) = (Held - sent, Carried + sent);
+        Held -= sent;
+        Carried += sent;
         return true;
     }
 

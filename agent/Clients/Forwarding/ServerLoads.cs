@@ -30,7 +30,8 @@ internal sealed class ServerLoads
                 var clients = _clients.GetValueOrDefault(reader.Node);
                 if (clients < fewest && !refused.Contains(reader.Node))
                 {
-                    (best, fewest) = (reader, clients);
+                    best = reader;
+                    fewest = clients;
                 }
             }
 

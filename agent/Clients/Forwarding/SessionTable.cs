@@ -77,8 +77,10 @@ internal sealed class SessionTable
         }
 
         var last = _timed[^1];
-        (_timed[session.Timed], last.Timed) = (last, session.Timed);
+        _timed[session.Timed] = last;
+        last.Timed = session.Timed;
         _timed.RemoveAt(_timed.Count - 1);
-        (session.Timed, session.Until) = (-1, long.MaxValue);
+        session.Timed = -1;
+        session.Until = long.MaxValue;
     }
 }

@@ -28,15 +28,18 @@ internal sealed class SocketEnd
     public void Hold(ReadOnlySpan<byte> rest)
     {
         _held = [.. Held, .. rest];
-        (_first, _count) = (0, _held.Length);
+        _first = 0;
+        _count = _held.Length;
     }
 
     public void Took(int count)
     {
-        (_first, _count) = (_first + count, _count - count);
+        _first += count;
+        _count -= count;
         if (_count == 0)
         {
-            (_held, _first) = ([], 0);
+            _held = [];
+            _first = 0;
         }
     }
 
@@ -44,6 +47,9 @@ internal sealed class SocketEnd
     public void Clear()
     {
         Took(_count);
-        (Socket, Asked, Ended, ShutdownSent) = (-1, Readiness.None, false, false);
+        Socket = -1;
+        Asked = Readiness.None;
+        Ended = false;
+        ShutdownSent = false;
     }
 }

@@ -6,8 +6,10 @@ internal sealed class SocketInterest(Poller poller)
     /// <summary>Updates the registration to what the session can do next.</summary>
     public void Update(Session session)
     {
-        var (client, server) = (session.Client, session.Server);
-        var (ofClient, ofServer) = (Wanted(client, server), Wanted(server, client));
+        var client = session.Client;
+        var server = session.Server;
+        var ofClient = Wanted(client, server);
+        var ofServer = Wanted(server, client);
         Set(
             session,
             session.Early is { HoldsClient: true } ? (ofClient & ~Readiness.Input) | Readiness.PeerEnded : ofClient,

@@ -46,7 +46,8 @@ public static class ClusterWideSettings
     /// <param name="memory">Memory in bytes that this machine has, or that this process may use.</param>
     public static string? ValueProblem(string name, string value, long memory)
     {
-        var (normal, number) = (Normal(name), NumberIn(value));
+        var normal = Normal(name);
+        var number = NumberIn(value);
         return (normal, number) switch
         {
             ("max_connections", { } count) when count < MinConnections =>

@@ -30,7 +30,8 @@ internal sealed class BootAlarm : IDisposable
         new Span<long>(at, 4).Clear();
         if (until != Instant.Never)
         {
-            (at[2], at[3]) = (until.Micros / 1_000_000, Math.Max(1, until.Micros % 1_000_000 * 1000));
+            at[2] = until.Micros / 1_000_000;
+            at[3] = Math.Max(1, until.Micros % 1_000_000 * 1000);
         }
 
         _ = Check(Libc.timerfd_settime(_timer, Absolute, at, null), "setting a timer");

@@ -116,7 +116,9 @@ public sealed class GuardProcess : IDisposable
             LinuxProcess.Close(_handle);
         }
 
-        (_held, _handle, _killed) = (process, process.IsNone ? -1 : LinuxProcess.Open(process.Pid), false);
+        _held = process;
+        _handle = process.IsNone ? -1 : LinuxProcess.Open(process.Pid);
+        _killed = false;
         if (_handle >= 0 && !process.IsAlive)
         {
             LinuxProcess.Close(_handle);

@@ -24,7 +24,9 @@ public sealed class EventPublisher : IAsyncDisposable
         ILogger logger,
         TimeSpan pause)
     {
-        (_events, _view, _traces) = (events, view, traces);
+        _events = events;
+        _view = view;
+        _traces = traces;
         _hooks = [.. hooks.Select(h => (new WebhookPoster(h), new DeliveryQueue("webhook", h.Url, logger, pause)))];
         _collector = traces is null ? null : new DeliveryQueue("collector", traces.Url, logger, pause);
         _publishing = Task.Run(() => PublishAsync(_ends.Token));

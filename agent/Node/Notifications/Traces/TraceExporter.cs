@@ -105,7 +105,11 @@ internal sealed class TraceExporter : IDisposable
         /// <summary>The result since <see cref="Begin"/>; null: no request was made, or it was cancelled.</summary>
         public SendResult? Seen { get; private set; }
 
-        public void Begin(CancellationToken calledOff) => (_cancellation, Seen) = (calledOff, null);
+        public void Begin(CancellationToken calledOff)
+        {
+            _cancellation = calledOff;
+            Seen = null;
+        }
 
         // May block, because the export has its own thread.
         protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>

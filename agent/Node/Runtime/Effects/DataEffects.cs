@@ -265,7 +265,8 @@ internal sealed class DataEffects(
         _droppedData = true;
         ClonedBytes = 0;
         DataDirectory.MarkIncomplete(Directory);
-        var (account, donor) = (setup.Accounts.Cloning, reseed.Donor.Address);
+        var account = setup.Accounts.Cloning;
+        var donor = reseed.Donor.Address;
         var progress = new Progress<CloneProgress>(reached =>
         {
             ClonedBytes = reached.DoneBytes;

@@ -36,7 +36,9 @@ internal sealed class EffectRunner : IAsyncDisposable
         AgentOptions options, NodeId self, DeferredLoop loop, Func<LocalRecord> local, GuardClient guard, CertificateKeeper certificate,
         ILogger logger)
     {
-        (_options, _loop, _logger) = (options, loop, logger);
+        _options = options;
+        _loop = loop;
+        _logger = logger;
         _setup = new MysqldSetup(options, self, local, certificate, why => EffectLog.CertificateNotKept(logger, why));
         var look = new ServerProbe(options, _setup.Options.Socket, loop, () => Verifier?.IsRepairing == true);
         _host = new MysqldHost(options, _setup, look, loop, logger);
@@ -150,7 +152,8 @@ internal sealed class EffectRunner : IAsyncDisposable
             _link.Stop();
         }
 
-        var (life, leads) = (_host.Life, _link.Leads);
+        var life = _host.Life;
+        var leads = _link.Leads;
         _ = Task.Run(async () =>
         {
             EffectResult result;

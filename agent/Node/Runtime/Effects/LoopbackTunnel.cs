@@ -31,7 +31,8 @@ internal sealed class LoopbackTunnel : IDisposable
         using var server = new TcpClient(target.AddressFamily) { NoDelay = true };
         client.NoDelay = true;
         await server.ConnectAsync(target, closed);
-        var (near, far) = (client.GetStream(), server.GetStream());
+        var near = client.GetStream();
+        var far = server.GetStream();
         _ = await Task.WhenAny(near.CopyToAsync(far, closed), far.CopyToAsync(near, closed));
     }
 

@@ -140,7 +140,8 @@ internal sealed class ServerEffects(
 
     private async Task<EffectResult> FollowAsync(LocalServer server, FollowSource follow, CancellationToken life)
     {
-        var (account, leader) = (setup.Accounts.Replication(self), follow.Leader.Address);
+        var account = setup.Accounts.Replication(self);
+        var leader = follow.Leader.Address;
         var order = new FollowOrder(
             leader.Host, leader.MysqlPort, account.User, account.Password, options.Listen, follow.SemiSync, OpenToReaders: true)
         {

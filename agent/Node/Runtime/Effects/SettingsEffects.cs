@@ -39,7 +39,8 @@ internal sealed class SettingsEffects(MysqldSetup setup)
     public async Task<EffectResult> CheckAsync(LocalServer server, CheckSettings check, CancellationToken life)
     {
         // All mistakes are reported at once, each by the check that can judge it.
-        var (good, against) = (new Dictionary<string, string>(StringComparer.Ordinal), ImmutableArray.CreateBuilder<Reason>());
+        var good = new Dictionary<string, string>(StringComparer.Ordinal);
+        var against = ImmutableArray.CreateBuilder<Reason>();
         foreach (var (name, value) in check.Set)
         {
             if (SettingRules.Refusal(name, value) is { } why)

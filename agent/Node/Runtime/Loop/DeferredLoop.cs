@@ -18,7 +18,8 @@ internal sealed class DeferredLoop
     {
         lock (_gate)
         {
-            (_loop, _core) = (loop, core);
+            _loop = loop;
+            _core = core;
             _early.ForEach(loop.PostOrWait);
             _early.Clear();
         }

@@ -30,7 +30,8 @@ internal sealed class EventHistory(long firstId, int capacity = 1000) : IEventSo
                 _kept.Enqueue(one with { Id = _nextId++, At = at });
             }
 
-            (woken, _next) = (_next, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+            woken = _next;
+            _next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
         woken.SetResult();

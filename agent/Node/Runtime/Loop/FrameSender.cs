@@ -31,7 +31,9 @@ internal sealed class FrameSender(ILogger logger, Func<NodeId, string> nameOf)
     public void Send(RingTransport ring, ImmutableArray<(NodeId To, NodeAddress Address, PeerMessage Message, bool Urgent)> frames)
     {
         // A report goes to every member, so it is serialised only once.
-        var (plain, packed, last) = (Array.Empty<byte>(), (byte[]?)null, (PeerMessage?)null);
+        byte[] plain = [];
+        byte[]? packed = null;
+        PeerMessage? last = null;
         foreach (var (to, address, message, urgent) in frames)
         {
             try

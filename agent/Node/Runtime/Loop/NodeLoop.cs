@@ -47,9 +47,16 @@ internal sealed class NodeLoop : IRingReceiver
 
     public NodeLoop(NodeCore core, RaftLogFile log, string localFile, RestartNotes notes, GuardClient guard, SyncWatch disk, ILogger logger)
     {
-        (_core, _log, _localFile, _notes, _guard, _disk, _logger) = (core, log, localFile, notes, guard, disk, logger);
+        _core = core;
+        _log = log;
+        _localFile = localFile;
+        _notes = notes;
+        _guard = guard;
+        _disk = disk;
+        _logger = logger;
         _frames = new FrameSender(logger, node => View.NameOf(node));
-        (_view, _viewAt) = (core.View(BootClock.Now), BootClock.Now);
+        _view = core.View(BootClock.Now);
+        _viewAt = BootClock.Now;
     }
 
     /// <summary>Set before <see cref="Run"/>, because the transport and the effects need this loop first.</summary>
@@ -336,7 +343,8 @@ internal sealed class NodeLoop : IRingReceiver
         };
         lock (_viewGate)
         {
-            (_view, _viewAt) = (view, now);
+            _view = view;
+            _viewAt = now;
             Monitor.PulseAll(_viewGate);
         }
     }

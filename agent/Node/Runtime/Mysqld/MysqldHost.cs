@@ -269,7 +269,8 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             _life = new CancellationTokenSource();
             _dataLife = CancellationTokenSource.CreateLinkedTokenSource(_life.Token);
             _expectExit = false;
-            (_starting, Errants) = (null, new ErrantLog(options.MysqldDirectory));
+            _starting = null;
+            Errants = new ErrantLog(options.MysqldDirectory);
         }
 
         _ = running.Died.ContinueWith(exit => Ended(running, exit.Result), TaskScheduler.Default);
@@ -287,8 +288,11 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
                 return;
             }
 
-            (server, expected) = (_server, _expectExit);
-            (_mysqld, _server, Gone) = (null, null, running.Exited);
+            server = _server;
+            expected = _expectExit;
+            _mysqld = null;
+            _server = null;
+            Gone = running.Exited;
             _life.Cancel();
         }
 

@@ -41,7 +41,8 @@ internal sealed class ProxyHub(
     /// <summary>Called by the loop after each step.</summary>
     public void Follow(NodeCore core)
     {
-        (_state, _status) = (core.State, core.MysqldStatus);
+        _state = core.State;
+        _status = core.MysqldStatus;
         leading.Follow(core.MysqldWork);
         if (core.SessionRoute is var route && route != _route)
         {

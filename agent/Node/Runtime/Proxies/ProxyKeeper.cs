@@ -61,7 +61,8 @@ internal sealed class ProxyKeeper(
         }
 
         var http = IPAddress.Parse(options.HttpListen is "0.0.0.0" or "::" ? options.Listen : options.HttpListen);
-        var (listen, agent) = ($"{new IPEndPoint(IPAddress.Parse(settings.Listen), port)}", $"{new IPEndPoint(http, options.Ports.Http)}");
+        var listen = $"{new IPEndPoint(IPAddress.Parse(settings.Listen), port)}";
+        var agent = $"{new IPEndPoint(http, options.Ports.Http)}";
         var behaviour = $"{settings.Wait} {settings.MaxConnections} {settings.LostLockSparesJob}";
         var file = new NodeProxyFile(
             $"{_build} {self} {options.Name} {listen} {agent} {behaviour}", self.Hex, options.Name, listen,

@@ -40,7 +40,8 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
     public void Loaded(string? owners)
     {
         using var read = owners is null ? null : X509Certificate2.CreateFromPem(owners);
-        (Owners, _isClusters) = (read is null ? null : new(owners!, read.GetCertHashString(HashAlgorithmName.SHA256)), owners is null);
+        Owners = read is null ? null : new(owners!, read.GetCertHashString(HashAlgorithmName.SHA256));
+        _isClusters = owners is null;
     }
 
     /// <summary>Sets the present ring keys.</summary>
@@ -52,7 +53,8 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
     {
         lock (_gate)
         {
-            var (now, ring) = (DateTimeOffset.UtcNow, Keys);
+            var now = DateTimeOffset.UtcNow;
+            var ring = Keys;
             string[] hosts = [.. Own(), .. members(), .. Named()];
             var text = DurableFile.Read(Files.CertificateFile) is { } bytes ? Encoding.UTF8.GetString(bytes) : "";
             var current = _present?.Pem == text ? _present : MysqldCertificate.Parse(text);
@@ -69,7 +71,9 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
                 Write(Files.CertificateFile, current.Pem);
             }
 
-            (_present, _isClusters) = (current, _isClusters || !ShownCertificate.IsOwners(server));
+            var isClusters = _isClusters || !ShownCertificate.IsOwners(server);
+            _present = current;
+            _isClusters = isClusters;
             return authorities + current.Pem;
         }
     }

@@ -37,7 +37,9 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
         var outcome = await LoadAsync();
         if (outcome is Outcome<LoadedCertificate>.Done { Value: var loaded })
         {
-            (_shown, _on, _ownersFiles) = (text, running, loaded.Files);
+            _shown = text;
+            _on = running;
+            _ownersFiles = loaded.Files;
             loop.PostOrWait(new CertificateNoted(loaded.IsClusters ? MemberView.OfCluster : MemberView.OfOwner, loaded.Expires));
             certificate.Loaded(loaded.IsClusters ? null : OwnersText());
         }

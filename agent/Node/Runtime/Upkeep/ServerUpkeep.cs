@@ -121,7 +121,8 @@ internal sealed class ServerUpkeep(
         var leads = false;
         return () =>
         {
-            (var led, leads) = (leads, loop.LeaseRuns());
+            var led = leads;
+            leads = loop.LeaseRuns();
             return led && leads && host.Server is { } server ? work(server, host.Life) : Task.FromResult("");
         };
     }

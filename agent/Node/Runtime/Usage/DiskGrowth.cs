@@ -13,7 +13,8 @@ internal static class DiskGrowth
     public static long? PerDay(IEnumerable<Trend> week, long free)
     {
         var points = week.Where(p => p.OwnDiskBytes is not null).DistinctBy(p => p.At).ToList();
-        var (usual, recent) = (Median(points), Median(points.FindAll(p => points[^1].At - p.At <= Recent)));
+        var usual = Median(points);
+        var recent = Median(points.FindAll(p => points[^1].At - p.At <= Recent));
         return recent > free && recent > usual ? recent : usual;
     }
 

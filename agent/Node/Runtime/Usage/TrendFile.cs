@@ -22,7 +22,8 @@ internal sealed class TrendFile(string path, int capacity)
     public void Load()
     {
         var lines = File.Exists(path) ? File.ReadLines(path).Select(Parse).ToList() : [];
-        (Points, _lines) = ([.. lines.OfType<Trend>().TakeLast(capacity)], lines.Count);
+        Points = [.. lines.OfType<Trend>().TakeLast(capacity)];
+        _lines = lines.Count;
     }
 
     public void Add(Trend point)

@@ -45,9 +45,12 @@ internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, Nod
         var clients = loop.View.Member(loop.View.Self) is { Mysqld: MysqldState.Running }
             ? await (_clients ??= new ClientCounter(effects.Agent)).CountAsync(ServerCalls.Within(QueryTimeout, cancellation))
             : null;
-        var (now, pid, view) = (_clock.Elapsed, effects.Running?.Pid, loop.View);
+        var now = _clock.Elapsed;
+        var pid = effects.Running?.Pid;
+        var view = loop.View;
         var process = pid is { } running ? ProcessUsage.Of(running) : null;
-        var (elapsed, earlier) = (now - _before.At, pid == _before.Pid ? _before.Process : null);
+        var elapsed = now - _before.At;
+        var earlier = pid == _before.Pid ? _before.Process : null;
         _before = (now, pid, process);
         double? Rate(double? increase) => earlier is null ? null : TrendHistory.Round(increase / elapsed.TotalSeconds);
         loop.PostOrWait(new UsageMeasured(MachineRoom.AddTo(space) with

@@ -21,7 +21,8 @@ internal static class SizeWatch
     /// <summary>A clone copies no logs and no temporary files, but it can use the space of all of them.</summary>
     public static DataMeasured Measure(string directory)
     {
-        var (data, all) = (0L, 0L);
+        var data = 0L;
+        var all = 0L;
         var whole = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         foreach (var file in Directory.Exists(directory) ? new DirectoryInfo(directory).EnumerateFiles("*", whole) : [])
         {

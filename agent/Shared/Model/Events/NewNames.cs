@@ -14,7 +14,8 @@ public sealed class NewNames
     /// <summary>Lists the names that the last call did not have; null: there are none.</summary>
     public string? Among(IEnumerable<string> names)
     {
-        (var before, _known) = (_known, [.. names]);
+        var before = _known;
+        _known = [.. names];
         return _known.Except(before).Order(StringComparer.Ordinal).ToList() is { Count: > 0 } found ? List(found) : null;
     }
 }

@@ -214,7 +214,8 @@ public sealed class GtidSet : IEquatable<GtidSet>
 
         for (var i = 0; i < _sources.Length; i++)
         {
-            var (mine, theirs) = (_sources[i], other._sources[i]);
+            var mine = _sources[i];
+            var theirs = other._sources[i];
             if (mine.Name != theirs.Name || !mine.Intervals.AsSpan().SequenceEqual(theirs.Intervals))
             {
                 return false;
@@ -278,7 +279,8 @@ public sealed class GtidSet : IEquatable<GtidSet>
         var joined = 0;
         for (var i = 1; i < intervals.Count; i++)
         {
-            var (last, next) = (intervals[joined], intervals[i]);
+            var last = intervals[joined];
+            var next = intervals[i];
             if (next.First <= last.Last + 1)
             {
                 intervals[joined] = last with { Last = Math.Max(last.Last, next.Last) };

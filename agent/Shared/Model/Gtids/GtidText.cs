@@ -48,7 +48,8 @@ internal static class GtidText
             var field = fields[range].Trim();
             if (field.IsEmpty || !char.IsAsciiDigit(field[0]))
             {
-                (source, intervals) = ($"{uuid}:{field.ToString().ToLowerInvariant()}", null);
+                source = $"{uuid}:{field.ToString().ToLowerInvariant()}";
+                intervals = null;
                 continue;
             }
 

@@ -24,7 +24,8 @@ public static class PlainText
     /// <param name="width">The line width in characters; a value below 1 counts as 1.</param>
     public static IReadOnlyList<string> Wrapped(string text, int width)
     {
-        var (lines, rest) = (new List<string>(), text.Trim());
+        var lines = new List<string>();
+        var rest = text.Trim();
         var most = Math.Max(1, width);
         while (rest.Length > most)
         {

@@ -19,8 +19,12 @@ public sealed class MysqldCertificate
     private readonly X509Certificate2 _certificate;
     private readonly HashSet<string> _names;
 
-    private MysqldCertificate(X509Certificate2 certificate, string pem) =>
-        (_certificate, Pem, _names) = (certificate, pem, [.. HostCertificate.NamesOf(certificate)]);
+    private MysqldCertificate(X509Certificate2 certificate, string pem)
+    {
+        _certificate = certificate;
+        Pem = pem;
+        _names = [.. HostCertificate.NamesOf(certificate)];
+    }
 
     /// <summary>The certificate and its private key, which mysqld reads from one file. Secret.</summary>
     public string Pem { get; }

@@ -35,7 +35,8 @@ internal sealed class FrameQueue(TimeProvider time)
 
             _frames.Enqueue((payload, time.GetTimestamp()));
             _bytes += payload.Length;
-            (added, _added) = (_added, null);
+            added = _added;
+            _added = null;
         }
 
         added?.SetResult();

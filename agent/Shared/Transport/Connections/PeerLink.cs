@@ -127,7 +127,8 @@ internal sealed class PeerLink : IAsyncDisposable
                 RingLog.LinkMade(_context.Logger, _context.NameOf(_peer), address);
             }
 
-            (_lossLogged, _wasQuiet) = (false, false);
+            _lossLogged = false;
+            _wasQuiet = false;
             _context.Counters.FrameDropped(_queue.DropOlderThan(LinkLimits.MaxAge));
             var since = Stopwatch.GetTimestamp();
             var made = new Made(proven.Keys);

@@ -14,7 +14,11 @@ public sealed class RingKeys
     /// <summary>How many of the fingerprint's 16 digits a datagram contains to identify its key.</summary>
     private const int IdDigits = 2 * DatagramFormat.KeyIdBytes;
 
-    private RingKeys(ImmutableArray<RingKey> all) => (All, Fingerprints) = (all, [.. all.Select(k => k.Fingerprint)]);
+    private RingKeys(ImmutableArray<RingKey> all)
+    {
+        All = all;
+        Fingerprints = [.. all.Select(k => k.Fingerprint)];
+    }
 
     /// <summary>The key that is used, then those that are only accepted.</summary>
     public ImmutableArray<RingKey> All { get; }
