@@ -148,7 +148,8 @@ public sealed class ClientProxy : IDisposable
         {
             using var poller = new Poller();
             var loop = new ProxyLoop(_crew, poller, listeners);
-            if (!_crew.Begin(number, loop))
+            var hasBegun = _crew.Begin(number, loop);
+            if (!hasBegun)
             {
                 return;
             }

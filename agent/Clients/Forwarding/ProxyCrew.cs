@@ -111,7 +111,8 @@ internal sealed class ProxyCrew(ProxyOptions options, ProxyCounters counters)
     /// <summary>Counts one more waiting client. False: the limit is reached.</summary>
     public bool MayWait()
     {
-        if (Interlocked.Increment(ref _waiting) <= options.MostWaiting)
+        var waiting = Interlocked.Increment(ref _waiting);
+        if (waiting <= options.MostWaiting)
         {
             return true;
         }

@@ -98,7 +98,8 @@ internal sealed partial class ProxyLoop
         else if (session.Stage == SessionStage.Early)
         {
             Leave(session, SessionStage.Open);
-            if (_relay.Give(session.Client, kept.Span))
+            var isGiven = _relay.Give(session.Client, kept.Span);
+            if (isGiven)
             {
                 _interest.Update(session);
             }
@@ -140,16 +141,20 @@ internal sealed partial class ProxyLoop
 
         while (_selector.Join(session.Port, session.Refused) is { } target)
         {
-            if (Connect(session, target, early: null, _selector.Routes.Epoch))
+            var isConnecting = Connect(session, target, early: null, _selector.Routes.Epoch);
+            if (isConnecting)
             {
                 return;
             }
         }
 
-        if (_selector.JoinEarly(session.ReadWrite, session.Refused) is { } next
-            && Connect(session, next, new EarlyLogin(announced: false), _selector.Routes.Epoch))
+        if (_selector.JoinEarly(session.ReadWrite, session.Refused) is { } next)
         {
-            return;
+            var isJoining = Connect(session, next, new EarlyLogin(announced: false), _selector.Routes.Epoch);
+            if (isJoining)
+            {
+                return;
+            }
         }
 
         if (session.Stage != SessionStage.Waiting || session.Timed < 0)
@@ -182,7 +187,8 @@ internal sealed partial class ProxyLoop
 
     private void Wait(Session session)
     {
-        if (!crew.MayWait())
+        var mayWait = crew.MayWait();
+        if (!mayWait)
         {
             _counters.Add(ProxyCount.TurnedAway);
             CloseWithError(session, $"there is no server to connect to now, and {_options.MostWaiting} clients wait for one already");

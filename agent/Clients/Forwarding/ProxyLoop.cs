@@ -108,7 +108,13 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
 
     private void TakeNewest()
     {
-        if (Volatile.Read(ref _routes) is not null && Interlocked.Exchange(ref _routes, null) is { } routes)
+        if (Volatile.Read(ref _routes) is null)
+        {
+            return;
+        }
+
+        var routes = Interlocked.Exchange(ref _routes, null);
+        if (routes is not null)
         {
             Take(routes);
         }
@@ -189,7 +195,12 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         var other = end == client ? server : client;
         var holds = end == client && session.Early is { HoldsClient: true };
         var leaves = holds && (ready & (Readiness.PeerEnded | Readiness.Over)) != 0;
-        var good = !leaves && (ready & Readiness.Error) == 0 && ((ready & Readiness.Output) == 0 || _relay.Flush(end));
+        var good = !leaves && (ready & Readiness.Error) == 0;
+        if (good && (ready & Readiness.Output) != 0)
+        {
+            good = _relay.Flush(end);
+        }
+
         if (good && !holds && (ready & (Readiness.Input | Readiness.Over)) != 0)
         {
             good = end == server && session.Early is { MayCompleteLogin: true } early ? RelayLogin(session, early)
@@ -234,7 +245,11 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             moved = Greeting.WithoutId(moved);
         }
 
-        good = good && _relay.Give(other, moved);
+        if (good)
+        {
+            good = _relay.Give(other, moved);
+        }
+
         Note(session, end == session.Client, moved);
         return good;
     }
@@ -249,10 +264,19 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         {
             session.Asking = false;
             session.Heard = _now;
-            good = good && _relay.Give(client, early.OnServerData(said).Span);
+            if (good)
+            {
+                good = _relay.Give(client, early.OnServerData(said).Span);
+            }
         }
 
-        return good && (!server.Ended || _relay.Give(client, early.TakeRefusal(_now - session.Heard <= RefusalWithin).Span));
+        if (!good || !server.Ended)
+        {
+            return good;
+        }
+
+        var refusal = early.TakeRefusal(_now - session.Heard <= RefusalWithin);
+        return _relay.Give(client, refusal.Span);
     }
 
     private static void Note(Session session, bool byClient, ReadOnlySpan<byte> moved)

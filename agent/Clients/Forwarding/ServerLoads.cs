@@ -57,7 +57,8 @@ internal sealed class ServerLoads
         lock (_gate)
         {
             ref var clients = ref CollectionsMarshal.GetValueRefOrAddDefault(_clients, node, out _);
-            if (--clients == 0)
+            clients--;
+            if (clients == 0)
             {
                 _ = _clients.Remove(node);
             }

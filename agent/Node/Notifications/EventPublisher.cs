@@ -114,7 +114,8 @@ public sealed class EventPublisher : IAsyncDisposable
         {
             if (poster.Target.Wants(one))
             {
-                queue.Send(poster.PostOf(message ??= WebhookBody.Of(one, view).ToMessage()));
+                message ??= WebhookBody.Of(one, view).ToMessage();
+                queue.Send(poster.PostOf(message));
             }
         }
 

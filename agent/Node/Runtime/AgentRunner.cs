@@ -51,12 +51,13 @@ public static class AgentRunner
         try
         {
             Confinement.OfProcess = NodeConfinement.Choose(Environment.GetEnvironmentVariable(Confinement.Variable), options, logger);
-            (int Code, bool DiskFull) life;
-            while ((life = await RunNodeAsync(options, logger, stopping)).DiskFull)
+            var life = await RunNodeAsync(options, logger, stopping);
+            while (life.DiskFull)
             {
                 NodeLog.WaitsForRoom(logger, options.Data);
                 await DiskWatch.WaitForSpaceAsync(options.Data, stopping);
                 NodeLog.HasRoom(logger, options.Data);
+                life = await RunNodeAsync(options, logger, stopping);
             }
 
             return life.Code;

@@ -139,7 +139,8 @@ public sealed class RingTransport : IAsyncDisposable
     /// <summary>Closes every connection and both sockets; returns when nothing of the transport runs any more.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _disposed, 1) != 0)
+        var wasDisposed = Interlocked.Exchange(ref _disposed, 1) != 0;
+        if (wasDisposed)
         {
             return;
         }

@@ -15,7 +15,6 @@ internal sealed class WebhookPoster(WebhookTarget target) : IDisposable
 
     private async ValueTask<SendResult> TryAsync(WebhookMessage message, CancellationToken cancellation)
     {
-        SendResult? failed = null;
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, target.Url) { Content = new ByteArrayContent(message.Json) };
@@ -28,7 +27,7 @@ internal sealed class WebhookPoster(WebhookTarget target) : IDisposable
             using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
             return SendResult.Of(answer);
         }
-        catch (Exception e) when ((failed = SendResult.Of(e, cancellation)) is not null)
+        catch (Exception e) when (SendResult.Of(e, cancellation) is { } failed)
         {
             return failed;
         }

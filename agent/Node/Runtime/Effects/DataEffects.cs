@@ -61,7 +61,8 @@ internal sealed class DataEffects(
         await host.RecoverAsync(setup.WithCluster(), host.AgentEnded);
         var mysqld = await PrivateMysqld.StartAsync(setup.WithCluster(), host.AgentEnded);
         mysqld.ShutDown();
-        return await mysqld.Exited is { ExitCode: not 0 } exit ? EffectResults.Failed("effect-failed", exit.Sentence) : new EffectResult();
+        var exit = await mysqld.Exited;
+        return exit.ExitCode != 0 ? EffectResults.Failed("effect-failed", exit.Sentence) : new EffectResult();
     }
 
     /// <summary>R10: reads which transactions a stopped mysqld holds.</summary>
@@ -110,7 +111,8 @@ internal sealed class DataEffects(
             server = fresh;
         }
 
-        var running = _recipient = host.ExpectExit();
+        var running = host.ExpectExit();
+        _recipient = running;
         string? problem;
         try
         {

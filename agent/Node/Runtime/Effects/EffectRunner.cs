@@ -253,7 +253,7 @@ internal sealed class EffectRunner : IAsyncDisposable
 
         var needsTwoFlushes = effect is RepairTables or ReseedServer or RunLinkStep or ApplySettings or CheckSettings
             or RunStandbyStep { Record.Phase: not (StandbyPhase.Primary or StandbyPhase.Closing) };
-        return await (needsTwoFlushes ? _host.Flushes.WithTwoFlushesAsync(RunAsync, RefuseAsync) : RunAsync());
+        return needsTwoFlushes ? await _host.Flushes.WithTwoFlushesAsync(RunAsync, RefuseAsync) : await RunAsync();
 
         Task<EffectResult> RunAsync() => DoOnServerAsync(server, effect, kept, leads, life);
 
@@ -271,8 +271,10 @@ internal sealed class EffectRunner : IAsyncDisposable
     private async Task<EffectResult> DoOnServerAsync(
         LocalServer server, Effect effect, Task kept, CancellationToken leads, CancellationToken life)
     {
-        if ((effect is RunRequest { Request: LinkRequest check } ? new RunLinkStep(0, 0, LinkStep.Enrol, null, check) : effect)
-            is RunLinkStep step)
+        var step = effect is RunRequest { Request: LinkRequest check }
+            ? new RunLinkStep(0, 0, LinkStep.Enrol, null, check)
+            : effect as RunLinkStep;
+        if (step is not null)
         {
             var done = await _link.RunAsync(server, step.Step, step.Link, step.Request, leads, life);
             var failure = done.Answer is { Outcome: not OperatorOutcome.Done } refused ? refused.Reason : null;

@@ -50,7 +50,7 @@ internal sealed class FlushSwitch(string dataDirectory, Func<ServerAccess> acces
         try
         {
             var failure = await TrySuspendAsync();
-            return await (failure is null ? work() : instead(failure));
+            return failure is null ? await work() : await instead(failure);
         }
         finally
         {
@@ -92,11 +92,14 @@ internal sealed class FlushSwitch(string dataDirectory, Func<ServerAccess> acces
         }
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _note.Dispose();
         var isSwitching = _turn.CurrentCount == 0;
-        return isSwitching ? ValueTask.CompletedTask : CloseSessionAsync();
+        if (!isSwitching)
+        {
+            await CloseSessionAsync();
+        }
     }
 
     /// <summary>Returns why it failed; null: the server uses two flushes.</summary>
@@ -157,5 +160,12 @@ internal sealed class FlushSwitch(string dataDirectory, Func<ServerAccess> acces
         }
     }
 
-    private ValueTask CloseSessionAsync() => Interlocked.Exchange(ref _session, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
+    private async ValueTask CloseSessionAsync()
+    {
+        var session = Interlocked.Exchange(ref _session, null);
+        if (session is not null)
+        {
+            await session.DisposeAsync();
+        }
+    }
 }

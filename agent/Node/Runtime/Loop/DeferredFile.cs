@@ -67,7 +67,8 @@ internal sealed class DeferredFile<T> : IDisposable
         {
             try
             {
-                if (Interlocked.Exchange(ref _unwritten, null) is { } unwritten)
+                var newest = Interlocked.Exchange(ref _unwritten, null);
+                if (newest is { } unwritten)
                 {
                     _write(unwritten.Value);
                 }

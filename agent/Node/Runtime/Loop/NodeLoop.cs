@@ -93,11 +93,7 @@ internal sealed class NodeLoop : IRingReceiver
 
                 _viewWanted = true;
                 Post(Tick.Instance);
-                while (_viewAt < asked && asked + ViewTimeout - BootClock.Now is { TotalMilliseconds: >= 1 } left
-                    && Monitor.Wait(_viewGate, left))
-                {
-                }
-
+                WaitForView(asked);
                 return _view;
             }
         }
@@ -300,6 +296,22 @@ internal sealed class NodeLoop : IRingReceiver
         foreach (var one in events)
         {
             NodeLog.Happened(_logger, one.Text, one.Code, one.Node?.Hex ?? "", one.Epoch);
+        }
+    }
+
+    /// <summary>Call it with the view's lock held. Returns when the view is as new as the question, or at the timeout.</summary>
+    private void WaitForView(Instant asked)
+    {
+        var isWoken = true;
+        while (isWoken && _viewAt < asked)
+        {
+            var left = asked + ViewTimeout - BootClock.Now;
+            if (left.TotalMilliseconds < 1)
+            {
+                return;
+            }
+
+            isWoken = Monitor.Wait(_viewGate, left);
         }
     }
 

@@ -190,7 +190,8 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     /// <summary>Like <see cref="RecoverAsync"/>, but records no defect. It is for data that is not the node's yet.</summary>
     public async Task ReplayAsync(MysqldOptions wanted, CancellationToken cancellation)
     {
-        if (await Flushes.RecoverAsync(wanted, cancellation) is { } count)
+        var replayed = await Flushes.RecoverAsync(wanted, cancellation);
+        if (replayed is { } count)
         {
             loop.PostOrWait(new AccountsNoted(new Reason("log-replayed", $"{count} transactions were replayed from the binary log")));
         }
@@ -240,7 +241,8 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
     public async Task KillExpectedlyAsync()
     {
-        if (ExpectExit() is { } running)
+        var running = ExpectExit();
+        if (running is not null)
         {
             running.Kill();
             _ = await running.Exited;
@@ -316,7 +318,9 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         {
             PrivateMysqld.EndEarlier(setup.Options); // of an agent that ended while it closed the data
             var wanted = setup.ToStart();
-            if (OpenFiles.TooFewFor(wanted.Defaults.SetItems(wanted.Settings), OpenFiles.Raise()) is { } few)
+            var settings = wanted.Defaults.SetItems(wanted.Settings);
+            var allowedFiles = OpenFiles.Raise();
+            if (OpenFiles.TooFewFor(settings, allowedFiles) is { } few)
             {
                 EffectLog.FewFiles(logger, few.Clients, few.Wanted, few.Files, few.Needed);
             }
@@ -355,9 +359,14 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     /// <summary>This runs before anybody can create or drop a schema.</summary>
     private async Task RemoveUnownedFoldersAsync(LocalServer server, CancellationToken cancellation)
     {
-        if (await server.SchemasAsync(cancellation) is Outcome<IReadOnlyList<string>>.Done schemas
-            && SchemaFolders.RemoveUnowned(options.MysqldDirectory, schemas.Value, setup.WithCluster().Settings.Values)
-                is { IsEmpty: false } removed)
+        var outcome = await server.SchemasAsync(cancellation);
+        if (outcome is not Outcome<IReadOnlyList<string>>.Done { Value: var schemas })
+        {
+            return;
+        }
+
+        var removed = SchemaFolders.RemoveUnowned(options.MysqldDirectory, schemas, setup.WithCluster().Settings.Values);
+        if (!removed.IsEmpty)
         {
             EffectLog.FoldersRemoved(logger, string.Join(", ", removed));
         }

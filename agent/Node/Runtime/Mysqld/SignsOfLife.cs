@@ -44,8 +44,19 @@ internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clo
 
     private async Task CheckThreadsAsync(Task answer, int pid, long since, CancellationToken life)
     {
-        if (clock.GetElapsedTime(since) < timing.Starved && LinuxScheduler.IsStarvedAsync(pid, timing.Probe, life) is var starved
-            && await Task.WhenAny(answer, starved) == starved && starved.IsCompletedSuccessfully && await starved)
+        if (clock.GetElapsedTime(since) >= timing.Starved)
+        {
+            return;
+        }
+
+        var starved = LinuxScheduler.IsStarvedAsync(pid, timing.Probe, life);
+        var first = await Task.WhenAny(answer, starved);
+        if (first != starved || !starved.IsCompletedSuccessfully)
+        {
+            return;
+        }
+
+        if (await starved)
         {
             seen();
         }

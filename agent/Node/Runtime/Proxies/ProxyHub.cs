@@ -44,7 +44,8 @@ internal sealed class ProxyHub(
         _state = core.State;
         _status = core.MysqldStatus;
         leading.Follow(core.MysqldWork);
-        if (core.SessionRoute is var route && route != _route)
+        var route = core.SessionRoute;
+        if (route != _route)
         {
             lock (_lock)
             {
@@ -224,7 +225,8 @@ internal sealed class ProxyHub(
             var noted = new ProxiesNoted(round, DescribeLosses(Reports()));
             if (noted != _noted)
             {
-                post(_noted = noted);
+                _noted = noted;
+                post(noted);
             }
         }
     }

@@ -114,7 +114,8 @@ internal sealed class ProxyKeeper(
     {
         if (!_child.IsNone && !_child.IsAlive)
         {
-            if (LinuxProcess.Reap(_child.Pid) is not ((0, _) or (_, 9)))
+            var end = LinuxProcess.Reap(_child.Pid);
+            if (end is not ((0, _) or (_, 9)))
             {
                 _nextStart = BootClock.Now + AfterFailure;
                 var lastLine = Quoted.Of(File.ReadLines(_log).LastOrDefault() ?? "");

@@ -67,7 +67,8 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
 
     private async Task<StoredCode?> ReadCodeAsync(DbConnection connection)
     {
-        if (await _definitions.ReadIfChangedAsync(connection) is { } definitions)
+        var changed = await _definitions.ReadIfChangedAsync(connection);
+        if (changed is { } definitions)
         {
             _lastCode = CodeIndex.Summarize(definitions);
         }

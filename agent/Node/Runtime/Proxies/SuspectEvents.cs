@@ -19,7 +19,8 @@ internal sealed class SuspectEvents
     {
         var account = Cut(suspect.Account);
         var shape = Cut(suspect.Shape);
-        if (!IsNew(account, shape, epoch))
+        var isNew = Remember(account, shape, epoch);
+        if (!isNew)
         {
             return null;
         }
@@ -32,7 +33,7 @@ internal sealed class SuspectEvents
 
     private static string Cut(string text) => text.Length > LongestText ? $"{text[..LongestText]}…" : text;
 
-    private bool IsNew(string account, string shape, long epoch)
+    private bool Remember(string account, string shape, long epoch)
     {
         lock (_lock)
         {
@@ -42,7 +43,12 @@ internal sealed class SuspectEvents
                 _named.Clear();
             }
 
-            return _named.Count < MostPerEpoch && _named.Add((account, shape));
+            if (_named.Count >= MostPerEpoch)
+            {
+                return false;
+            }
+
+            return _named.Add((account, shape));
         }
     }
 }

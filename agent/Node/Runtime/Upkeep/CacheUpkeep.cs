@@ -31,7 +31,11 @@ internal sealed class CacheUpkeep(AgentOptions options, MysqldSetup setup, Mysql
     {
         if (_saving?.Life != life)
         {
-            await (_saving?.Publisher.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (_saving is { } earlier)
+            {
+                await earlier.Publisher.DisposeAsync();
+            }
+
             _saving = (life, new CachePublisher(setup.Agent, options.MysqldDirectory, life));
         }
 
@@ -55,7 +59,11 @@ internal sealed class CacheUpkeep(AgentOptions options, MysqldSetup setup, Mysql
     {
         try
         {
-            await (host.Server is not null && Self is { Role: not MemberRole.None } ? work(host.Life) : Task.CompletedTask);
+            if (host.Server is not null && Self is { Role: not MemberRole.None })
+            {
+                await work(host.Life);
+            }
+
             return "";
         }
         catch (DbException e)

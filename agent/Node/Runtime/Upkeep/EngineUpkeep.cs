@@ -18,7 +18,8 @@ internal sealed class EngineUpkeep(string dataDirectory, DeferredLoop loop)
 
     public async Task<string> CheckAsync(LocalServer server, CancellationToken life)
     {
-        if (await server.CountDefinitionWarningsAsync(life) is not Outcome<long>.Done { Value: var warnings })
+        var counted = await server.CountDefinitionWarningsAsync(life);
+        if (counted is not Outcome<long>.Done { Value: var warnings })
         {
             return "";
         }

@@ -68,8 +68,11 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
         if (server is null)
         {
             Change(notes => notes with { TimeZonesChangedAt = null });
+            return "";
         }
-        else if (await server.InspectAsync(TimeZones.ReplacedSinceStartAsync, life) is Outcome<DateTimeOffset?>.Done changed)
+
+        var outcome = await server.InspectAsync(TimeZones.ReplacedSinceStartAsync, life);
+        if (outcome is Outcome<DateTimeOffset?>.Done changed)
         {
             Change(notes => notes with { TimeZonesChangedAt = changed.Value });
         }
@@ -134,10 +137,13 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
     private async Task WriteClientFileAsync(LocalServer server, ApplicationPassword password, MysqlAccount account, CancellationToken life)
     {
         // The file is used with other nodes too, so it keeps the old password until they accept the new one.
-        if (password.Rotation is { Finished: false } && _written?.Server == server
-            && await server.InspectAsync(ServerFacts.ExecutedAsync, life) is Outcome<GtidSet>.Done { Value: var executed })
+        if (password.Rotation is { Finished: false } && _written?.Server == server)
         {
-            await UntilAllAsync(loop, m => m.Executed.Contains(executed), FollowersTimeout, life);
+            var outcome = await server.InspectAsync(ServerFacts.ExecutedAsync, life);
+            if (outcome is Outcome<GtidSet>.Done { Value: var executed })
+            {
+                await UntilAllAsync(loop, m => m.Executed.Contains(executed), FollowersTimeout, life);
+            }
         }
 
         ClientFile.Write(clientFile, account, password.Rotation?.Number);
@@ -155,9 +161,11 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
 
     private void Post()
     {
-        if (Volatile.Read(ref _notes) is var notes && notes != _posted)
+        var notes = Volatile.Read(ref _notes);
+        if (notes != _posted)
         {
-            loop.PostOrWait(new ServerNoted(_posted = notes));
+            _posted = notes;
+            loop.PostOrWait(new ServerNoted(notes));
         }
     }
 }

@@ -24,9 +24,12 @@ internal static class RestoredConfiguration
                 if (settings.RemoveRange(view.Configuration?.Settings.Keys ?? []) is not { IsEmpty: false } unset)
                 {
                     File.Delete(RestoredSettings.PathIn(directory));
+                    continue;
                 }
-                else if (await loop.AskAsync(new ConfigRequest(0, unset, null, null, DryRun: false), Restore, null, cancellation)
-                    is { Outcome: not OperatorOutcome.Done } answer)
+
+                var request = new ConfigRequest(0, unset, null, null, DryRun: false);
+                var answer = await loop.AskAsync(request, Restore, null, cancellation);
+                if (answer.Outcome != OperatorOutcome.Done)
                 {
                     NodeLog.CheckFailed(logger, "the settings of the restored data", answer.Reason.Text);
                     pause = Math.Min(pause * 2, 600);

@@ -79,9 +79,13 @@ internal sealed class ServerUpkeep(
     /// <summary>If the query fails, the last result stays valid.</summary>
     private async Task<string> ClientsAsync()
     {
-        if (host.Server is { } server
-            && await server.BusyClientsAsync(host.Life) is Outcome<ImmutableArray<ServerSession>>.Done { Value: var busy }
-            && (_anyBusy || !busy.IsEmpty))
+        if (host.Server is not { } server)
+        {
+            return "";
+        }
+
+        var outcome = await server.BusyClientsAsync(host.Life);
+        if (outcome is Outcome<ImmutableArray<ServerSession>>.Done { Value: var busy } && (_anyBusy || !busy.IsEmpty))
         {
             _anyBusy = !busy.IsEmpty;
             loop.PostOrWait(new ClientsNoted([.. busy.Select(ServerEffects.SessionOf)]));

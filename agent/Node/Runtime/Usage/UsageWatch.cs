@@ -31,7 +31,15 @@ internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, Nod
         await Watching.RepeatAsync("the load and its history", TrendHistory.Every, () => MeasureAsync(cancellation), logger, cancellation);
     }
 
-    public ValueTask DisposeAsync() => _clients?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask DisposeAsync()
+    {
+        if (_clients is { } clients)
+        {
+            await clients.DisposeAsync();
+        }
+    }
+
+    private ClientCounter Clients() => _clients ??= new ClientCounter(effects.Agent);
 
     private async Task MeasureAsync(CancellationToken cancellation)
     {
@@ -43,7 +51,7 @@ internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, Nod
 
         var (space, used) = MeasureSpace();
         var clients = loop.View.Member(loop.View.Self) is { Mysqld: MysqldState.Running }
-            ? await (_clients ??= new ClientCounter(effects.Agent)).CountAsync(ServerCalls.Within(QueryTimeout, cancellation))
+            ? await Clients().CountAsync(ServerCalls.Within(QueryTimeout, cancellation))
             : null;
         var now = _clock.Elapsed;
         var pid = effects.Running?.Pid;

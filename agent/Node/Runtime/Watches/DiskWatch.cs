@@ -70,7 +70,8 @@ internal sealed class DiskWatch(string directory, Func<string, DiskSpace> measur
             report(change);
         }
 
-        if (reserve.Keep(disk.Free))
+        var isCreated = reserve.Keep(disk.Free);
+        if (isCreated)
         {
             _gauge.ForgetLastReading();
         }

@@ -21,7 +21,8 @@ internal static class Frames
     /// </summary>
     internal static async ValueTask<Read> ReadAsync(Stream stream, byte[] header, CancellationToken cancellation)
     {
-        if (await stream.ReadAtLeastAsync(header, HeaderBytes, throwOnEndOfStream: false, cancellation) < HeaderBytes)
+        var received = await stream.ReadAtLeastAsync(header, HeaderBytes, throwOnEndOfStream: false, cancellation);
+        if (received < HeaderBytes)
         {
             return new Read(null, 0);
         }

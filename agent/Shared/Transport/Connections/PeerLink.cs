@@ -41,9 +41,13 @@ internal sealed class PeerLink : IAsyncDisposable
     internal void Send(IPEndPoint address, ReadOnlyMemory<byte> payload)
     {
         var target = Volatile.Read(ref _target);
-        if (!target.Address.Equals(address) && Interlocked.CompareExchange(ref _target, new Target(address), target) == target)
+        if (!target.Address.Equals(address))
         {
-            _ = target.Left.CancelAsync();
+            var replaced = Interlocked.CompareExchange(ref _target, new Target(address), target);
+            if (replaced == target)
+            {
+                _ = target.Left.CancelAsync();
+            }
         }
 
         _context.Counters.FrameDropped(_queue.Add(payload));

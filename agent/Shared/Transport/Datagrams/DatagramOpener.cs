@@ -48,7 +48,8 @@ internal sealed class DatagramOpener(RingKeys keys, NodeId self) : IDisposable
         var known = _senders.TryGetValue(process, out var sender);
         sender ??= new Sender(DatagramFormat.CipherOf(key!, salt));
         var plain = new byte[datagram.Length - DatagramFormat.HeaderBytes - DatagramFormat.TagBytes];
-        if (!Decrypt(sender.Cipher, datagram, plain))
+        var isAuthentic = Decrypt(sender.Cipher, datagram, plain);
+        if (!isAuthentic)
         {
             if (!known)
             {
@@ -64,7 +65,8 @@ internal sealed class DatagramOpener(RingKeys keys, NodeId self) : IDisposable
         }
 
         sender.LastHeard = ++_opened;
-        if (!sender.Seen.Accept(counter))
+        var isFresh = sender.Seen.Accept(counter);
+        if (!isFresh)
         {
             return RingRefusal.DatagramReplayed;
         }

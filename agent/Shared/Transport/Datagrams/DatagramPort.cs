@@ -117,7 +117,8 @@ internal sealed class DatagramPort : IDisposable
     {
         try
         {
-            if (opener.Open(datagram, out var payload) is { } refusal)
+            var refused = opener.Open(datagram, out var payload);
+            if (refused is { } refusal)
             {
                 _refusals.Refuse(refusal, from.Address, SentenceOf(refusal));
                 return;
