@@ -111,6 +111,7 @@ public sealed class RaftLogFile : IDisposable
             return;
         }
 
+        ApplyOrRefuse(output);
         try
         {
             if (output.Install is null)
@@ -119,7 +120,7 @@ public sealed class RaftLogFile : IDisposable
             }
             else
             {
-                Rewrite(output);
+                Rewrite();
             }
         }
         catch (Exception bad) when (bad is IOException or UnauthorizedAccessException)
@@ -138,17 +139,29 @@ public sealed class RaftLogFile : IDisposable
         _lock.Dispose();
     }
 
+    /// <summary>Comes before the write: a record that does not fit the log would make the file unreadable for the next start.</summary>
+    private void ApplyOrRefuse(RaftOutput output)
+    {
+        try
+        {
+            _state.Apply(output);
+        }
+        catch (InvalidOperationException misfit)
+        {
+            _failure = misfit; // a part of the output may be in the state
+            throw new StorageException($"{_path} is left as it is, because {misfit.Message}. Restart the agent", misfit);
+        }
+    }
+
     private void Append(RaftOutput output)
     {
         var frame = RaftLogFormat.Frame(null, output.Append, output.Hard);
         _write(_file!, frame, _end);
         _end += frame.Length;
-        _state.Apply(output);
     }
 
-    private void Rewrite(RaftOutput output)
+    private void Rewrite()
     {
-        _state.Apply(output);
         var all = _state.ToPersistent();
         byte[] bytes = [.. RaftLogFormat.Header(), .. RaftLogFormat.Frame(all.Snapshot, all.Entries, all.Hard)];
         DurableFile.WriteAtomically(_path, bytes, DurableFile.Private);

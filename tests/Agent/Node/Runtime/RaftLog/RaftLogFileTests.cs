@@ -201,6 +201,29 @@ public sealed class RaftLogFileTests : IDisposable
         log.Save(new RaftOutput { Append = [new LogEntry(51, 1, EntryKind.Noop, default)] });
     }
 
+    [Theory]
+    [InlineData(4, null, "entry 4 cannot be kept")] // a gap
+    [InlineData(2, null, "entry 2 cannot be kept")] // inside of the snapshot
+    [InlineData(3, 1, "a snapshot at 1 cannot replace a newer one at 2")]
+    public void A_save_that_does_not_fit_the_log_leaves_the_file_as_it_is(int entry, int? snapshot, string why)
+    {
+        static RaftSnapshot At(int index) => new(index, 1, new RaftConfiguration([MySqlHa.Model.NodeId.From(new byte[16])], []), default);
+        static RaftOutput Entry(int index) => new() { Append = [new LogEntry(index, 1, EntryKind.Noop, default)] };
+        using (var log = RaftLogFile.Open(_temporary.Path))
+        {
+            log.Save(new RaftOutput { Install = At(2) });
+            var before = File.ReadAllBytes(LogPath);
+            var misfit = Entry(entry) with { Install = snapshot is { } index ? At(index) : null };
+
+            Assert.Contains(why, Assert.Throws<StorageException>(() => log.Save(misfit)).Message, StringComparison.Ordinal);
+            _ = Assert.Throws<StorageException>(() => log.Save(Entry(3)));
+            Assert.Equal(before, File.ReadAllBytes(LogPath));
+        }
+
+        using var again = RaftLogFile.Open(_temporary.Path);
+        Assert.Equal(2, again.Kept.Snapshot.Index);
+    }
+
     private bool Throws(out string? message)
     {
         try
