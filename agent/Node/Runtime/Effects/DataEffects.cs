@@ -96,6 +96,12 @@ internal sealed class DataEffects(
     /// <summary>Archives the transactions that no other node has (I5), clones the donor, and gives the server a new server_uuid.</summary>
     public async Task<EffectResult> ReseedAsync(LocalServer server, ReseedServer reseed)
     {
+        if (reseed.Donor.Id == self)
+        {
+            await host.KillExpectedlyAsync(); // the core takes mysqld for stopped after each clone
+            return EffectResults.Failed("clone-failed", $"clone from {reseed.Donor.Address.Host} refused: the donor is this node itself");
+        }
+
         ArchivedTail? archived = null;
         if (!reseed.Extra.IsEmpty)
         {
@@ -173,23 +179,31 @@ internal sealed class DataEffects(
     public async Task<EffectResult> DiscardAsync(DiscardData discard)
     {
         await KillStartingAsync();
-        switch (DataDirectory.Inspect(Directory))
+        if (ownership.AgainstReplacing(local().ClusterId) is { } why)
         {
-            case DataDirectoryState.ForeignData:
-                return EffectResults.Failed("foreign-data", $"'{Directory}' lacks the agent's mark, and is left alone; move it away");
-            case DataDirectoryState.OurData:
-                var archived = await ArchiveAsync(Logged().Minus(discard.Keep));
-                DataDirectory.MarkIncomplete(Directory);
-                return new EffectResult { Archived = archived };
-            default:
-                return new EffectResult();
+            return EffectResults.Failed("foreign-data", why);
         }
+
+        if (DataDirectory.Inspect(Directory) != DataDirectoryState.OurData)
+        {
+            return new EffectResult();
+        }
+
+        var archived = await ArchiveAsync(Logged().Minus(discard.Keep));
+        DataDirectory.MarkIncomplete(Directory);
+        return new EffectResult { Archived = archived };
     }
 
     /// <summary>R26. The lost writes are archived only from data that has them.</summary>
     public async Task<EffectResult> InstallAsync(InstallCopy install)
     {
         await KillStartingAsync();
+        // What is exchanged for the copy gets deleted later.
+        if (ownership.AgainstReplacing(local().ClusterId) is { } why)
+        {
+            return EffectResults.Failed("foreign-data", why);
+        }
+
         var archived = Staged.Has(install.Mark) ? await ArchiveAsync(install.Lost.Common(Logged())) : null;
         Staged.Install(install.Mark);
         return new EffectResult { Archived = archived };

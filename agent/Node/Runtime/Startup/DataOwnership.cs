@@ -18,13 +18,24 @@ internal sealed class DataOwnership(AgentOptions options, NodeId self)
     {
         var state = DataDirectory.Inspect(options.MysqldDirectory);
         Adopts = MayAdopt(state, founded: cluster.Length > 0);
-        if (state == DataDirectoryState.OurData)
+        if (state == DataDirectoryState.OurData && WhyNotOwn(cluster) is { } why)
         {
-            RequireOwn(cluster);
+            throw new SupervisionException(SupervisionError.ForeignData, why);
         }
 
         return state;
     }
+
+    /// <summary>
+    /// Call it before the data is given up. The check at the agent's start is not enough, because an operator can put other data there
+    /// while mysqld is down. Returns why the data must be left alone; null: it is this node's, or there is no complete data.
+    /// </summary>
+    public string? AgainstReplacing(string cluster) => DataDirectory.Inspect(options.MysqldDirectory) switch
+    {
+        DataDirectoryState.ForeignData => $"'{options.MysqldDirectory}' lacks the agent's mark, and is left alone; move it away",
+        DataDirectoryState.OurData => WhyNotOwn(cluster),
+        _ => null,
+    };
 
     public void Adopted() => Adopts = false;
 
@@ -47,18 +58,18 @@ internal sealed class DataOwnership(AgentOptions options, NodeId self)
     /// <summary>
     /// Data that a cluster created may be served only by a node of that cluster, which knows its accounts and what the data lacks.
     /// </summary>
-    private void RequireOwn(string cluster)
+    private string? WhyNotOwn(string cluster)
     {
         var (owner, node) = DataDirectory.OwnerOf(options.MysqldDirectory);
         if (cluster.Length == 0)
         {
-            throw Foreign($"data of a cluster{Named(owner)}, but '{options.StateDirectory}' knows of none; it is left alone."
+            return Foreign($"data of a cluster{Named(owner)}, but '{options.StateDirectory}' knows of none; it is left alone."
                 + " Restore the state directory, or move the data away");
         }
 
         if (owner.Length > 0 && owner != cluster)
         {
-            throw Foreign($"data of a cluster{Named(owner)}, but this node belongs to cluster {cluster}; it is left alone."
+            return Foreign($"data of a cluster{Named(owner)}, but this node belongs to cluster {cluster}; it is left alone."
                 + " Restore this node's own data, or move this data away, and the node is cloned from the others");
         }
 
@@ -66,11 +77,13 @@ internal sealed class DataOwnership(AgentOptions options, NodeId self)
         // this node acknowledged.
         if (node.Length > 0 && node != self.Hex)
         {
-            throw Foreign($"the data of node {node}, and this is node {self.Hex}; it is left alone. Restore this node's own data, or move"
+            return Foreign($"the data of node {node}, and this is node {self.Hex}; it is left alone. Restore this node's own data, or move"
                 + " this data away, and the node is cloned from the others");
         }
 
-        SupervisionException Foreign(string what) => new(SupervisionError.ForeignData, $"data: '{options.MysqldDirectory}' is {what}");
+        return null;
+
+        string Foreign(string what) => $"data: '{options.MysqldDirectory}' is {what}";
         static string Named(string owner) => owner.Length > 0 ? $" {owner}" : "";
     }
 }
