@@ -17,6 +17,9 @@ internal sealed class DeliveryQueue : IAsyncDisposable
     /// <summary>A post is dropped after this many refusals: if the receiver refuses it now, it would do the same an hour later.</summary>
     public const int MaxRefusals = 5;
 
+    /// <summary>The pause before the first retry; it doubles up to a minute, with jitter.</summary>
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(0.5);
+
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(1);
     private readonly string _shown;
     private readonly ILogger _logger;
@@ -32,18 +35,18 @@ internal sealed class DeliveryQueue : IAsyncDisposable
 
     /// <param name="what">"webhook", "collector".</param>
     /// <param name="url">Only scheme, host and port are ever logged, because path and query may be secret.</param>
-    /// <param name="pause">The pause before the first retry; it doubles up to a minute, with jitter.</param>
-    public DeliveryQueue(string what, Uri url, ILogger logger, TimeSpan pause)
+    /// <param name="time">The clock of the pauses between attempts.</param>
+    public DeliveryQueue(string what, Uri url, ILogger logger, TimeProvider time)
     {
         _logger = logger;
         _shown = $"{what} at {url.GetLeftPart(UriPartial.Authority)}";
         _posts = Channel.CreateBounded<Post>(
             new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true }, Dropped);
-        _pipeline = new ResiliencePipelineBuilder<SendResult>().AddRetry(new RetryStrategyOptions<SendResult>
+        _pipeline = new ResiliencePipelineBuilder<SendResult> { TimeProvider = time }.AddRetry(new RetryStrategyOptions<SendResult>
         {
             ShouldHandle = static args => ValueTask.FromResult(args.Outcome.Result is { Taken: false, IsLast: false }),
             MaxRetryAttempts = int.MaxValue,
-            Delay = pause,
+            Delay = FirstPause,
             MaxDelay = TimeSpan.FromMinutes(1),
             BackoffType = DelayBackoffType.Exponential,
             UseJitter = true,

@@ -22,29 +22,29 @@ public sealed class EventPublisher : IAsyncDisposable
         ImmutableArray<WebhookTarget> hooks,
         TraceTarget? traces,
         ILogger logger,
-        TimeSpan pause)
+        TimeProvider time)
     {
         _events = events;
         _view = view;
         _traces = traces;
-        _hooks = [.. hooks.Select(h => (new WebhookPoster(h), new DeliveryQueue("webhook", h.Url, logger, pause)))];
-        _collector = traces is null ? null : new DeliveryQueue("collector", traces.Url, logger, pause);
+        _hooks = [.. hooks.Select(h => (new WebhookPoster(h), new DeliveryQueue("webhook", h.Url, logger, time)))];
+        _collector = traces is null ? null : new DeliveryQueue("collector", traces.Url, logger, time);
         _publishing = Task.Run(() => PublishAsync(_ends.Token));
     }
 
     /// <summary>Null: there are no receivers.</summary>
     /// <param name="view">Returns the latest view; called when there are new events.</param>
     /// <param name="traces">The collector for traces of leader changes; null: none.</param>
-    /// <param name="pause">Pause before the first retry to a receiver; null: half a second.</param>
+    /// <param name="time">The clock of the pauses between attempts; null: the system's.</param>
     public static EventPublisher? Start(
         IEventSource events,
         Func<ClusterView> view,
         ImmutableArray<WebhookTarget> hooks,
         TraceTarget? traces,
         ILogger logger,
-        TimeSpan? pause = null) =>
+        TimeProvider? time = null) =>
         hooks.IsEmpty && traces is null ? null
-            : new EventPublisher(events, view, hooks, traces, logger, pause ?? TimeSpan.FromSeconds(0.5));
+            : new EventPublisher(events, view, hooks, traces, logger, time ?? TimeProvider.System);
 
     /// <summary>Names and values for the metrics.</summary>
     public IEnumerable<KeyValuePair<string, long>> Counters

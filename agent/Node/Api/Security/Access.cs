@@ -29,9 +29,11 @@ internal enum Need
 internal sealed class Access(AccessOptions options, ILogger logger)
 {
     private const string Scheme = "Bearer ";
-    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
     private readonly RefusedCallers _refused = new(logger, TimeProvider.System);
     private string _lastProblem = "";
+
+    /// <summary>How often the files of tokens and certificate are checked.</summary>
+    public static TimeSpan ProbeInterval { get; } = TimeSpan.FromSeconds(2);
 
     public TokenStore Tokens { get; } = new(options);
 
@@ -48,7 +50,7 @@ internal sealed class Access(AccessOptions options, ILogger logger)
             while (true)
             {
                 ReloadFiles();
-                await Task.Delay(ProbeInterval, cancellation);
+                await Task.Delay(ProbeInterval, options.Time, cancellation);
             }
         }
         catch (OperationCanceledException)

@@ -40,4 +40,7 @@ public sealed record AccessOptions
 
     /// <summary>Called with a description of a problem with the files, and with an empty string once it is resolved.</summary>
     public Action<string> OnProblem { get; init; } = _ => { };
+
+    /// <summary>The clock by which the files are checked for changes.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 }

@@ -26,7 +26,7 @@ internal static class HookProcess
     private static readonly string[] Inherited = ["PATH", "HOME", "LANG", "TZ"];
 
     public static async Task<HookOutcome> RunAsync(
-        string path, IReadOnlyDictionary<string, string> environment, TimeSpan limit, CancellationToken cancellation)
+        string path, IReadOnlyDictionary<string, string> environment, TimeSpan limit, TimeProvider time, CancellationToken cancellation)
     {
         var start = new ProcessStartInfo(path)
         {
@@ -60,8 +60,8 @@ internal static class HookProcess
 
         OomScore.Unprotect(process.Id);
         process.StandardInput.Close();
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        ends.CancelAfter(limit);
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         var output = new OutputTail();
         try
         {

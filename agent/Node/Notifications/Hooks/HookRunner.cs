@@ -94,7 +94,8 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
             return Suitability.Unknown;
         }
 
-        var outcome = await HookProcess.RunAsync(path, HookEvents.EnvironmentOf(HookEvents.Suitability, view()), options.Limit, stopping);
+        var environment = HookEvents.EnvironmentOf(HookEvents.Suitability, view());
+        var outcome = await HookProcess.RunAsync(path, environment, options.Limit, options.Time, stopping);
         // A hook that was removed before it could start, or while it ran, is ignored.
         if (outcome is { ExitCode: 0, LastLine: "" } || !File.Exists(path))
         {
@@ -134,7 +135,8 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
         }
 
         var began = Stopwatch.GetTimestamp();
-        var outcome = await HookProcess.RunAsync(path, HookEvents.EnvironmentOf(happened, hook, seen), options.Limit, stopping);
+        var environment = HookEvents.EnvironmentOf(happened, hook, seen);
+        var outcome = await HookProcess.RunAsync(path, environment, options.Limit, options.Time, stopping);
         if (outcome.ExitCode is { } exit)
         {
             HookLog.Ended(logger, hook, exit, (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds, outcome.LastLine);

@@ -108,7 +108,8 @@ public sealed class AccessTests : IDisposable
     public async Task The_token_file_is_reloaded_and_a_removed_token_is_refused_at_once()
     {
         var problems = new List<string>();
-        var options = Options with { OnProblem = problems.Add };
+        var clock = new WaitingClock();
+        var options = Options with { OnProblem = problems.Add, Time = clock };
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, options);
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", Admin)).Status);
 
@@ -119,7 +120,7 @@ public sealed class AccessTests : IDisposable
         Write($"{TokenText.Line("bert", "admin", "mha_other")}\nmha_pasted_by_mistake\n");
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", "mha_other")).Status);
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", RunningApi.Token)).Status);
-        await UntilAsync(() => problems.Count == 1);
+        await clock.RunUntilAsync("the problem is reported", Access.ProbeInterval, () => problems.Count == 1, seconds: 20);
         Assert.Contains("line 2 is not a token entry", problems[0], StringComparison.Ordinal);
         Assert.Contains("1 loaded earlier and the ring's stay valid", problems[0], StringComparison.Ordinal);
         Assert.DoesNotContain("pasted", problems[0], StringComparison.Ordinal);
@@ -128,7 +129,7 @@ public sealed class AccessTests : IDisposable
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", "mha_other")).Status);
         Write("");
         Assert.Equal(401, (await SendAsync(api, HttpMethod.Put, "/v1/pause", "mha_other")).Status);
-        await UntilAsync(() => problems[^1].Length == 0);
+        await clock.RunUntilAsync("its end is reported", Access.ProbeInterval, () => problems[^1].Length == 0, seconds: 20);
     }
 
     [Theory]
@@ -177,15 +178,6 @@ public sealed class AccessTests : IDisposable
         "\n#x\na;b read sha256:0000000000000000000000000000000000000000000000000000000000000000", "line 3: the name is not allowed")]
     public void An_invalid_line_is_reported_by_number_and_not_quoted(string text, string says) =>
         Assert.Contains(says, Assert.Throws<FormatException>(() => TokenFile.Parse(text)).Message, StringComparison.Ordinal);
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        for (var until = DateTime.UtcNow.AddSeconds(20); !condition();)
-        {
-            Assert.True(DateTime.UtcNow < until, "the condition was not met within 20 s");
-            await Task.Delay(20);
-        }
-    }
 
     private static async Task<(int Status, string Body, string? Challenge)> SendAsync(
         RunningApi api, HttpMethod method, string path, string? token, string? json = null)

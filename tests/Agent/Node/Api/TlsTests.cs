@@ -16,6 +16,7 @@ public sealed class TlsTests
 
     private static AccessOptions RingAccess() =>
         new() { RingTokens = [Key.ApiToken], RingCertificate = ApiCertificate.Mint(Key, ["127.0.61.10", "db1", "not a name"]) };
+    private readonly WaitingClock _clock = new();
 
     [Fact]
     public async Task One_port_serves_TLS_and_HTTP_and_the_ring_key_verifies_the_certificate()
@@ -69,6 +70,7 @@ public sealed class TlsTests
             KeyPath = directory.File("api.key"),
             RingServerName = ApiCertificate.ServerName,
             OnProblem = problems.Add,
+            Time = _clock,
         };
         var first = Write(directory, "first");
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, options);
@@ -77,15 +79,15 @@ public sealed class TlsTests
         Assert.True(Key.Vouches((await AskAsync(api, "/leader", HttpMethod.Get, null, ApiCertificate.ServerName)).Shown));
 
         var second = Write(directory, "second");
-        await UntilAsync(async () => await ThumbprintAsync(api) == second);
+        await UntilAsync("the second certificate is shown", async () => await ThumbprintAsync(api) == second);
 
         File.WriteAllText(options.CertificatePath!, "nonsense");
-        await UntilAsync(() => Task.FromResult(problems.Count == 1));
+        await UntilAsync("the problem is reported", () => Task.FromResult(problems.Count == 1));
         Assert.Contains("active certificate: the previous one", problems[0], StringComparison.Ordinal);
         Assert.Equal(second, await ThumbprintAsync(api));
 
         var third = Write(directory, "third");
-        await UntilAsync(async () => await ThumbprintAsync(api) == third);
+        await UntilAsync("the third certificate is shown", async () => await ThumbprintAsync(api) == third);
         Assert.Equal("", problems[^1]);
     }
 
@@ -118,14 +120,8 @@ public sealed class TlsTests
         return made.Thumbprint;
     }
 
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        for (var until = DateTime.UtcNow.AddSeconds(20); !await condition();)
-        {
-            Assert.True(DateTime.UtcNow < until, "the condition was not met within 20 s");
-            await Task.Delay(50);
-        }
-    }
+    private Task UntilAsync(string what, Func<Task<bool>> condition) =>
+        _clock.RunUntilAsync(what, Access.ProbeInterval, condition, seconds: 20);
 
     private static async Task<string> ThumbprintAsync(RunningApi api) =>
         (await AskAsync(api, "/leader", HttpMethod.Get, null)).Shown.Thumbprint;

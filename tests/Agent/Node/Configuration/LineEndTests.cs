@@ -52,7 +52,8 @@ public sealed class LineEndTests
         var hook = folder.File("event");
         await File.WriteAllTextAsync(hook, $"#!/bin/sh{end}true{end}");
         File.SetUnixFileMode(hook, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        var outcome = await HookProcess.RunAsync(hook, new Dictionary<string, string>(), TimeSpan.FromMinutes(1), default);
+        var outcome = await HookProcess.RunAsync(
+            hook, new Dictionary<string, string>(), TimeSpan.FromMinutes(1), TimeProvider.System, default);
         Assert.Contains("its first line ends with CR or CRLF; save it with LF", $"{outcome}", StringComparison.Ordinal);
     }
 }

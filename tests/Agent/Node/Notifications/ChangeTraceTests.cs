@@ -19,6 +19,7 @@ public sealed class ChangeTraceTests
 
     private readonly EventHistory _events = new(100);
     private readonly RecordedLog _log = new();
+    private readonly WaitingClock _clock = new();
 
     private static EpochView Epoch => View.History[^1];
 
@@ -106,13 +107,13 @@ public sealed class ChangeTraceTests
         await using var one = Start(receiver.Host, grpc);
         // Node 1 is not the controller.
         await using var other = EventPublisher.Start(
-            follows, () => SampleCluster.SeenByLeader, [], Target(receiver.Host, grpc), _log, TimeSpan.FromMilliseconds(10))!;
+            follows, () => SampleCluster.SeenByLeader, [], Target(receiver.Host, grpc), _log, _clock)!;
         AddEvent(follows);
         AddEvent(_events);
 
         // The counter is updated before the log.
-        await receiver.UntilAsync(
-            "the trace is accepted", _ => Count(one, "sent") == 1 && _log.All.Contains("accepts events again", StringComparison.Ordinal));
+        await RetryUntilAsync(
+            "the trace is accepted", () => Count(one, "sent") == 1 && _log.All.Contains("accepts events again", StringComparison.Ordinal));
         Assert.Equal(3, receiver.Requests.Count);
         Assert.Equal((2, 0, 0), (Count(one, "failed"), Count(one, "given_up"), Count(one, "refused")));
         Assert.Equal(0, Count(other, "sent"));
@@ -130,14 +131,10 @@ public sealed class ChangeTraceTests
         const string Host = "127.0.61.45:9700";
         await using var publisher = Start(Host, grpc);
         AddEvent(_events);
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (Count(publisher, "failed") < 2)
-        {
-            await Task.Delay(20, deadline.Token);
-        }
+        await RetryUntilAsync("it failed twice", () => Count(publisher, "failed") >= 2);
 
         await using var receiver = new Receiver(Host, grpc);
-        await receiver.UntilAsync("the trace is accepted", _ => Count(publisher, "sent") == 1);
+        await RetryUntilAsync("the trace is accepted", () => Count(publisher, "sent") == 1);
         Assert.Equal("change of leader", OtlpTrace.Of(receiver.Requests.Single().Body).Spans[0].Name);
         Assert.Contains("does not accept an event: it does not answer (ConnectionError); the agent tries for an hour", _log.All);
     }
@@ -157,7 +154,7 @@ public sealed class ChangeTraceTests
         await using var publisher = Start(receiver.Host, grpc);
         AddEvent(_events);
         AddEvent(_events);
-        await receiver.UntilAsync("the next trace is accepted", _ => Count(publisher, "sent") == 1);
+        await RetryUntilAsync("the next trace is accepted", () => Count(publisher, "sent") == 1);
         Assert.Equal(DeliveryQueue.MaxRefusals + 1, receiver.Requests.Count);
         Assert.Equal((5, 1, 1), (Count(publisher, "failed"), Count(publisher, "given_up"), Count(publisher, "refused")));
         Assert.Contains($"refused phases (the trace of epoch 7) 5 times (it answers {why}): the event is dropped", _log.All);
@@ -176,7 +173,7 @@ public sealed class ChangeTraceTests
         await using var receiver = new Receiver("127.0.61.47:9700", grpc) { Answer = n => n < Times ? status : grpc ? 0 : 200 };
         await using var publisher = Start(receiver.Host, grpc);
         AddEvent(_events);
-        await receiver.UntilAsync("the trace is accepted", _ => Count(publisher, "sent") == 1);
+        await RetryUntilAsync("the trace is accepted", () => Count(publisher, "sent") == 1);
         Assert.Equal((Times, 0, 0), (Count(publisher, "failed"), Count(publisher, "given_up"), Count(publisher, "refused")));
     }
 
@@ -190,7 +187,7 @@ public sealed class ChangeTraceTests
         await using var publisher = Start(receiver.Host, grpc);
         AddEvent(_events);
         // The first failure is logged after it is counted, and before the second one.
-        await receiver.UntilAsync("it failed twice", _ => Count(publisher, "failed") > 1);
+        await RetryUntilAsync("it failed twice", () => Count(publisher, "failed") > 1);
         Assert.Equal(0, Count(publisher, "sent"));
         Assert.Contains("The collector at http://127.0.61.48:9700 does not accept an event: it ", _log.All);
     }
@@ -204,7 +201,7 @@ public sealed class ChangeTraceTests
         var headers = ImmutableSortedDictionary<string, string>.Empty.Add("X-Key", "hidden=a, b%20c").Add("User-Agent", "own");
         await using var publisher = Start(receiver.Host, grpc, headers);
         AddEvent(_events);
-        await receiver.UntilAsync("the trace is accepted", _ => Count(publisher, "sent") == 1);
+        await RetryUntilAsync("the trace is accepted", () => Count(publisher, "sent") == 1);
         Assert.All(receiver.Requests, r => Assert.Equal(("hidden=a, b%20c", "own"), (r.Headers["x-key"], r.Headers["user-agent"])));
         Assert.DoesNotContain("hidden", _log.All);
     }
@@ -235,6 +232,10 @@ public sealed class ChangeTraceTests
     private static TraceTarget Target(string host, bool grpc, ImmutableSortedDictionary<string, string>? headers = null) => new(
         new Uri($"http://{host}" + (grpc ? "" : "/v1/traces")), grpc, headers ?? ImmutableSortedDictionary<string, string>.Empty, "1.2.3");
 
+    /// <summary>Lets the pauses between attempts pass, of which the longest is a minute.</summary>
+    private Task RetryUntilAsync(string what, Func<bool> condition) =>
+        _clock.RunUntilAsync(what, TimeSpan.FromMinutes(1), condition, seconds: 20);
+
     private EventPublisher Start(string host, bool grpc, ImmutableSortedDictionary<string, string>? headers = null) =>
-        EventPublisher.Start(_events, () => View, [], Target(host, grpc, headers), _log, TimeSpan.FromMilliseconds(10))!;
+        EventPublisher.Start(_events, () => View, [], Target(host, grpc, headers), _log, _clock)!;
 }

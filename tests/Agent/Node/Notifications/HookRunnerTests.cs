@@ -6,6 +6,7 @@ using MySqlHa.Runtime;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Fixtures.Transport;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Notifications;
@@ -15,13 +16,16 @@ public sealed class HookRunnerTests : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>The limit for hooks that are meant to time out. Long enough for their first commands on a busy machine.</summary>
-    private static readonly TimeSpan Short = TimeSpan.FromSeconds(3);
+    /// <summary>The hooks' time limit. It is reached only when a test advances the clock.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
+    private readonly WaitingClock _clock = new();
     private readonly string _directory = Directory.CreateTempSubdirectory("mysqlha-hooks").FullName;
     private readonly EventHistory _events = new(1);
     private readonly CancellationTokenSource _stopping = new();
 
     private string Output => Path.Combine(_directory, "told");
+
+    private string Told => File.Exists(Output) ? File.ReadAllText(Output) : "nothing";
 
     public void Dispose()
     {
@@ -77,13 +81,15 @@ public sealed class HookRunnerTests : IDisposable
     public async Task A_hook_that_times_out_is_killed_with_its_children_and_the_next_one_runs()
     {
         Write("event", $"echo $MYSQLHA_EVENT >> {Output}; [ $MYSQLHA_EVENT = b ] || sh -c 'echo $$ > {_directory}/child; sleep 600'");
-        _ = Runner(limit: Short).FollowEventsAsync(_stopping.Token);
+        _ = Runner().FollowEventsAsync(_stopping.Token);
         Raise("a");
         Raise("b");
 
+        var child = await ChildAsync();
+        await _clock.AdvanceAfterTimerAsync(Limit);
+
         await ExpectOutputAsync("a", "b");
-        var child = int.Parse((await File.ReadAllTextAsync(Path.Combine(_directory, "child"))).Trim(), provider: null);
-        await UntilAsync(() => !Directory.Exists($"/proc/{child}"), "the hook's child is still running");
+        await UntilAsync("the hook's child has ended", () => !Directory.Exists($"/proc/{child}"));
     }
 
     [Theory]
@@ -92,12 +98,14 @@ public sealed class HookRunnerTests : IDisposable
     public async Task A_hooks_orphaned_children_are_killed_with_it(string start)
     {
         Write("event", $"{start.Replace("{0}", _directory, StringComparison.Ordinal)}; echo $MYSQLHA_EVENT >> {Output}; sleep 600");
-        _ = Runner(limit: Short).FollowEventsAsync(_stopping.Token);
+        _ = Runner().FollowEventsAsync(_stopping.Token);
         Raise("a");
 
         await ExpectOutputAsync("a");
-        var child = int.Parse((await File.ReadAllTextAsync(Path.Combine(_directory, "child"))).Trim(), provider: null);
-        await UntilAsync(() => !IsAlive(child), "the hook's child is still running");
+        var child = await ChildAsync();
+        await _clock.AdvanceAfterTimerAsync(Limit);
+
+        await UntilAsync("the hook's child has ended", () => !IsAlive(child));
     }
 
     [Fact]
@@ -130,8 +138,7 @@ public sealed class HookRunnerTests : IDisposable
         _ = Runner().FollowEventsAsync(_stopping.Token);
         Raise("a");
 
-        await UntilAsync(
-            () => File.Exists(Output) && File.ReadAllText(Output).Contains("PATH", StringComparison.Ordinal), "the hook did not run");
+        await UntilAsync("the hook has run", () => Told.Contains("PATH", StringComparison.Ordinal));
         var names = (await File.ReadAllTextAsync(Output)).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         Assert.Empty(names.Except(["PATH", "HOME", "LANG", "TZ", "PWD", "OLDPWD", "SHLVL", "_"]));
     }
@@ -140,8 +147,8 @@ public sealed class HookRunnerTests : IDisposable
     public async Task Large_output_and_a_child_that_holds_the_pipes_do_not_block_the_runner()
     {
         Write("event", $"sleep 600 & head -c 1000000 /dev/zero | tr '\\0' x; echo; echo $! >> {_directory}/child; echo done >> {Output}");
-        // A runner that waited for the pipes would handle the second event only after this limit.
-        _ = Runner(limit: 10 * Deadline).FollowEventsAsync(_stopping.Token);
+        // A runner that waited for the pipes would never handle the second event, because the clock stands still.
+        _ = Runner().FollowEventsAsync(_stopping.Token);
         Raise("a");
         Raise("b");
 
@@ -174,7 +181,6 @@ public sealed class HookRunnerTests : IDisposable
     [InlineData("echo 1001", false, null, "its last line is ‹1001›; print a number from 0 to 1000, or nothing")]
     [InlineData("echo yes", false, null, "its last line is ‹yes›; print a number from 0 to 1000, or nothing")]
     [InlineData("echo the disk is old; exit 3", false, null, "it ended with 3: ‹the disk is old›")]
-    [InlineData("sleep 600", false, null, "it was killed at its time limit of 3 s")]
     [InlineData("kill -9 $$", false, null, "it ended with 137")]
     public async Task A_suitability_hook_sets_eligibility_and_priority(
         string script, bool suitable, int? priority, string problem)
@@ -183,14 +189,28 @@ public sealed class HookRunnerTests : IDisposable
 
         Assert.Equal(
             new Suitability(suitable, priority, problem),
-            await Runner(limit: Short).AskSuitabilityAsync(CancellationToken.None));
+            await Runner().AskSuitabilityAsync(CancellationToken.None).WaitAsync(Deadline));
+    }
+
+    [Fact]
+    public async Task A_suitability_hook_that_times_out_makes_the_node_unsuitable()
+    {
+        Write("suitability", "sleep 600");
+        var asking = Runner().AskSuitabilityAsync(CancellationToken.None);
+        await _clock.AdvanceAfterTimerAsync(Limit);
+
+        Assert.Equal(new Suitability(false, null, "it was killed at its time limit of 3 s"), await asking.WaitAsync(Deadline));
     }
 
     [Fact]
     public async Task A_hook_deleted_while_it_runs_does_not_make_the_node_unsuitable()
     {
         Write("suitability", "rm \"$0\"; sleep 600");
-        Assert.Equal(Suitability.Unknown, await Runner(limit: Short).AskSuitabilityAsync(CancellationToken.None));
+        var asking = Runner().AskSuitabilityAsync(CancellationToken.None);
+        await UntilAsync("the hook has deleted itself", () => !File.Exists(Path.Combine(_directory, "suitability")));
+        await _clock.AdvanceAfterTimerAsync(Limit);
+
+        Assert.Equal(Suitability.Unknown, await asking.WaitAsync(Deadline));
     }
 
     [Fact]
@@ -199,11 +219,11 @@ public sealed class HookRunnerTests : IDisposable
         var told = new List<Suitability>();
         Write("suitability", "exit 1");
         _ = Runner().WatchSuitabilityAsync(told.Add, _stopping.Token);
-        await UntilAsync(() => told.Count == 1, "no first report");
+        await UntilAsync("the first report", () => told.Count == 1);
         Write("suitability", "echo 5");
-        await UntilAsync(() => told.Count == 2, "no second report");
+        await UntilAsync("the second report", () => told.Count == 2);
         File.Delete(Path.Combine(_directory, "suitability"));
-        await UntilAsync(() => told.Count == 3, "no third report");
+        await UntilAsync("the third report", () => told.Count == 3);
 
         Assert.Equal([new(false, null, "it ended with 1"), new(true, 5), Suitability.Unknown], told);
     }
@@ -221,8 +241,8 @@ public sealed class HookRunnerTests : IDisposable
         }
     }
 
-    private HookRunner Runner(TimeSpan? limit = null, RecordedLog? log = null) => new(
-        new HookOptions(_directory, limit ?? Deadline, TimeSpan.FromMilliseconds(20)),
+    private HookRunner Runner(RecordedLog? log = null) => new(
+        new HookOptions(_directory, Limit, TimeSpan.FromMilliseconds(20)) { Time = _clock },
         _events,
         () => SampleCluster.SeenByLeader,
         log is null ? NullLogger.Instance : log);
@@ -232,18 +252,17 @@ public sealed class HookRunnerTests : IDisposable
 
     private void Write(string name, string script) => ShellScript.Write(Path.Combine(_directory, name), script);
 
-    private Task ExpectOutputAsync(params string[] lines) => UntilAsync(
-        () => File.Exists(Output) && File.ReadAllLines(Output).SequenceEqual(lines),
-        $"expected output: {string.Join(" / ", lines)}");
-
-    private async Task UntilAsync(Func<bool> condition, string otherwise)
+    /// <summary>The process id that the hook writes to the file <c>child</c>.</summary>
+    private async Task<int> ChildAsync()
     {
-        var since = Stopwatch.GetTimestamp();
-        while (!condition())
-        {
-            var told = File.Exists(Output) ? await File.ReadAllTextAsync(Output) : "nothing";
-            Assert.True(Stopwatch.GetElapsedTime(since) < Deadline, $"{otherwise}; output: {told}");
-            await Task.Delay(10);
-        }
+        var file = Path.Combine(_directory, "child");
+        await UntilAsync("the hook has started its child", () => File.Exists(file) && File.ReadAllText(file).EndsWith('\n'));
+        return int.Parse((await File.ReadAllTextAsync(file)).Trim(), provider: null);
     }
+
+    private Task<bool> ExpectOutputAsync(params string[] lines) => UntilAsync(
+        $"the output {string.Join(" / ", lines)}", () => File.Exists(Output) && File.ReadAllLines(Output).SequenceEqual(lines));
+
+    private Task<bool> UntilAsync(string what, Func<bool> condition) =>
+        Eventually.ReadAsync(what, () => Task.FromResult(condition()), holds => holds, Deadline.TotalSeconds, show: _ => $"output: {Told}");
 }

@@ -18,6 +18,7 @@ public sealed class WebhookTests
     private const string Secret = "a-secret-of-the-test";
     private readonly EventHistory _history = new(100);
     private readonly RecordedLog _log = new();
+    private readonly WaitingClock _clock = new();
     private ClusterView _view = SampleCluster.SeenByFollower; // node 2, the controller
 
     [Fact]
@@ -50,7 +51,8 @@ public sealed class WebhookTests
         await using var publisher = Start(receiver, "/hook?token=" + "hidden");
         Add(Node("a"), Node("b"));
 
-        var all = await receiver.UntilAsync("both are accepted", r => r.Count == 5);
+        await RetryUntilAsync("both are accepted", () => receiver.Requests.Count == 5);
+        var all = receiver.Requests.ToList();
         Assert.Equal(["a", "a", "a", "a", "b"], all.Select(r => r.Headers["MySqlHa-Event"]));
         _ = Assert.Single(all.Take(4).Select(r => r.Headers["MySqlHa-Id"]).Distinct());
         await receiver.UntilAsync("it is counted", _ => publisher.Counters.Single(c => c.Key == "webhooks_sent").Value == 2);
@@ -73,7 +75,8 @@ public sealed class WebhookTests
         await using var publisher = Start(receiver);
         Add(Node("refused"), Node("next"));
 
-        var all = await receiver.UntilAsync("the next is posted", r => r.Any(p => p.Headers["MySqlHa-Event"] == "next"));
+        await RetryUntilAsync("the next is posted", () => receiver.Requests.Any(p => p.Headers["MySqlHa-Event"] == "next"));
+        var all = receiver.Requests.ToList();
         Assert.Equal(DeliveryQueue.MaxRefusals, all.Count(r => r.Headers["MySqlHa-Event"] == "refused"));
         await receiver.UntilAsync("it is counted", _ => Count(publisher, "sent") == 1);
         Assert.Equal((5L, 1L, 1L), (Count(publisher, "failed"), Count(publisher, "given_up"), Count(publisher, "refused")));
@@ -97,7 +100,8 @@ public sealed class WebhookTests
         await using var receiver = new Receiver("127.0.61.36:9700") { Answer = n => n < Times ? status : 204 };
         await using var publisher = Start(receiver);
         Add(Node("a"), Node("b"));
-        var all = await receiver.UntilAsync("both are accepted", r => r.Count == Times + 2);
+        await RetryUntilAsync("both are accepted", () => receiver.Requests.Count == Times + 2);
+        var all = receiver.Requests.ToList();
         Assert.Equal([.. Enumerable.Repeat("a", Times + 1), "b"], all.Select(r => r.Headers["MySqlHa-Event"]));
         await receiver.UntilAsync("it is counted", _ => Count(publisher, "sent") == 2);
         Assert.Equal((0L, 0L), (Count(publisher, "given_up"), Count(publisher, "refused")));
@@ -110,7 +114,7 @@ public sealed class WebhookTests
         await using var receiver = new Receiver("127.0.61.37:9700") { Answer = n => n == 8 ? 204 : n % 2 == 0 ? 404 : 503 };
         await using var publisher = Start(receiver);
         Add(Node("a"));
-        await receiver.UntilAsync("the event is accepted", _ => Count(publisher, "sent") == 1);
+        await RetryUntilAsync("the event is accepted", () => Count(publisher, "sent") == 1);
         Assert.Equal((8L, 0L), (Count(publisher, "failed"), Count(publisher, "refused")));
     }
 
@@ -129,14 +133,13 @@ public sealed class WebhookTests
     public async Task An_unreachable_receiver_has_a_bounded_queue_and_blocks_nothing()
     {
         var target = new WebhookTarget(new Uri("http://127.0.61.34:9/"), [], []);
-        await using var publisher = EventPublisher.Start(
-            _history, () => _view, [target], traces: null, _log, TimeSpan.FromMilliseconds(10))!;
+        await using var publisher = EventPublisher.Start(_history, () => _view, [target], traces: null, _log, _clock)!;
         for (var i = 0; i < DeliveryQueue.MaxWaiting + 500; i++)
         {
             Add(Node("a"));
         }
 
-        await WaitAsync(() => publisher.Counters.Single(c => c.Key == "webhooks_failed").Value > 2);
+        await RetryUntilAsync("it failed three times", () => publisher.Counters.Single(c => c.Key == "webhooks_failed").Value > 2);
         // The history keeps 1,000 events, so the publisher may have missed some. It counts those that it saw and dropped.
         var given = publisher.Counters.Single(c => c.Key == "webhooks_given_up").Value;
         Assert.InRange(given, 0, 500);
@@ -170,19 +173,14 @@ public sealed class WebhookTests
 
     private static long Count(EventPublisher publisher, string what) => publisher.Counters.Single(c => c.Key == $"webhooks_{what}").Value;
 
-    private static async Task WaitAsync(Func<bool> condition)
-    {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (!condition())
-        {
-            await Task.Delay(20, deadline.Token);
-        }
-    }
+    /// <summary>Lets the pauses between attempts pass, of which the longest is a minute.</summary>
+    private Task RetryUntilAsync(string what, Func<bool> condition) =>
+        _clock.RunUntilAsync(what, TimeSpan.FromMinutes(1), condition, seconds: 20);
 
     private EventPublisher Start(Receiver receiver, string path = "/hook", params string[] events)
     {
         var target = new WebhookTarget(new Uri($"http://{receiver.Host}{path}"), [.. events], [.. Encoding.UTF8.GetBytes(Secret)]);
-        return EventPublisher.Start(_history, () => _view, [target], traces: null, _log, TimeSpan.FromMilliseconds(10))!;
+        return EventPublisher.Start(_history, () => _view, [target], traces: null, _log, _clock)!;
     }
 
     private void Add(params ClusterEvent[] events) => _history.Add(DateTimeOffset.UtcNow, events);
