@@ -8,6 +8,7 @@ using System.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Infra.Cli;
 
@@ -45,13 +46,14 @@ internal sealed partial class MotoAws : IAsyncDisposable
         free.Stop();
         var aws = new MotoAws(program, port);
         await aws._front.StartAsync();
-        while (await Xunit.Record.ExceptionAsync(() => aws._client.GetAsync(new Uri("/moto-api/", UriKind.Relative))) is { } e)
-        {
-            await (aws._moto.HasExited ? Task.FromException(e) : Task.Delay(200));
-        }
-
-        return aws;
+        var failure = await Eventually.ReadAsync(
+            "moto answers", aws.TryAskAsync, e => e is null || aws._moto.HasExited,
+            seconds: double.PositiveInfinity, every: TimeSpan.FromMilliseconds(200));
+        return failure is null ? aws : throw new InvalidOperationException("moto ended before it answered", failure);
     }
+
+    private Task<Exception?> TryAskAsync() =>
+        Xunit.Record.ExceptionAsync(() => _client.GetAsync(new Uri("/moto-api/", UriKind.Relative))).AsTask();
 
     /// <summary>Asks moto itself. It takes service and region from the signature, which it does not verify.</summary>
     /// <param name="target">The action of a service that speaks JSON.</param>

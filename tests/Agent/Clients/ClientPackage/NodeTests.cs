@@ -1,4 +1,5 @@
 using MySqlConnector;
+using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Agent.ClientPackage.FakeMysqld;
 
@@ -56,10 +57,7 @@ public sealed class NodeTests
         await using var env = new ClientFixture();
         env[0].Refusal = Answer.Error(1053, "no writable leader for 2 s");
         var opening = env.Source.OpenConnectionAsync();
-        while (env[0].Logins < 3)
-        {
-            await Task.Delay(5);
-        }
+        await Eventually.HoldsAsync("the login is repeated", () => env[0].Logins >= 3);
 
         env[0].Refusal = null;
         await using var connection = await opening;
@@ -82,10 +80,7 @@ public sealed class NodeTests
         await using var env = new ClientFixture();
         env[0].Refusal = Answer.Error(1053, "no writable leader for 2 s");
         var opening = Task.Run(env.Source.OpenConnection);
-        while (env[0].Logins < 2)
-        {
-            await Task.Delay(5);
-        }
+        await Eventually.HoldsAsync("the login is repeated", () => env[0].Logins >= 2);
 
         env[0].Refusal = null;
         await using var connection = await opening;

@@ -48,18 +48,7 @@ public sealed class EventStreamTests
             Assert.Equal(200, (await api.SendAsync(HttpMethod.Get, "/leader")).Status);
             open[0].Dispose();
             open.RemoveAt(0);
-            for (var until = DateTime.UtcNow + Deadline; ;)
-            {
-                try
-                {
-                    open.Add(await OpenAsync(api));
-                    break;
-                }
-                catch (HttpRequestException) when (DateTime.UtcNow < until)
-                {
-                    await Task.Delay(20); // the node has not noticed yet that the client is gone
-                }
-            }
+            open.Add(await OpenWhenAsync("the node notices that the client is gone", api));
         }
         finally
         {
@@ -80,18 +69,7 @@ public sealed class EventStreamTests
                 open.Add(await OpenAsync(api));
             }
 
-            for (var until = DateTime.UtcNow + Deadline; ;)
-            {
-                try
-                {
-                    open.Add(await OpenAsync(api));
-                    break;
-                }
-                catch (HttpRequestException) when (DateTime.UtcNow < until)
-                {
-                    await Task.Delay(20); // the other streams have not timed out yet
-                }
-            }
+            open.Add(await OpenWhenAsync("the oldest stream is old enough", api));
 
             Publish(api, "first");
             Assert.Equal("the end", await NextAsync(open[0]));
@@ -118,15 +96,10 @@ public sealed class EventStreamTests
         api.EventLog.Add(DateTimeOffset.UnixEpoch, Enumerable.Repeat(new ClusterEvent("long", text, EventScope.Cluster), 300));
 
         // A write fails after the server has closed the connection, so the test detects the close without reading.
-        using var deadline = new CancellationTokenSource(Deadline);
-        _ = await Assert.ThrowsAnyAsync<IOException>(async () =>
-        {
-            while (true)
-            {
-                await stream.WriteAsync("."u8.ToArray(), deadline.Token);
-                await Task.Delay(20, deadline.Token);
-            }
-        });
+        Task<Exception?> WriteAsync() =>
+            Record.ExceptionAsync(() => stream.WriteAsync("."u8.ToArray()).AsTask().WaitAsync(Deadline)).AsTask();
+        var failure = await Eventually.ReadAsync("a write fails", WriteAsync, e => e is not null, Deadline.TotalSeconds);
+        _ = Assert.IsAssignableFrom<IOException>(failure);
     }
 
     [Fact]
@@ -170,6 +143,24 @@ public sealed class EventStreamTests
         var response = await api.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         _ = response.EnsureSuccessStatusCode();
         return new StreamReader(await response.Content.ReadAsStreamAsync());
+    }
+
+    private static async Task<StreamReader> OpenWhenAsync(string what, RunningApi api)
+    {
+        var stream = await Eventually.ReadAsync(what, TryOpenAsync, opened => opened is not null, Deadline.TotalSeconds);
+        return stream!;
+
+        async Task<StreamReader?> TryOpenAsync()
+        {
+            try
+            {
+                return await OpenAsync(api);
+            }
+            catch (HttpRequestException)
+            {
+                return null;
+            }
+        }
     }
 
     /// <summary>The name of the next event.</summary>

@@ -32,17 +32,10 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
         var deadline = RunningGuard.Now + TimeSpan.FromSeconds(1.5);
         var sign = await guard.OrderAsync(Victim, deadline);
         Assert.Equal(Victim, sign.Held);
-        Instant seenAlive;
-        do
-        {
-            seenAlive = RunningGuard.Now;
-            await Task.Delay(1);
-        }
-        while (!_victim.HasExited);
+        await guard.UntilAsync("the guard kills", () => _victim.HasExited);
         Assert.True(RunningGuard.Now >= deadline, "killed before its deadline");
         output.WriteLine($"dead {(RunningGuard.Now - deadline).TotalMilliseconds:0.0} ms after the deadline; {guard.Printed}");
         Assert.True(RunningGuard.Now - deadline < TimeSpan.FromSeconds(5), "killed long after its deadline");
-        Assert.True(seenAlive < deadline + TimeSpan.FromSeconds(5));
         Assert.Equal(137, _victim.ExitCode); // SIGKILL
         await guard.UntilAsync("the kill is logged", () => guard.Printed.Contains($"killed mysqld {_victim.Id}", StringComparison.Ordinal));
     }

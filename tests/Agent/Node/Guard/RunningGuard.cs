@@ -3,7 +3,6 @@ using MySqlHa.Guard;
 using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Tests.Support;
-using Xunit;
 
 namespace MySqlHa.Tests.Agent.Guard;
 
@@ -18,7 +17,8 @@ internal sealed class RunningGuard : IDisposable
     public RunningGuard(params string[] flags)
     {
         _ = Directory.CreateDirectory(Run);
-        (_orders, _signs) = (GuardFiles.Orders(Run), GuardFiles.Signs(Run));
+        _orders = GuardFiles.Orders(Run);
+        _signs = GuardFiles.Signs(Run);
         Process = StartGuard(flags);
     }
 
@@ -53,28 +53,18 @@ internal sealed class RunningGuard : IDisposable
     {
         var order = new GuardDeadline(Now, mysqld, fenceAt);
         _orders.Write(order.Line(BootClock.BootId));
-        return await UntilAsync("the order is confirmed", () => Status is { } sign && sign.At >= order.At ? sign : null);
+        return (await ReadAsync("the order is confirmed", () => Status, sign => sign?.At >= order.At))!;
     }
 
     public void Write(string line) => _orders.Write(line);
 
     public GuardStatus? Status => GuardStatus.Parse(_signs.Read(), BootClock.BootId);
 
-    public async Task<T> UntilAsync<T>(string what, Func<T?> seen)
-        where T : class
-    {
-        var since = Stopwatch.GetTimestamp();
-        T? result;
-        while ((result = seen()) is null)
-        {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 20, $"not within 20 s: {what}. The guard printed:\n{Printed}");
-            await Task.Delay(2);
-        }
+    public Task UntilAsync(string what, Func<bool> condition) => ReadAsync(what, condition, holds => holds);
 
-        return result;
-    }
-
-    public Task UntilAsync(string what, Func<bool> condition) => UntilAsync(what, () => condition() ? this : null);
+    private Task<T> ReadAsync<T>(string what, Func<T> read, Func<T, bool> accepts) => Eventually.ReadAsync(
+        what, () => Task.FromResult(read()), accepts, seconds: 20, every: TimeSpan.FromMilliseconds(2),
+        show: _ => $"The guard printed:\n{Printed}");
 
     public void Dispose()
     {

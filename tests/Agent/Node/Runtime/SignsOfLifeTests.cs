@@ -6,6 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Runtime;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Runtime;
@@ -60,11 +61,10 @@ public sealed class SignsOfLifeTests : IDisposable
     public async Task A_server_that_is_blocked_or_stopped_gives_no_sign_of_life(string script, string state)
     {
         var pid = Start(script);
-        using var deadline = new CancellationTokenSource(Deadline);
-        while (LinuxProcess.Name(pid) != "sh" || LinuxProcess.Stat($"/proc/{pid}/stat")![0] != state)
-        {
-            await Task.Delay(10, deadline.Token);
-        }
+        await Eventually.HoldsAsync(
+            $"the shell has the state {state}",
+            () => LinuxProcess.Name(pid) == "sh" && LinuxProcess.Stat($"/proc/{pid}/stat")![0] == state,
+            Deadline.TotalSeconds);
 
         Assert.False(await GivesSignAsync(pid, Timing.Lease));
     }

@@ -132,14 +132,11 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
             }
 
             var expected = await model.DescribeAsync();
+            // A difference is this method's result, so the deadline ends the wait without failing the test.
             var deadline = TestNode.Within(40);
-            string actual;
-            while ((actual = await mysql.DescribeAsync()) != expected && !deadline.IsCancellationRequested)
-            {
-                // InnoDB refreshes its transaction list only after 0.1 s without a query for it.
-                await Task.Delay(150, CancellationToken.None);
-            }
-
+            var actual = await Eventually.ReadAsync(
+                "MySQL is as the model", mysql.DescribeAsync, seen => seen == expected || deadline.IsCancellationRequested,
+                every: TimeSpan.FromMilliseconds(150)); // InnoDB refreshes its transaction list only after 0.1 s without a query for it
             if (actual != expected)
             {
                 return $"after {string.Join(", ", done)}\nthe model:\n{expected}\nMySQL:\n{actual}";

@@ -5,6 +5,7 @@ using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Servers.Harness;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Servers.Beliefs;
 
@@ -191,14 +192,22 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
     private static async Task ExpireAsync(TestNode node)
     {
         await node.AgentDoesAsync("SET GLOBAL binlog_expire_logs_seconds = 1");
+        // Logs that stay are no failure here: the comparison with the model reports them.
         var deadline = TestNode.Within(30);
-        while (await node.StatusAsync() is var status && !status.Purged.Equals(status.Executed) && !deadline.IsCancellationRequested)
-        {
-            await node.AgentDoesAsync("FLUSH LOCAL BINARY LOGS");
-            await Task.Delay(500, CancellationToken.None);
-        }
-
+        await Eventually.HoldsAsync("all logs are purged", IsOverElseRotateAsync, every: TimeSpan.FromMilliseconds(500));
         await node.AgentDoesAsync("SET GLOBAL binlog_expire_logs_seconds = DEFAULT");
+
+        async Task<bool> IsOverElseRotateAsync()
+        {
+            var status = await node.StatusAsync();
+            if (status.Purged.Equals(status.Executed) || deadline.IsCancellationRequested)
+            {
+                return true;
+            }
+
+            await node.AgentDoesAsync("FLUSH LOCAL BINARY LOGS");
+            return false;
+        }
     }
 
     /// <summary>

@@ -68,7 +68,10 @@ public sealed class RaftLogFileTests : IDisposable
         })!;
         try
         {
-            await Until(() => Throws(out var refusal) && refusal!.Contains("another process", StringComparison.Ordinal));
+            await Eventually.HoldsAsync(
+                "the other process has the lock",
+                () => Throws(out var refusal) && refusal!.Contains("another process", StringComparison.Ordinal),
+                seconds: 20);
         }
         finally
         {
@@ -236,16 +239,6 @@ public sealed class RaftLogFileTests : IDisposable
         {
             message = refusal.Message;
             return true;
-        }
-    }
-
-    private static async Task Until(Func<bool> condition)
-    {
-        var deadline = Stopwatch.StartNew();
-        while (!condition())
-        {
-            Assert.True(deadline.Elapsed < TimeSpan.FromSeconds(20), "the condition was not met within 20 s");
-            await Task.Delay(10);
         }
     }
 }
