@@ -22,8 +22,6 @@ namespace MySqlHa.Runtime;
 internal sealed class NodeLoop : IRingReceiver
 {
     private const int InboxLimit = 16384;
-    private static readonly TimeSpan ViewEvery = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan ViewTimeout = TimeSpan.FromMilliseconds(100);
     private readonly Inbox _inbox = new(InboxLimit);
     private readonly ConcurrentDictionary<long, TaskCompletionSource<OperatorAnswer>> _calls = new();
     private readonly NodeCore _core;
@@ -34,16 +32,13 @@ internal sealed class NodeLoop : IRingReceiver
     private readonly SyncWatch _disk;
     private readonly ILogger _logger;
     private readonly FrameSender _frames;
+    private readonly SharedView _view;
     private readonly SecondCopies _copies = new();
     private readonly EventHistory _events = new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() * 1000);
     private long _nextCall;
     private long _leaseUntil;
     private long _steppedAt = BootClock.Now.Micros;
     private long _droppedInputs;
-    private readonly object _viewGate = new(); // not a Lock: those have no Wait
-    private ClusterView _view;
-    private Instant _viewAt;
-    private volatile bool _viewWanted;
 
     public NodeLoop(NodeCore core, RaftLogFile log, string localFile, RestartNotes notes, GuardClient guard, SyncWatch disk, ILogger logger)
     {
@@ -55,8 +50,7 @@ internal sealed class NodeLoop : IRingReceiver
         _disk = disk;
         _logger = logger;
         _frames = new FrameSender(logger, node => View.NameOf(node));
-        _view = core.View(BootClock.Now);
-        _viewAt = BootClock.Now;
+        _view = new SharedView(core.View(BootClock.Now), wakeLoop: () => Post(Tick.Instance));
     }
 
     /// <summary>Set before <see cref="Run"/>, because the transport and the effects need this loop first.</summary>
@@ -75,29 +69,8 @@ internal sealed class NodeLoop : IRingReceiver
     /// <summary>Null: there is no API yet.</summary>
     public ApiServer? Api { get; set; }
 
-    /// <summary>
-    /// The state of the cluster. The loop builds it when it is read, and it is reused for 50 ms. If the loop is busy for longer than 100
-    /// ms, the last one is returned.
-    /// </summary>
-    public ClusterView View
-    {
-        get
-        {
-            lock (_viewGate)
-            {
-                var asked = BootClock.Now;
-                if (asked - _viewAt < ViewEvery)
-                {
-                    return _view;
-                }
-
-                _viewWanted = true;
-                Post(Tick.Instance);
-                WaitForView(asked);
-                return _view;
-            }
-        }
-    }
+    /// <summary>The state of the cluster, see <see cref="SharedView"/>.</summary>
+    public ClusterView View => _view.Read();
 
     /// <summary>The events since the agent started.</summary>
     public IEventSource Events => _events;
@@ -263,7 +236,7 @@ internal sealed class NodeLoop : IRingReceiver
 
         if (output.Events.Length > 0 || output.Effects.Length > 0 || output.Replies.Length > 0)
         {
-            InvalidateView();
+            _view.Invalidate();
         }
 
         foreach (var reply in output.Replies)
@@ -291,27 +264,11 @@ internal sealed class NodeLoop : IRingReceiver
 
     private void PublishEvents(ImmutableArray<ClusterEvent> events)
     {
-        _events.Add(
-            DateTimeOffset.UtcNow, events.Select(e => e.Scope == EventScope.Node && e.Node is null ? e with { Node = _view.Self } : e));
+        var self = _view.Last.Self;
+        _events.Add(DateTimeOffset.UtcNow, events.Select(e => e.Scope == EventScope.Node && e.Node is null ? e with { Node = self } : e));
         foreach (var one in events)
         {
             NodeLog.Happened(_logger, one.Text, one.Code, one.Node?.Hex ?? "", one.Epoch);
-        }
-    }
-
-    /// <summary>Call it with the view's lock held. Returns when the view is as new as the question, or at the timeout.</summary>
-    private void WaitForView(Instant asked)
-    {
-        var isWoken = true;
-        while (isWoken && _viewAt < asked)
-        {
-            var left = asked + ViewTimeout - BootClock.Now;
-            if (left.TotalMilliseconds < 1)
-            {
-                return;
-            }
-
-            isWoken = Monitor.Wait(_viewGate, left);
         }
     }
 
@@ -329,23 +286,14 @@ internal sealed class NodeLoop : IRingReceiver
         }
     }
 
-    /// <summary>Discards the cached view, so that a reader that was notified of a change sees it.</summary>
-    private void InvalidateView()
-    {
-        lock (_viewGate)
-        {
-            _viewAt = Instant.Zero;
-        }
-    }
-
     private void PublishView()
     {
-        if (!_viewWanted)
+        if (!_view.IsWanted)
         {
             return;
         }
 
-        _viewWanted = false;
+        _view.IsWanted = false;
         var now = BootClock.Now;
         var view = _core.View(now) with
         {
@@ -353,12 +301,7 @@ internal sealed class NodeLoop : IRingReceiver
             Proxy = Proxies!.AddTo(Proxy?.View()),
             SessionsStarting = Proxies.IsStarting,
         };
-        lock (_viewGate)
-        {
-            _view = view;
-            _viewAt = now;
-            Monitor.PulseAll(_viewGate);
-        }
+        _view.Publish(view, now);
     }
 
     private ImmutableSortedDictionary<string, long> Counters()
