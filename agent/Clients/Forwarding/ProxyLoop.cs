@@ -10,7 +10,6 @@ namespace MySqlHa.Forwarding;
 /// </summary>
 internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyListeners? listeners)
 {
-
     // The interval for checking sessions with a deadline, in milliseconds; far shorter than any of these deadlines.
     private const int Beat = 10;
 
@@ -21,9 +20,6 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     // writes meanwhile, so new clients go there again.
     private const int AnnouncementTimeout = 500;
 
-    // A server that refuses a login closes the connection at once. If it closes it later than this, in milliseconds, the last packet was no
-    // refusal.
-    private const int RefusalWithin = 20;
     private readonly SessionTable _sessions = new();
     private readonly LostPeers _lostPeers = new();
     private readonly RouteSelector _selector = new(crew.Loads);
@@ -203,7 +199,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
 
         if (good && !holds && (ready & (Readiness.Input | Readiness.Over)) != 0)
         {
-            good = end == server && session.Early is { MayCompleteLogin: true } early ? RelayLogin(session, early)
+            good = end == server && session.Early is { MayCompleteLogin: true } early
+                ? LoginRelay.PassAnswer(_relay, session, early, _now)
                 : Carry(session, end, other);
         }
 
@@ -250,48 +247,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             good = _relay.Give(other, moved);
         }
 
-        Note(session, end == session.Client, moved);
+        session.NoteTraffic(byClient: end == session.Client, moved);
         return good;
-    }
-
-    /// <summary>Handles a packet that may complete the login to a leader that is not writable yet.</summary>
-    private bool RelayLogin(Session session, EarlyLogin early)
-    {
-        var client = session.Client;
-        var server = session.Server;
-        var good = _relay.Take(server, client, out var said);
-        if (!said.IsEmpty)
-        {
-            session.Asking = false;
-            session.Heard = _now;
-            if (good)
-            {
-                good = _relay.Give(client, early.OnServerData(said).Span);
-            }
-        }
-
-        if (!good || !server.Ended)
-        {
-            return good;
-        }
-
-        var refusal = early.TakeRefusal(_now - session.Heard <= RefusalWithin);
-        return _relay.Give(client, refusal.Span);
-    }
-
-    private static void Note(Session session, bool byClient, ReadOnlySpan<byte> moved)
-    {
-        if (moved.IsEmpty)
-        {
-            return;
-        }
-
-        session.Used = true;
-        session.Asking = byClient;
-        if (byClient)
-        {
-            session.Early?.OnClientData(moved);
-        }
     }
 
     /// <summary>Checks deadlines at most once per interval, however often this thread is woken.</summary>

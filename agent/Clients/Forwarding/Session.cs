@@ -73,4 +73,19 @@ internal sealed class Session(int slot, uint generation, ClientPort port, int cl
 
     /// <summary>Servers that refused it.</summary>
     public List<NodeId> Refused { get; } = [];
+
+    public void NoteTraffic(bool byClient, ReadOnlySpan<byte> moved)
+    {
+        if (moved.IsEmpty)
+        {
+            return;
+        }
+
+        Used = true;
+        Asking = byClient;
+        if (byClient)
+        {
+            Early?.OnClientData(moved);
+        }
+    }
 }
