@@ -60,7 +60,9 @@ public static class RingKeyFile
             var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? Path.GetFullPath(path);
             temporary = AtomicFile.TemporaryOf(target);
             var bytes = Encoding.ASCII.GetBytes(keys.ToFileText());
-            AtomicFile.Replace(target, bytes, OwnerOnly, FileSync.Content, prepare: created => CopyOwner(target, created));
+
+            // A step of a rotation that a power loss undid would leave this node with keys that the others have dropped.
+            AtomicFile.Replace(target, bytes, OwnerOnly, FileSync.ContentAndName, prepare: created => CopyOwner(target, created));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
