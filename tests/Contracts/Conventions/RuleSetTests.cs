@@ -61,7 +61,6 @@ public sealed class RuleSetTests
     [Fact]
     public void Other_assemblies_and_serialisers_reach_no_switch() => Repository.None(
         from rule in Switches
-        where rule.DeclaringType != typeof(LostCommand) // its setters are public; no shipped code calls them
         let isPublic = rule.DeclaringType!.IsPublic && rule.SetMethod!.IsPublic
         where isPublic || rule.CustomAttributes.Any()
         select $"{NameOf(rule)} has to be {{ get; internal init; }}, without an attribute");

@@ -41,10 +41,10 @@ public sealed record LostCommand
     public static readonly LostCommand Rules = new();
 
     /// <summary>MySQL reports no GTID with an error, although a procedure or an implicit commit may have committed before it.</summary>
-    public bool ReadMarkAfterUnreportedCommits { get; init; } = true;
+    public bool ReadMarkAfterUnreportedCommits { get; internal init; } = true;
 
     /// <summary>A commit in the log does not show that a command with several commits has ended.</summary>
-    public bool ClosePartlyDone { get; init; } = true;
+    public bool ClosePartlyDone { get; internal init; } = true;
 
     public static bool MayCommit(CommandKind kind, bool inTransaction) => kind switch
     {
