@@ -8,7 +8,8 @@ namespace MySqlHa.Backups;
 /// <param name="Hash">SHA-256 of the last object's content, in hex; empty: there is no usable one.</param>
 /// <param name="Number">The number of the last object in the requested epoch; 0: the epoch has no objects.</param>
 /// <param name="Until">Everything up to this moment is archived.</param>
-internal sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, DateTimeOffset Until)
+internal sealed record ArchiveEnd(
+    GtidSet Transactions, string Hash, long Number, DateTimeOffset Until)
 {
     /// <summary>How many objects are tried at an end of the log.</summary>
     private const int MaxDamaged = 32;
@@ -34,15 +35,31 @@ internal sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number
     /// <param name="vault">The cluster's backups.</param>
     /// <param name="epoch">Objects of later epochs are ignored.</param>
     /// <param name="cancellation">Ends the search.</param>
-    public static async Task<ArchiveEnd?> FindAsync(BackupVault vault, long epoch, CancellationToken cancellation)
+    public static async Task<ArchiveEnd?> FindAsync(
+        BackupVault vault, long epoch, CancellationToken cancellation)
     {
-        var (access, number, tried) = (new ArchiveAccess(vault, retries: false), 0L, 0);
-        foreach (var of in (await access.EpochsAsync(cancellation)).Where(e => e <= epoch).Reverse().TakeWhile(_ => tried < MaxDamaged))
+        var access = new ArchiveAccess(vault, retries: false);
+        var epochs = await access.EpochsAsync(cancellation);
+        var number = 0L;
+        var tried = 0;
+        foreach (var searched in epochs.Where(one => one <= epoch).Reverse())
         {
-            var last = await access.LastOfAsync(of, 0, cancellation);
-            for (number = of == epoch ? last : number; last > 0 && tried++ < MaxDamaged; last--)
+            if (tried >= MaxDamaged)
             {
-                if (await BackupDamagedException.OrNullAsync(AfterAsync(vault, ObjectNames.Log(of, last), cancellation)) is { } end)
+                break;
+            }
+
+            var last = await access.LastOfAsync(searched, 0, cancellation);
+            if (searched == epoch)
+            {
+                number = last;
+            }
+
+            for (; last > 0 && tried < MaxDamaged; last--)
+            {
+                tried++;
+                var reading = AfterAsync(vault, ObjectNames.Log(searched, last), cancellation);
+                if (await BackupDamagedException.OrNullAsync(reading) is { } end)
                 {
                     return end with { Number = number };
                 }
@@ -55,11 +72,13 @@ internal sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number
     /// <summary>
     /// Returns the transactions that the cluster had before the oldest log object that still exists; null: nothing was ever archived.
     /// </summary>
-    public static async Task<GtidSet?> BeganWithAsync(BackupVault vault, CancellationToken cancellation)
+    public static async Task<GtidSet?> BeganWithAsync(
+        BackupVault vault, CancellationToken cancellation)
     {
-        await foreach (var first in vault.ListAsync(ObjectNames.Logs, ObjectNames.Log(0, 0), cancellation).Take(MaxDamaged))
+        var oldestFirst = vault.ListAsync(ObjectNames.Logs, ObjectNames.Log(0, 0), cancellation);
+        await foreach (var first in oldestFirst.Take(MaxDamaged))
         {
-            if (await BackupDamagedException.OrNullAsync(vault.ReadAsync(first.Name, cancellation)) is { } content)
+            if (await vault.ReadIntactAsync(first.Name, cancellation) is { } content)
             {
                 return LogObjectFormat.ReadHead(first.Name, content).Before;
             }
@@ -75,26 +94,29 @@ internal sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number
     /// <param name="vault">The cluster's backups.</param>
     /// <param name="epoch">The current epoch.</param>
     /// <param name="cancellation">Ends the search.</param>
-    public static async Task<GtidSet> RequiredAsync(BackupVault vault, long epoch, CancellationToken cancellation)
+    public static async Task<GtidSet> RequiredAsync(
+        BackupVault vault, long epoch, CancellationToken cancellation)
     {
         var began = await BeganWithAsync(vault, cancellation) ?? GtidSet.Empty;
-        return await FindAsync(vault, epoch, cancellation) is { } end ? began.Common(end.Transactions) : began;
+        var end = await FindAsync(vault, epoch, cancellation);
+        return end is null ? began : began.Common(end.Transactions);
     }
 
     /// <summary>
     /// Whether the log has objects of a later epoch. If this epoch's leader still holds its lease, another cluster with the same id wrote
     /// them.
     /// </summary>
-    public static async Task<bool> HasLaterEpochAsync(BackupVault vault, long epoch, CancellationToken cancellation)
+    public static async Task<bool> HasLaterEpochAsync(
+        BackupVault vault, long epoch, CancellationToken cancellation)
     {
-        await foreach (var _ in vault.ListAsync(ObjectNames.Logs, ObjectNames.Log(epoch + 1, 0), cancellation))
-        {
-            return true;
-        }
-
-        return false;
+        var later = vault.ListAsync(ObjectNames.Logs, ObjectNames.Log(epoch + 1, 0), cancellation);
+        return await later.AnyAsync(cancellation);
     }
 
-    private static async Task<ArchiveEnd?> AfterAsync(BackupVault vault, string name, CancellationToken cancellation) =>
-        await vault.ReadAsync(name, cancellation) is { } content ? After(LogObjectFormat.ReadHead(name, content), content) : null;
+    private static async Task<ArchiveEnd?> AfterAsync(
+        BackupVault vault, string name, CancellationToken cancellation)
+    {
+        var content = await vault.ReadAsync(name, cancellation);
+        return content is null ? null : After(LogObjectFormat.ReadHead(name, content), content);
+    }
 }

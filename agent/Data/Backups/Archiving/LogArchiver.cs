@@ -14,7 +14,8 @@ namespace MySqlHa.Backups;
 /// <param name="epoch">The epoch that this node leads.</param>
 /// <param name="server">The leader's MySQL version.</param>
 /// <param name="clock">The wall clock.</param>
-internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch, string server, TimeProvider clock)
+internal sealed class LogArchiver(
+    BackupVault vault, LogCutter cutter, long epoch, string server, TimeProvider clock)
 {
     private const int Attempts = 3;
 
@@ -38,7 +39,8 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
     public GtidSet? CopyMark { get; init; }
 
     /// <summary>The end of the archive; null: not known yet.</summary>
-    public ArchivePosition? End => _end is { } end ? new ArchivePosition(epoch, end.Number, end.Transactions, end.Until) : null;
+    public ArchivePosition? End =>
+        _end is { } end ? new ArchivePosition(epoch, end.Number, end.Transactions, end.Until) : null;
 
     /// <summary>If nothing is committed for this time, an empty object records that.</summary>
     private TimeSpan Idle => TimeSpan.FromSeconds(HasStandby ? 4 : 30);
@@ -59,7 +61,8 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
     public GtidSet Missing => _end?.Lost ?? GtidSet.Empty;
 
     /// <summary>Call this when a base copy contains these transactions.</summary>
-    public void MarkCopied(GtidSet transactions) => _end = _end is { } end ? end with { Lost = end.Lost.Minus(transactions) } : null;
+    public void MarkCopied(GtidSet transactions) =>
+        _end = _end is { } end ? end with { Lost = end.Lost.Minus(transactions) } : null;
 
     /// <summary>
     /// Archives everything that was executed and is not archived yet. Throws <see cref="BackupStorageException"/>,
@@ -69,7 +72,8 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
     /// <param name="executed">What this leader's server has executed, read for this call.</param>
     /// <param name="read">When it was read.</param>
     /// <param name="cancellation">Allowed at any moment: the next leader completes what is left.</param>
-    public async Task ArchiveAsync(Executed executed, DateTimeOffset read, CancellationToken cancellation)
+    public async Task ArchiveAsync(
+        Executed executed, DateTimeOffset read, CancellationToken cancellation)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -86,10 +90,12 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
         }
     }
 
-    private async Task ArchiveAllAsync(Executed server, DateTimeOffset read, CancellationToken cancellation)
+    private async Task ArchiveAllAsync(
+        Executed server, DateTimeOffset read, CancellationToken cancellation)
     {
         var executed = server.All;
-        (_round, _settings) = ((executed, read), server.Settings);
+        _round = (executed, read);
+        _settings = server.Settings;
         var end = _end ?? await BeginAsync(executed, read, cancellation);
         if (server.Purged.Minus(end.Transactions) is { IsEmpty: false } gone)
         {
@@ -150,7 +156,8 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
     /// Archives missing transactions that other members have supplied. Returns null while the members still have time to answer.
     /// Transactions that no member has are recorded as lost.
     /// </summary>
-    private async Task<ArchiveEnd?> FillAsync(ArchiveEnd end, GtidSet gone, CancellationToken cancellation)
+    private async Task<ArchiveEnd?> FillAsync(
+        ArchiveEnd end, GtidSet gone, CancellationToken cancellation)
     {
         var (names, holds, supplied) = await LogFill.FindAsync(vault, epoch, cancellation);
         if (Wanted.IsEmpty || _filling is null)
@@ -160,7 +167,8 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
 
         Wanted = gone;
         var cameWithCopy = CopyMark is { } mark && gone.Contains(mark);
-        var hasStalled = _filling.HasStalledAfter(new JobProgress("waiting for the members' logs", supplied));
+        var progress = new JobProgress("waiting for the members' logs", supplied);
+        var hasStalled = _filling.HasStalledAfter(progress);
         if (!cameWithCopy && !holds.Contains(gone) && !hasStalled)
         {
             return null;
@@ -174,7 +182,7 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
 
         foreach (var name in names)
         {
-            if (await BackupDamagedException.OrNullAsync(vault.ReadAsync(name, cancellation)) is not { } content)
+            if (await vault.ReadIntactAsync(name, cancellation) is not { } content)
             {
                 break;
             }
@@ -207,29 +215,41 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
     }
 
     /// <summary>Records transactions that no node has as lost, and continues after them.</summary>
-    private async Task<ArchiveEnd> RecordLostAsync(ArchiveEnd end, GtidSet lost, CancellationToken cancellation)
+    private async Task<ArchiveEnd> RecordLostAsync(
+        ArchiveEnd end, GtidSet lost, CancellationToken cancellation)
     {
         end = end with { Transactions = end.Transactions.Union(lost), Lost = end.Lost.Union(lost) };
-        await ArchiveSurvey.SuspectAsync(vault, ObjectNames.Log(epoch, end.Number + 1), cancellation);
+        var next = ObjectNames.Log(epoch, end.Number + 1);
+        await ArchiveSurvey.SuspectAsync(vault, next, cancellation);
         return await WriteAsync(end, Head(end), [], cancellation);
     }
 
     /// <summary>Finds the end of the archive, or begins a new archive.</summary>
-    private async Task<ArchiveEnd> BeginAsync(GtidSet executed, DateTimeOffset read, CancellationToken cancellation)
+    private async Task<ArchiveEnd> BeginAsync(
+        GtidSet executed, DateTimeOffset read, CancellationToken cancellation)
     {
         cutter.SearchAgain();
-        await LogFill.ClearAsync(vault, epoch, cancellation); // a member may have answered an earlier leader too late
+
+        // A member may have answered an earlier leader too late.
+        await LogFill.ClearAsync(vault, epoch, cancellation);
         var end = await ArchiveEnd.FindAsync(vault, epoch, cancellation);
         _noDdlFrom = (end?.Number ?? 0) + 1;
         if (end is null or { Hash: "" })
         {
-            end = new ArchiveEnd(executed, "", end?.Number ?? 0, read) { Lost = end is null ? GtidSet.Empty : executed };
+            var lost = end is null ? GtidSet.Empty : executed;
+            end = new ArchiveEnd(executed, "", end?.Number ?? 0, read) { Lost = lost };
             return await WriteAsync(end, Head(end), [], cancellation);
         }
 
         // Everything that was archived had been acknowledged, so a leader has it, unless an operator accepted a data loss.
         var undone = end.Transactions.Minus(executed);
-        return undone.IsEmpty ? _end = end : await WriteAsync(end, Head(end) with { Undone = undone }, [], cancellation);
+        if (!undone.IsEmpty)
+        {
+            return await WriteAsync(end, Head(end) with { Undone = undone }, [], cancellation);
+        }
+
+        _end = end;
+        return end;
     }
 
     private LogHead Head(ArchiveEnd end) => new()
@@ -246,7 +266,8 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
         NoDdlFrom = _noDdlFrom,
     };
 
-    private async Task<ArchiveEnd> WriteAsync(ArchiveEnd end, LogHead head, byte[] events, CancellationToken cancellation)
+    private async Task<ArchiveEnd> WriteAsync(
+        ArchiveEnd end, LogHead head, byte[] events, CancellationToken cancellation)
     {
         // Only the object that completes a round may claim the round's time: the cluster can be lost after any object of a backlog.
         var reached = head.Last > end.Until && !head.Holds.IsEmpty ? head.Last.Value : end.Until;
@@ -258,7 +279,12 @@ internal sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoc
         var content = LogObjectFormat.Write(new LogObject(head, events));
         await vault.WriteAsync(ObjectNames.Log(head.Epoch, head.Number), content, cancellation);
         _lastWrite = clock.GetUtcNow();
-        _noDdlFrom = mayHaveDdl ? head.Number + 1 : _noDdlFrom;
-        return _end = ArchiveEnd.After(head, content);
+        if (mayHaveDdl)
+        {
+            _noDdlFrom = head.Number + 1;
+        }
+
+        _end = ArchiveEnd.After(head, content);
+        return _end;
     }
 }

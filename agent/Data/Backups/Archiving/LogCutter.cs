@@ -53,10 +53,19 @@ internal sealed class LogCutter(string dataDirectory, long maxBytes = LogObjectF
             return null;
         }
 
-        foreach (var path in BinlogArchive.LogFiles(dataDirectory, "binlog").SkipWhile(p => string.CompareOrdinal(p, _path) < 0).ToList())
+        var remaining = BinlogArchive.LogFiles(dataDirectory, "binlog")
+            .SkipWhile(path => string.CompareOrdinal(path, _path) < 0)
+            .ToList();
+        foreach (var path in remaining)
         {
             cancellation.ThrowIfCancellationRequested();
-            (_path, _at, _large) = path == _path ? (path, _at, _large) : (path, 0, null);
+            if (path != _path)
+            {
+                _path = path;
+                _at = 0;
+                _large = null;
+            }
+
             using var log = BinlogPosition.Open(path);
             using var writer = new PieceWriter(log, Path.GetFileName(path));
             var (piece, stopped) = Cut(log, writer, archived, executed);
@@ -70,7 +79,8 @@ internal sealed class LogCutter(string dataDirectory, long maxBytes = LogObjectF
     }
 
     /// <summary>Returns no piece, and false for Stopped, if the rest of this log has no wanted transactions.</summary>
-    private (LogPiece? Piece, bool Stopped) Cut(BinlogReader log, PieceWriter piece, GtidSet archived, GtidSet executed)
+    private (LogPiece? Piece, bool Stopped) Cut(
+        BinlogReader log, PieceWriter piece, GtidSet archived, GtidSet executed)
     {
         if (_large is not null)
         {
@@ -109,7 +119,12 @@ internal sealed class LogCutter(string dataDirectory, long maxBytes = LogObjectF
     private LogPiece CutLarge(PieceWriter piece)
     {
         var (part, rest) = piece.Part(_large!, maxBytes);
-        (_at, _large) = (rest is null ? _large!.Transaction.End : _at, rest);
+        if (rest is null)
+        {
+            _at = _large!.Transaction.End;
+        }
+
+        _large = rest;
         return part;
     }
 }

@@ -16,13 +16,22 @@ internal static class LogFill
     /// <param name="executed">What this member has executed.</param>
     /// <param name="cancellation">After a cancellation the leader ignores what was written.</param>
     public static async Task WriteAsync(
-        BackupVault vault, LogCutter cutter, long epoch, GtidSet wanted, GtidSet executed, CancellationToken cancellation)
+        BackupVault vault,
+        LogCutter cutter,
+        long epoch,
+        GtidSet wanted,
+        GtidSet executed,
+        CancellationToken cancellation)
     {
-        var (run, left, written, number) = (Guid.NewGuid().ToString("N"), executed.Minus(wanted), GtidSet.Empty, 0L);
+        var run = Guid.NewGuid().ToString("N");
+        var left = executed.Minus(wanted);
+        var written = GtidSet.Empty;
+        var number = 0L;
         while (cutter.Next(left, executed, cancellation) is { } piece)
         {
             await PutAsync(piece);
-            (left, written) = (left.Union(piece.Holds), written.Union(piece.Holds));
+            left = left.Union(piece.Holds);
+            written = written.Union(piece.Holds);
         }
 
         if (number > 0)
@@ -34,9 +43,17 @@ internal static class LogFill
         {
             var head = new LogHead
             {
-                Epoch = epoch, Number = ++number, Previous = "", Before = written, Holds = piece.Holds,
-                First = piece.First, Last = piece.Last, Part = piece.Part, PartAt = piece.PartAt,
-                Until = DateTimeOffset.UtcNow, Server = "",
+                Epoch = epoch,
+                Number = ++number,
+                Previous = "",
+                Before = written,
+                Holds = piece.Holds,
+                First = piece.First,
+                Last = piece.Last,
+                Part = piece.Part,
+                PartAt = piece.PartAt,
+                Until = DateTimeOffset.UtcNow,
+                Server = "",
             };
             var content = LogObjectFormat.Write(new LogObject(head, piece.Events));
             return vault.WriteAsync(ObjectNames.Fill(epoch, run, number), content, cancellation);
@@ -58,22 +75,30 @@ internal static class LogFill
         }
 
         (IReadOnlyList<string> Names, GtidSet Holds) best = ([], GtidSet.Empty);
-        foreach (var run in names.GroupBy(name => name[..name.LastIndexOf('/')]))
+        var runs = names.GroupBy(name => name[..name.LastIndexOf('/')]).ToList();
+        foreach (var run in runs)
         {
-            // The last object has no events, and names the transactions of the others.
-            if (await BackupDamagedException.OrNullAsync(vault.ReadAsync(run.Last(), cancellation)) is { } last
-                && LogObjectFormat.Read(run.Last(), last) is { Events.Length: 0, Head.Before: var holds } && holds.Count > best.Holds.Count)
+            if (await vault.ReadIntactAsync(run.Last(), cancellation) is not { } content)
             {
-                best = ([.. run.SkipLast(1)], holds);
+                continue;
+            }
+
+            // The last object has no events, and names the transactions of the others.
+            var (head, events) = LogObjectFormat.Read(run.Last(), content);
+            var isComplete = events.Length == 0;
+            if (isComplete && head.Before.Count > best.Holds.Count)
+            {
+                best = ([.. run.SkipLast(1)], head.Before);
             }
         }
 
-        var longest = names.GroupBy(name => name[..name.LastIndexOf('/')]).Select(run => run.Count()).DefaultIfEmpty().Max();
+        var longest = runs.Select(run => run.Count()).DefaultIfEmpty().Max();
         return (best.Names, best.Holds, longest);
     }
 
     /// <summary>Deletes all objects that were supplied to leaders of epochs before this one.</summary>
-    public static async Task ClearAsync(BackupVault vault, long before, CancellationToken cancellation)
+    public static async Task ClearAsync(
+        BackupVault vault, long before, CancellationToken cancellation)
     {
         var names = new List<string>();
         await foreach (var found in vault.ListAsync(ObjectNames.Fills, "", cancellation))

@@ -7,7 +7,8 @@ namespace MySqlHa.Backups;
 /// <param name="Holds">The transactions that end in this piece.</param>
 /// <param name="First">When the first of them was committed; null: the log does not say.</param>
 /// <param name="Last">When the last of them was committed; null: the log does not say.</param>
-internal sealed record LogPiece(byte[] Events, GtidSet Holds, DateTimeOffset? First, DateTimeOffset? Last)
+internal sealed record LogPiece(
+    byte[] Events, GtidSet Holds, DateTimeOffset? First, DateTimeOffset? Last)
 {
     /// <summary>See <see cref="LogHead.Part"/>.</summary>
     public string? Part { get; init; }

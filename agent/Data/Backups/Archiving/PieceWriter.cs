@@ -28,7 +28,8 @@ internal sealed class PieceWriter : IDisposable
     /// <param name="name">The log's name, for messages.</param>
     public PieceWriter(BinlogReader log, string name)
     {
-        (_log, _name) = (log, name);
+        _log = log;
+        _name = name;
         _events.Write(BinlogReader.Magic);
         if (!log.Next() || log.Type != BinlogEvent.FormatDescription)
         {
@@ -66,7 +67,9 @@ internal sealed class PieceWriter : IDisposable
             Note(whole);
         }
 
-        return (ToPiece() with { Part = whole.Gtid, PartAt = done }, isLast ? null : new LargeTransaction(whole, done + length, eventAt));
+        var part = ToPiece() with { Part = whole.Gtid, PartAt = done };
+        var rest = isLast ? null : new LargeTransaction(whole, done + length, eventAt);
+        return (part, rest);
     }
 
     public void Dispose() => _events.Dispose();
@@ -107,7 +110,8 @@ internal sealed class PieceWriter : IDisposable
             _log.CopyTo(_events, skip, limit);
             var left = _log.End - _log.Start - skip;
             eventAt = limit < left ? _log.Start : _log.End;
-            (skip, limit) = (0, limit - Math.Min(left, limit));
+            skip = 0;
+            limit -= Math.Min(left, limit);
         }
 
         _log.ResumeAt(transaction.End);
@@ -118,5 +122,6 @@ internal sealed class PieceWriter : IDisposable
         SupervisionError.ArchiveFailed,
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{_name} is damaged at byte {_log.Start}, so this node cannot archive later transactions; switch over to another node"));
+            $"{_name} is damaged at byte {_log.Start}, so this node cannot archive later"
+            + $" transactions; switch over to another node"));
 }

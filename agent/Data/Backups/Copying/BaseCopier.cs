@@ -26,7 +26,9 @@ internal sealed class BaseCopier : IAsyncDisposable
 
     private BaseCopier(CopyOrder order, BackupVault vault, IProgress<CopyProgress> progress)
     {
-        (_order, _vault, _progress) = (order, vault, progress);
+        _order = order;
+        _vault = vault;
+        _progress = progress;
         _scratch = new CopyScratch(order);
         _copying = new DataCopying(order.Agent, order.Cloning);
     }
@@ -37,7 +39,10 @@ internal sealed class BaseCopier : IAsyncDisposable
     /// the disk, and nothing of the copy in the backups, if they can be reached.
     /// </summary>
     public static async Task<BaseCopy> RunAsync(
-        CopyOrder order, BackupVault vault, IProgress<CopyProgress> progress, CancellationToken cancellation)
+        CopyOrder order,
+        BackupVault vault,
+        IProgress<CopyProgress> progress,
+        CancellationToken cancellation)
     {
         await ClearAsync(order, vault, cancellation);
         await using var copier = new BaseCopier(order, vault, progress);
@@ -54,7 +59,8 @@ internal sealed class BaseCopier : IAsyncDisposable
     /// <summary>
     /// Removes the remains of a copy whose agent was killed. Called when the agent starts, whether or not its mysqld runs.
     /// </summary>
-    public static async Task ClearAsync(CopyOrder order, BackupVault vault, CancellationToken cancellation)
+    public static async Task ClearAsync(
+        CopyOrder order, BackupVault vault, CancellationToken cancellation)
     {
         await using var copying = new DataCopying(order.Agent, order.Cloning);
         var scratch = new CopyScratch(order);
@@ -70,8 +76,8 @@ internal sealed class BaseCopier : IAsyncDisposable
     private async Task<BaseCopy> RunAsync(CancellationToken cancellation)
     {
         var begun = DateTimeOffset.UtcNow;
-        var copyId = string.Create(
-            CultureInfo.InvariantCulture, $"{begun:yyyyMMdd'T'HHmmss'Z'}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}");
+        var random = RandomNumberGenerator.GetHexString(8, lowercase: true);
+        var copyId = FormattableString.Invariant($"{begun:yyyyMMdd'T'HHmmss'Z'}-{random}");
         var source = Value(await _copying.InspectAsync(cancellation), cancellation);
         RequireCopyable(source);
         _scratch.Begin(copyId);
@@ -81,43 +87,74 @@ internal sealed class BaseCopier : IAsyncDisposable
 
         _progress.Report(new CopyProgress(CopyStep.Clone, 0, room.Data));
         _ = await room.WithinAsync(
-            async ending => Value(await _copying.RunAsync(_scratch.Data, Pace.Of(rate, _order.Strain).NextLimit, ending), ending),
-            done => _progress.Report(new CopyProgress(CopyStep.Clone, done, room.Data)), cancellation);
+            ending => CloneAsync(rate, ending),
+            done => _progress.Report(new CopyProgress(CopyStep.Clone, done, room.Data)),
+            cancellation);
 
         _progress.Report(new CopyProgress(CopyStep.Open, 0, 0));
         var held = await room.WithinAsync(ending => OpenAsync(source, ending), null, cancellation);
         if (!held.Contains(_order.ArchivedFrom))
         {
-            throw new CopyException(
-                CopyProblem.WrongTransactions,
-                $"the base copy of {_order.Node} was discarded: it lacks {_order.ArchivedFrom.Minus(held)}, and so does the log");
+            var lacking = _order.ArchivedFrom.Minus(held);
+            throw WrongTransactions($"it lacks {lacking}, and so does the log");
         }
 
         await RequireAcknowledgedAsync(held, cancellation);
         var files = CopiedFiles.In(_scratch.Data, PageSizeOf(source));
         var pages = new PageCheck(PageSizeOf(source));
-        var parts = await room.WithinAsync(ending => SendAsync(copyId, files, pages, rate, ending), null, cancellation);
-        await RequireAcknowledgedAsync(held, cancellation); // an operator may have accepted a data loss meanwhile
+        var parts = await room.WithinAsync(
+            ending => SendAsync(copyId, files, pages, rate, ending), null, cancellation);
+
+        // An operator may have accepted a data loss meanwhile.
+        await RequireAcknowledgedAsync(held, cancellation);
         var copy = new BaseCopy
         {
-            Transactions = held, Begun = begun, Ended = DateTimeOffset.UtcNow, Node = _order.Node, Server = source.Version,
-            Settings = source.Settings, Files = files.Files, Folders = files.EmptyFolders, PartLength = _order.PartLength, Parts = parts,
-            PagesChecked = pages.Checked, NotChecked = [.. pages.NotChecked.Select(CopiedFiles.NameOf)], Format = _order.Format,
-            DataSettings = source.DataSettings, Configured = _order.Configured,
+            Transactions = held,
+            Begun = begun,
+            Ended = DateTimeOffset.UtcNow,
+            Node = _order.Node,
+            Server = source.Version,
+            Settings = source.Settings,
+            Files = files.Files,
+            Folders = files.EmptyFolders,
+            PartLength = _order.PartLength,
+            Parts = parts,
+            PagesChecked = pages.Checked,
+            NotChecked = [.. pages.NotChecked.Select(CopiedFiles.NameOf)],
+            Format = _order.Format,
+            DataSettings = source.DataSettings,
+            Configured = _order.Configured,
         };
         await CopyManifests.WriteAsync(_vault, copyId, copy, cancellation);
         return copy;
     }
 
-    private static int PageSizeOf(CopySource source) => int.Parse(source.Settings["innodb_page_size"], CultureInfo.InvariantCulture);
+    private static int PageSizeOf(CopySource source) =>
+        int.Parse(source.Settings["innodb_page_size"], CultureInfo.InvariantCulture);
+
+    private CopyException WrongTransactions(string why) =>
+        new(CopyProblem.WrongTransactions, $"the base copy of {_order.Node} was discarded: {why}");
+
+    private async Task<Nothing> CloneAsync(int rate, CancellationToken cancellation)
+    {
+        var pace = Pace.Of(rate, _order.Strain);
+        var outcome = await _copying.RunAsync(_scratch.Data, pace.NextLimit, cancellation);
+        return Value(outcome, cancellation);
+    }
 
     private void RequireCopyable(CopySource source)
     {
         var engines = ForeignData.OtherEngines(_order.Mysqld.DataDirectory).ToList();
-        var unfit = engines.Count > 0 ? source.Unfit.Add($"non-InnoDB tables: {ForeignData.Some(engines)}") : source.Unfit;
+        var unfit = source.Unfit;
+        if (engines.Count > 0)
+        {
+            unfit = unfit.Add($"non-InnoDB tables: {ForeignData.Some(engines)}");
+        }
+
         if (unfit.Length > 0)
         {
-            throw new CopyException(CopyProblem.Unfit, $"no base copy can be made of this data: it has {string.Join("; ", unfit)}");
+            var why = $"no base copy can be made of this data: it has {string.Join("; ", unfit)}";
+            throw new CopyException(CopyProblem.Unfit, why);
         }
     }
 
@@ -128,21 +165,30 @@ internal sealed class BaseCopier : IAsyncDisposable
     {
         var options = new ScratchOptions
         {
-            Command = _order.Mysqld.Command, DataDirectory = _scratch.Data, RunDirectory = _scratch.Run,
-            Settings = source.Settings.SetItems(source.DataSettings), // a start indexes the newest rows for full-text search
+            Command = _order.Mysqld.Command,
+            DataDirectory = _scratch.Data,
+            RunDirectory = _scratch.Run,
+            // A start indexes the newest rows for full-text search.
+            Settings = source.Settings.SetItems(source.DataSettings),
         };
         try
         {
             var mysqld = await PrivateMysqld.StartAsync(options, cancellation);
             try
             {
-                var settled = await DataCopying.SettleAsync(PrivateMysqld.SocketOf(options), PrivateMysqld.User, cancellation);
+                var socket = PrivateMysqld.SocketOf(options);
+                var settled = await DataCopying.SettleAsync(socket, PrivateMysqld.User, cancellation);
                 var held = Value(settled, cancellation);
                 var exit = await PrivateMysqld.ShutDownAsync(mysqld, cancellation);
-                return exit.ExitCode == 0
-                    ? held
-                    : throw new CopyException(
-                        CopyProblem.Server, $"the base copy of {_order.Node} was discarded, as it could not be closed: {exit.Sentence}");
+                if (exit.ExitCode != 0)
+                {
+                    throw new CopyException(
+                        CopyProblem.Server,
+                        $"the base copy of {_order.Node} was discarded, as it could not be closed:"
+                        + $" {exit.Sentence}");
+                }
+
+                return held;
             }
             finally
             {
@@ -152,9 +198,11 @@ internal sealed class BaseCopier : IAsyncDisposable
         }
         catch (Exception e) when (e is SupervisionException or CopyException)
         {
-            if (BrokenPage.FindIn(_scratch.Data, PageSizeOf(source), cancellation) is var (path, page))
+            var broken = BrokenPage.FindIn(_scratch.Data, PageSizeOf(source), cancellation);
+            if (broken is var (path, page))
             {
-                throw BrokenPage.Refusal(_order.Node, path, page); // the server ended because of this page
+                // The server ended because of this page.
+                throw BrokenPage.Refusal(_order.Node, path, page);
             }
 
             if (e is CopyException)
@@ -163,7 +211,10 @@ internal sealed class BaseCopier : IAsyncDisposable
             }
 
             throw new CopyException(
-                CopyProblem.Server, $"the base copy of {_order.Node} was discarded because no server can open it: {e.Message}", e);
+                CopyProblem.Server,
+                $"the base copy of {_order.Node} was discarded because no server can open it:"
+                + $" {e.Message}",
+                e);
         }
     }
 
@@ -181,9 +232,10 @@ internal sealed class BaseCopier : IAsyncDisposable
             Format = _order.Format,
             Inspect = (piece, bytes) =>
             {
-                if (PageCheck.HasPages(piece.File.Path) && pages.FirstBroken(piece.File.Path, piece.Offset, bytes) is { } broken)
+                var path = piece.File.Path;
+                if (PageCheck.HasPages(path) && pages.FirstBroken(path, piece.Offset, bytes) is { } page)
                 {
-                    throw BrokenPage.Refusal(_order.Node, piece.File.Path, broken);
+                    throw BrokenPage.Refusal(_order.Node, path, page);
                 }
             },
         };
@@ -192,7 +244,9 @@ internal sealed class BaseCopier : IAsyncDisposable
 
     private async Task RequireAcknowledgedAsync(GtidSet held, CancellationToken cancellation)
     {
-        for (var begun = Stopwatch.GetTimestamp(); ;)
+        var begun = Stopwatch.GetTimestamp();
+        var pause = TimeSpan.FromSeconds(Math.Min(1, _order.Timeout.TotalSeconds / 10));
+        while (true)
         {
             var known = await _order.Acknowledged(cancellation);
             if (known?.Contains(held) == true)
@@ -202,14 +256,12 @@ internal sealed class BaseCopier : IAsyncDisposable
 
             if (Stopwatch.GetElapsedTime(begun) >= _order.Timeout)
             {
-                throw new CopyException(
-                    CopyProblem.WrongTransactions,
-                    $"the base copy of {_order.Node} was discarded: " + (known is null
-                        ? "no leader reported its transactions, so the copy may contain unacknowledged ones"
-                        : $"it holds {held.Minus(known)}, which the leader does not have"));
+                throw WrongTransactions(known is null
+                    ? "no leader reported its transactions, so the copy may contain unacknowledged ones"
+                    : $"it holds {held.Minus(known)}, which the leader does not have");
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(Math.Min(1, _order.Timeout.TotalSeconds / 10)), cancellation);
+            await Task.Delay(pause, cancellation);
         }
     }
 
@@ -220,7 +272,8 @@ internal sealed class BaseCopier : IAsyncDisposable
             return done.Value;
         }
 
-        cancellation.ThrowIfCancellationRequested(); // after a cancellation the outcome has no reason to report
+        // After a cancellation the outcome has no reason to report.
+        cancellation.ThrowIfCancellationRequested();
         var why = outcome switch
         {
             Outcome<T>.Failed failed => failed.Sentence,
@@ -228,7 +281,8 @@ internal sealed class BaseCopier : IAsyncDisposable
             Outcome<T>.Unknown unknown => unknown.Sentence,
             _ => throw new UnreachableException(),
         };
-        throw new CopyException(CopyProblem.Server, $"no base copy was made of {_order.Node}; mysqld reported: {Quoted.Of(why)}");
+        var sentence = $"no base copy was made of {_order.Node}; mysqld reported: {Quoted.Of(why)}";
+        throw new CopyException(CopyProblem.Server, sentence);
     }
 
     private async Task ClearAsync()

@@ -9,14 +9,18 @@ internal static class BrokenPage
 
     public static CopyException Refusal(string node, string path, long page) => new(
         CopyProblem.BrokenPage,
-        $"page {page} of {CopiedFiles.NameOf(path)} ('{path}') on {node} does not match its checksum, so no base copy is made of this node;"
+        $"page {page} of {CopiedFiles.NameOf(path)} ('{path}') on {node} does not match its"
+        + " checksum, so no base copy is made of this node;"
         + $" give it new data with 'mysqlha reinit {node}'");
 
     /// <summary>Returns the first broken page of a data directory whose server has ended or crashed; null: there is none.</summary>
-    public static (string Path, long Page)? FindIn(string directory, int pageSize, CancellationToken cancellation)
+    public static (string Path, long Page)? FindIn(
+        string directory, int pageSize, CancellationToken cancellation)
     {
-        var (pages, buffer) = (new PageCheck(pageSize), new byte[ChunkSize]);
-        foreach (var file in CopiedFiles.In(directory, pageSize).Files.Where(f => PageCheck.HasPages(f.Path)))
+        var pages = new PageCheck(pageSize);
+        var buffer = new byte[ChunkSize];
+        var files = CopiedFiles.In(directory, pageSize).Files;
+        foreach (var file in files.Where(f => PageCheck.HasPages(f.Path)))
         {
             using var handle = File.OpenHandle(Path.Combine(directory, file.Path));
             for (var at = 0L; at < file.Length; at += ChunkSize)

@@ -25,7 +25,8 @@ internal enum CopyProblem
 }
 
 /// <summary>The message is one sentence for the operator, and says what to do.</summary>
-internal sealed class CopyException(CopyProblem problem, string sentence, Exception? inner = null) : Exception(sentence, inner)
+internal sealed class CopyException(CopyProblem problem, string sentence, Exception? inner = null)
+    : Exception(sentence, inner)
 {
     public CopyProblem Problem { get; } = problem;
 }

@@ -17,10 +17,13 @@ internal sealed partial class CopyLayout
 
     public CopyLayout(ImmutableArray<CopiedFile> files, int partLength)
     {
-        (_files, _partLength, _ends) = (files, partLength, new long[files.Length]);
+        _files = files;
+        _partLength = partLength;
+        _ends = new long[files.Length];
         for (var i = 0; i < files.Length; i++)
         {
-            _ends[i] = Length = checked(Length + files[i].Length);
+            Length = checked(Length + files[i].Length);
+            _ends[i] = Length;
         }
     }
 
@@ -31,7 +34,8 @@ internal sealed partial class CopyLayout
     /// <summary>
     /// Whether a file of a copy may have this path: it has to stay within the data directory, and be at most one folder deep.
     /// </summary>
-    public static bool IsPath(string path) => PathPattern().IsMatch(path) && path.Split('/').All(name => name is not ("." or ".."));
+    public static bool IsPath(string path) =>
+        PathPattern().IsMatch(path) && path.Split('/').All(name => name is not ("." or ".."));
 
     /// <summary>
     /// Returns the layout of a manifest. Because it may be forged, it is checked first. Throws <see cref="BackupDamagedException"/>.
@@ -42,14 +46,19 @@ internal sealed partial class CopyLayout
     {
         Require(
             copy.Format is BaseCopy.WithBrotli or BaseCopy.WithZstandard,
-            $"has format {copy.Format}: it was written by a newer version; use that version to read it");
-        Require(copy.PartLength is > 0 and <= MaxPartLength, $"says that parts have {copy.PartLength} bytes");
+            $"has format {copy.Format}: it was written by a newer version;"
+            + " use that version to read it");
+        Require(
+            copy.PartLength is > 0 and <= MaxPartLength,
+            $"says that parts have {copy.PartLength} bytes");
         Require(!copy.Files.IsDefaultOrEmpty && !copy.Parts.IsDefault, "names no files");
-        var (paths, folders) = (new HashSet<string>(StringComparer.Ordinal), new HashSet<string>(StringComparer.Ordinal));
+        var paths = new HashSet<string>(StringComparer.Ordinal);
+        var folders = new HashSet<string>(StringComparer.Ordinal);
         foreach (var file in copy.Files)
         {
             var path = file?.Path ?? "";
-            Require(IsPath(path), $"names a file {Model.Quoted.Of(path)}, which is not a valid path in a data directory");
+            var shown = Model.Quoted.Of(path);
+            Require(IsPath(path), $"names a file {shown}, which is not a valid path in a data directory");
             Require(file!.Length >= 0, $"says that '{file.Path}' has {file.Length} bytes");
             Require(paths.Add(path), $"names '{file.Path}' twice");
             if (path.Split('/') is [var folder, _])
@@ -60,16 +69,19 @@ internal sealed partial class CopyLayout
 
         foreach (var folder in copy.Folders.IsDefault ? [] : copy.Folders)
         {
-            var isSchema = folder is not null && IsPath(folder) && !folder.Contains('/', StringComparison.Ordinal);
-            Require(isSchema, $"names a folder {Model.Quoted.Of(folder ?? "")}, which is not a schema directory");
-            _ = folders.Add(folder!);
+            var name = folder ?? "";
+            var isSchema = IsPath(name) && !name.Contains('/', StringComparison.Ordinal);
+            var shown = Model.Quoted.Of(name);
+            Require(isSchema, $"names a folder {shown}, which is not a schema directory");
+            _ = folders.Add(name);
         }
 
         Require(!folders.Overlaps(paths), "uses the same name for a file and a folder");
         try
         {
             var layout = new CopyLayout(copy.Files, copy.PartLength);
-            Require(layout.Parts == copy.Parts.Length, $"names {copy.Parts.Length} parts, and its files need {layout.Parts}");
+            var named = copy.Parts.Length;
+            Require(layout.Parts == named, $"names {named} parts, and its files need {layout.Parts}");
             return layout;
         }
         catch (OverflowException)
@@ -86,19 +98,22 @@ internal sealed partial class CopyLayout
         }
     }
 
-    public int LengthOf(int part) => (int)Math.Min(_partLength, Length - ((long)part * _partLength));
+    public int LengthOf(int part) =>
+        (int)Math.Min(_partLength, Length - ((long)part * _partLength));
 
     /// <summary>Returns the pieces of one part, in order. Empty files are in no part.</summary>
     public IEnumerable<CopyPiece> PiecesOf(int part)
     {
         var start = (long)part * _partLength;
-        var (at, end) = (start, start + LengthOf(part));
+        var at = start;
+        var end = start + LengthOf(part);
         for (var file = FirstEndingAfter(at); at < end; file++)
         {
             var length = (int)(Math.Min(end, _ends[file]) - at);
             if (length > 0)
             {
-                yield return new CopyPiece(_files[file], at - (_ends[file] - _files[file].Length), (int)(at - start), length);
+                var fileStart = _ends[file] - _files[file].Length;
+                yield return new CopyPiece(_files[file], at - fileStart, (int)(at - start), length);
                 at += length;
             }
         }
@@ -107,11 +122,19 @@ internal sealed partial class CopyLayout
     /// <summary>Returns the index of the first file that ends after this position.</summary>
     private int FirstEndingAfter(long place)
     {
-        var (low, high) = (0, _ends.Length);
+        var low = 0;
+        var high = _ends.Length;
         while (low < high)
         {
             var middle = (low + high) / 2;
-            (low, high) = _ends[middle] > place ? (low, middle) : (middle + 1, high);
+            if (_ends[middle] > place)
+            {
+                high = middle;
+            }
+            else
+            {
+                low = middle + 1;
+            }
         }
 
         return low;

@@ -6,22 +6,27 @@ namespace MySqlHa.Backups;
 internal static class CopyManifests
 {
     /// <summary>Whether the copy has a manifest, even one that cannot be read.</summary>
-    public static async Task<bool> ExistsAsync(BackupVault vault, string copyId, CancellationToken cancellation) =>
+    public static async Task<bool> ExistsAsync(
+        BackupVault vault, string copyId, CancellationToken cancellation) =>
         await vault.FindAsync([ObjectNames.Manifest(copyId)], cancellation) is [_];
 
     /// <summary>Deletes a copy. The manifest is deleted first, so that there is never a manifest without its parts.</summary>
-    public static async Task DeleteAsync(BackupVault vault, string copyId, CancellationToken cancellation)
+    public static async Task DeleteAsync(
+        BackupVault vault, string copyId, CancellationToken cancellation)
     {
         await vault.DeleteAsync(ObjectNames.Manifest(copyId), cancellation);
-        _ = await vault.DeleteAsync(vault.ListAsync($"{ObjectNames.Copies}{copyId}/", "", cancellation), cancellation);
+        var parts = vault.ListAsync($"{ObjectNames.Copies}{copyId}/", "", cancellation);
+        _ = await vault.DeleteAsync(parts, cancellation);
     }
 
     /// <summary>Writes the manifest, after all parts of the copy were written.</summary>
-    internal static async Task WriteAsync(BackupVault vault, string copyId, BaseCopy copy, CancellationToken cancellation)
+    internal static async Task WriteAsync(
+        BackupVault vault, string copyId, BaseCopy copy, CancellationToken cancellation)
     {
         var content = JsonSerializer.SerializeToUtf8Bytes(copy, BackupJson.Default.BaseCopy);
-        _ = Parse(content, ObjectNames.Manifest(copyId));
-        await StorageRetry.RunAsync(now => vault.WriteAsync(ObjectNames.Manifest(copyId), content, now), cancellation);
+        var name = ObjectNames.Manifest(copyId);
+        _ = Parse(content, name);
+        await StorageRetry.RunAsync(now => vault.WriteAsync(name, content, now), cancellation);
     }
 
     /// <summary>
@@ -38,7 +43,8 @@ internal static class CopyManifests
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new BackupDamagedException(name, $"is not a manifest of a base copy: {e.Message}");
+            throw new BackupDamagedException(
+                name, $"is not a manifest of a base copy: {e.Message}");
         }
     }
 }

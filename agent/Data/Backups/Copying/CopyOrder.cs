@@ -57,7 +57,7 @@ internal sealed record CopyOrder
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns how many bytes are free on a folder's disk.</summary>
-    internal Func<string, long> Free { get; init; } = folder => new DriveInfo(folder).AvailableFreeSpace;
+    internal Func<string, long> Free { get; init; } = ScratchSpace.FreeIn;
 
     /// <summary>Returns how many bytes of memory are available; null: unknown.</summary>
     internal Func<long?> Memory { get; init; } = () => MachineMemory.Available();

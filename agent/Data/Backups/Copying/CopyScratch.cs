@@ -22,11 +22,12 @@ internal sealed partial class CopyScratch(CopyOrder order)
 
     public void Begin(string copyId)
     {
-        if (Directory.Exists(order.Scratch) && Directory.EnumerateFileSystemEntries(order.Scratch).FirstOrDefault() is { } other)
+        if (ScratchSpace.AnyEntryOf(order.Scratch) is { } other)
         {
             throw new CopyException(
                 CopyProblem.Occupied,
-                $"no base copy was started on {order.Node}: '{other}' is in the scratch folder and belongs to no copy; move it away");
+                $"no base copy was started on {order.Node}: '{other}' is in the scratch folder"
+                + " and belongs to no copy; move it away");
         }
 
         SecretFile.CreateDirectory(order.Scratch);
@@ -36,7 +37,8 @@ internal sealed partial class CopyScratch(CopyOrder order)
     /// <summary>
     /// Ends the copy's server and cloning, and removes its files. If the copy was not completed, its parts in the backups are removed too.
     /// </summary>
-    public async Task ClearAsync(BackupVault vault, DataCopying copying, CancellationToken cancellation)
+    public async Task ClearAsync(
+        BackupVault vault, DataCopying copying, CancellationToken cancellation)
     {
         if (!IsInUse)
         {
@@ -44,7 +46,9 @@ internal sealed partial class CopyScratch(CopyOrder order)
         }
 
         PrivateMysqld.KillScratch(Run);
-        _ = await copying.EndAsync(); // a server that does not answer copies nothing, or is about to be killed
+
+        // A server that does not answer copies nothing, or is about to be killed.
+        _ = await copying.EndAsync();
         foreach (var folder in (string[])[Data, Run])
         {
             if (Directory.Exists(folder))
@@ -54,7 +58,9 @@ internal sealed partial class CopyScratch(CopyOrder order)
         }
 
         var copyId = (await File.ReadAllTextAsync(IdFile, cancellation)).Trim();
-        if (IdPattern().IsMatch(copyId) && !await CopyManifests.ExistsAsync(vault, copyId, cancellation))
+        var isIncomplete = IdPattern().IsMatch(copyId)
+            && !await CopyManifests.ExistsAsync(vault, copyId, cancellation);
+        if (isIncomplete)
         {
             await CopyManifests.DeleteAsync(vault, copyId, cancellation);
         }

@@ -23,14 +23,18 @@ internal sealed class CopySpace
     {
         if (_room.FindShortage(Data) is { } lack)
         {
-            throw new CopyException(CopyProblem.NoRoom, $"no base copy was started on {_order.Node}: {lack}");
+            var sentence = $"no base copy was started on {_order.Node}: {lack}";
+            throw new CopyException(CopyProblem.NoRoom, sentence);
         }
     }
 
     /// <summary>Runs the work, and reports the size of the copy meanwhile. Cancels the work if disk or memory run short.</summary>
-    public Task<T> WithinAsync<T>(Func<CancellationToken, Task<T>> work, Action<long>? report, CancellationToken cancellation) =>
-        _room.WithinAsync(
-            work, report,
-            (lack, e) => new CopyException(CopyProblem.NoRoom, $"the base copy on {_order.Node} was aborted and removed: {lack}", e),
-            cancellation);
+    public Task<T> WithinAsync<T>(
+        Func<CancellationToken, Task<T>> work,
+        Action<long>? report,
+        CancellationToken cancellation) =>
+        _room.WithinAsync(work, report, Aborted, cancellation);
+
+    private CopyException Aborted(string lack, Exception cause) => new(
+        CopyProblem.NoRoom, $"the base copy on {_order.Node} was aborted and removed: {lack}", cause);
 }

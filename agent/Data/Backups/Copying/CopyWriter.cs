@@ -20,7 +20,12 @@ internal static class CopyWriter
     /// <see cref="BackupDamagedException"/> names it.
     /// </summary>
     public static async Task RestoreAsync(
-        BackupVault vault, string copyId, BaseCopy copy, string directory, Pace pace, IProgress<CopyProgress> progress,
+        BackupVault vault,
+        string copyId,
+        BaseCopy copy,
+        string directory,
+        Pace pace,
+        IProgress<CopyProgress> progress,
         CancellationToken cancellation)
     {
         var layout = CopyLayout.Of(copy, $"{vault.Cluster}/{ObjectNames.Manifest(copyId)}");
@@ -29,17 +34,25 @@ internal static class CopyWriter
         var parts = new PartReader(vault, copyId, copy);
         var buffers = new ConcurrentBag<byte[]>();
         var sum = new ProgressSum(progress, CopyStep.Fetch, layout.Length);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellation };
-        await Parallel.ForEachAsync(Enumerable.Range(0, layout.Parts), options, async (number, ending) =>
+        var bufferLength = Math.Min(copy.PartLength, layout.Length);
+        var numbers = Enumerable.Range(0, layout.Parts);
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = Workers,
+            CancellationToken = cancellation,
+        };
+        await Parallel.ForEachAsync(numbers, options, async (number, ending) =>
         {
             await pace.PassAsync(layout.LengthOf(number), ending);
-            var buffer = buffers.TryTake(out var free) ? free : new byte[Math.Min(copy.PartLength, layout.Length)];
+            var buffer = buffers.TryTake(out var free) ? free : new byte[bufferLength];
             var part = buffer.AsMemory(0, layout.LengthOf(number));
-            var isFetched = resumes && FetchedFiles.HavePart(directory, layout.PiecesOf(number), copy.Parts[number], part.Span);
+            var pieces = layout.PiecesOf(number);
+            var isFetched =
+                resumes && FetchedFiles.HavePart(directory, pieces, copy.Parts[number], part.Span);
             if (!isFetched)
             {
                 await parts.ReadAsync(number, part, ending);
-                Write(directory, layout.PiecesOf(number), part.Span);
+                Write(directory, pieces, part.Span);
             }
 
             buffers.Add(buffer);
@@ -48,7 +61,8 @@ internal static class CopyWriter
         Sync(copy, directory, cancellation);
     }
 
-    private static void Write(string directory, IEnumerable<CopyPiece> pieces, ReadOnlySpan<byte> part)
+    private static void Write(
+        string directory, IEnumerable<CopyPiece> pieces, ReadOnlySpan<byte> part)
     {
         foreach (var piece in pieces)
         {
@@ -56,7 +70,8 @@ internal static class CopyWriter
             RandomAccess.Write(file, part.Slice(piece.InPart, piece.Length), piece.Offset);
             if (piece.Length >= WorthSyncing)
             {
-                RandomAccess.FlushToDisk(file); // so the disk works while other parts are decompressed
+                // So the disk works while other parts are decompressed.
+                RandomAccess.FlushToDisk(file);
             }
         }
     }
@@ -64,11 +79,14 @@ internal static class CopyWriter
     /// <summary>Returns whether the folder has any file.</summary>
     private static bool RequireOnlyFilesOf(BaseCopy copy, string directory)
     {
-        var present = Directory.Exists(directory) ? Directory.GetFiles(directory, "*", SearchOption.AllDirectories) : [];
+        var present = Directory.Exists(directory)
+            ? Directory.GetFiles(directory, "*", SearchOption.AllDirectories)
+            : [];
         var others = present.Except(copy.Files.Select(file => Path.Combine(directory, file.Path)));
         if (File.Exists(directory) || others.Any())
         {
-            throw new CopyException(CopyProblem.Occupied, $"'{directory}' is not empty: restore into an empty or new folder");
+            var sentence = $"'{directory}' is not empty: restore into an empty or new folder";
+            throw new CopyException(CopyProblem.Occupied, sentence);
         }
 
         return present.Length > 0;
@@ -86,7 +104,12 @@ internal static class CopyWriter
         {
             var path = Path.Combine(directory, file.Path);
             SecretFile.CreateDirectory(Path.GetDirectoryName(path)!);
-            var made = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, UnixCreateMode = OwnerOnly };
+            var made = new FileStreamOptions
+            {
+                Mode = FileMode.OpenOrCreate,
+                Access = FileAccess.Write,
+                UnixCreateMode = OwnerOnly,
+            };
             new FileStream(path, made).Dispose();
         }
     }
@@ -100,14 +123,17 @@ internal static class CopyWriter
             RandomAccess.FlushToDisk(handle);
         }
 
-        foreach (var folder in copy.Files.Select(f => Path.GetDirectoryName(Path.Combine(directory, f.Path))!).Append(directory).Distinct())
+        var folders = copy.Files.Select(f => Path.GetDirectoryName(Path.Combine(directory, f.Path))!);
+        foreach (var folder in folders.Append(directory).Distinct())
         {
             DurableDirectory.Sync(folder);
         }
 
-        DurableDirectory.Sync(Path.GetDirectoryName(Path.GetFullPath(Path.TrimEndingDirectorySeparator(directory)))!);
+        var fullPath = Path.GetFullPath(Path.TrimEndingDirectorySeparator(directory));
+        DurableDirectory.Sync(Path.GetDirectoryName(fullPath)!);
     }
 
     // There is no lock, because several workers write to a large file at the same time.
-    private static SafeFileHandle Open(string path) => File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+    private static SafeFileHandle Open(string path) =>
+        File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
 }

@@ -9,17 +9,20 @@ internal static class FetchedFiles
     /// <summary>Removes all that the copy does not have, and returns the number of bytes that remain.</summary>
     public static long Prune(BaseCopy copy, string directory)
     {
-        var lengths = copy.Files.ToDictionary(file => Path.Combine(directory, file.Path), file => file.Length);
+        var lengths = copy.Files.ToDictionary(f => Path.Combine(directory, f.Path), f => f.Length);
         return Directory.Exists(directory) ? Prune(new DirectoryInfo(directory), lengths) : 0;
     }
 
     /// <param name="buffer">Has the length of the part.</param>
-    public static bool HavePart(string directory, IEnumerable<CopyPiece> pieces, string hash, Span<byte> buffer)
+    public static bool HavePart(
+        string directory, IEnumerable<CopyPiece> pieces, string hash, Span<byte> buffer)
     {
         foreach (var piece in pieces)
         {
-            using var file = File.OpenHandle(Path.Combine(directory, piece.File.Path), FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            var read = RandomAccess.Read(file, buffer.Slice(piece.InPart, piece.Length), piece.Offset);
+            var path = Path.Combine(directory, piece.File.Path);
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
+            var into = buffer.Slice(piece.InPart, piece.Length);
+            var read = RandomAccess.Read(file, into, piece.Offset);
             if (read < piece.Length)
             {
                 return false;

@@ -21,8 +21,16 @@ internal sealed class Pace(CopyRate rate, Func<bool> clientsSuffer, TimeProvider
     /// <param name="rate">The usual limit; 0: none.</param>
     /// <param name="longest">The limit is raised if the work would take longer than this; null: never.</param>
     /// <param name="bytes">The size of the data.</param>
-    public static int RateFor(int rate, TimeSpan? longest, long bytes) =>
-        rate > 0 && longest is { } time ? Math.Max(rate, (int)Math.Ceiling(2 * (bytes >> 20) / time.TotalSeconds)) : rate;
+    public static int RateFor(int rate, TimeSpan? longest, long bytes)
+    {
+        if (rate <= 0 || longest is not { } time)
+        {
+            return rate;
+        }
+
+        var needed = (int)Math.Ceiling(2 * (bytes >> 20) / time.TotalSeconds);
+        return Math.Max(rate, needed);
+    }
 
     /// <param name="mebibytesPerSecond">0: no limit.</param>
     /// <param name="strain">Null: there are no clients.</param>
@@ -33,7 +41,8 @@ internal sealed class Pace(CopyRate rate, Func<bool> clientsSuffer, TimeProvider
     public int NextLimit(int limit, int speed) => rate.Next(clientsSuffer(), limit, speed);
 
     /// <summary>Waits until the limit allows these bytes, after those of earlier calls.</summary>
-    public Task PassAsync(long bytes, CancellationToken cancellation) => Task.Delay(Reserve(bytes), cancellation);
+    public Task PassAsync(long bytes, CancellationToken cancellation) =>
+        Task.Delay(Reserve(bytes), cancellation);
 
     /// <summary>Returns how long these bytes have to wait.</summary>
     internal TimeSpan Reserve(long bytes)
@@ -51,7 +60,8 @@ internal sealed class Pace(CopyRate rate, Func<bool> clientsSuffer, TimeProvider
 
             _sinceAdjusted += bytes;
             var start = _freeAt > now ? _freeAt : now;
-            _freeAt = _limit == CopyRate.Unlimited ? start : start + TimeSpan.FromSeconds(bytes / MiB / _limit);
+            var isLimited = _limit != CopyRate.Unlimited;
+            _freeAt = isLimited ? start + TimeSpan.FromSeconds(bytes / MiB / _limit) : start;
             return start - now;
         }
     }

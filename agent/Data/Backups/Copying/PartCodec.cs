@@ -13,7 +13,8 @@ internal static class PartCodec
     private const int Level = 1;
     private const int BrotliWindow = 22;
 
-    public static int MaxPacked(int length) => Math.Max(BrotliEncoder.GetMaxCompressedLength(length), Compressor.GetCompressBound(length));
+    public static int MaxPacked(int length) =>
+        Math.Max(BrotliEncoder.GetMaxCompressedLength(length), Compressor.GetCompressBound(length));
 
     /// <summary>Compresses the bytes to <paramref name="into"/>, and returns the compressed length.</summary>
     public static int Pack(int format, ReadOnlySpan<byte> plain, Span<byte> into)
@@ -34,7 +35,8 @@ internal static class PartCodec
     {
         if (format == BaseCopy.WithBrotli)
         {
-            return BrotliDecoder.TryDecompress(packed, into, out var length) && length == into.Length;
+            var isUnpacked = BrotliDecoder.TryDecompress(packed, into, out var length);
+            return isUnpacked && length == into.Length;
         }
 
         try
@@ -48,5 +50,6 @@ internal static class PartCodec
         }
     }
 
-    public static string Hash(ReadOnlySpan<byte> plain) => Convert.ToHexStringLower(SHA256.HashData(plain));
+    public static string Hash(ReadOnlySpan<byte> plain) =>
+        Convert.ToHexStringLower(SHA256.HashData(plain));
 }

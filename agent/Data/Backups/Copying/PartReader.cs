@@ -20,6 +20,7 @@ internal sealed class PartReader(BackupVault vault, string copyId, BaseCopy copy
         }
 
         BackupDamagedException Damaged(string why) => new(
-            $"{vault.Cluster}/{name}", $"{why}: this copy cannot be restored; try an earlier or later one");
+            $"{vault.Cluster}/{name}",
+            $"{why}: this copy cannot be restored; try an earlier or later one");
     }
 }

@@ -4,7 +4,12 @@ using System.Collections.Immutable;
 namespace MySqlHa.Backups;
 
 /// <summary>Writes the files of a folder to the backups, in parts. Each file is deleted when all of it is in the backups.</summary>
-internal sealed class PartSender(BackupVault vault, string copyId, string directory, ImmutableArray<CopiedFile> files, int partLength)
+internal sealed class PartSender(
+    BackupVault vault,
+    string copyId,
+    string directory,
+    ImmutableArray<CopiedFile> files,
+    int partLength)
 {
     /// <summary>
     /// Each worker has one part in memory, uncompressed and compressed. Half of the cores stay free, because production runs beside them.
@@ -22,30 +27,37 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
     public required int Format { get; init; }
 
     /// <summary>Sends all parts, and returns their hashes.</summary>
-    public async Task<ImmutableArray<string>> SendAsync(IProgress<CopyProgress> progress, CancellationToken cancellation)
+    public async Task<ImmutableArray<string>> SendAsync(
+        IProgress<CopyProgress> progress, CancellationToken cancellation)
     {
         var hashes = new string[_layout.Parts];
-        var left = new ConcurrentDictionary<CopiedFile, long>(files.Select(f => KeyValuePair.Create(f, f.Length)));
+        var lengths = files.Select(file => KeyValuePair.Create(file, file.Length));
+        var left = new ConcurrentDictionary<CopiedFile, long>(lengths);
         var buffers = new ConcurrentBag<(byte[] Plain, byte[] Packed)>();
         var most = PartCodec.MaxPacked(partLength);
         var sum = new ProgressSum(progress, CopyStep.Send, _layout.Length);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellation };
-        await Parallel.ForEachAsync(Enumerable.Range(0, _layout.Parts), options, async (number, ending) =>
+        var numbers = Enumerable.Range(0, _layout.Parts);
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = Workers,
+            CancellationToken = cancellation,
+        };
+        await Parallel.ForEachAsync(numbers, options, async (number, ending) =>
         {
             var length = _layout.LengthOf(number);
             await Pace.PassAsync(length, ending);
-            var (plain, packed) = buffers.TryTake(out var free) ? free : (new byte[SealedObject.LengthOf(most)], new byte[most]);
+            var (plain, packed) = buffers.TryTake(out var free)
+                ? free
+                : (new byte[SealedObject.LengthOf(most)], new byte[most]);
             Read(number, plain);
             hashes[number] = PartCodec.Hash(plain.AsSpan(0, length));
             var part = packed.AsMemory(0, PartCodec.Pack(Format, plain.AsSpan(0, length), packed));
-            // The encrypted part replaces the plain one. An attempt that timed out may still read that buffer, so later ones get their own.
-            var (name, attempts) = (ObjectNames.Part(copyId, number), 0);
-            await StorageRetry.RunAsync(
-                now => attempts++ == 0 ? vault.WriteAsync(name, part, plain, now) : vault.WriteAsync(name, part, now), ending);
+            await WriteAsync(ObjectNames.Part(copyId, number), part, plain, ending);
             buffers.Add((plain, packed));
             foreach (var piece in _layout.PiecesOf(number))
             {
-                if (left.AddOrUpdate(piece.File, 0, (_, before) => before - piece.Length) == 0)
+                var unsent = left.AddOrUpdate(piece.File, 0, (_, before) => before - piece.Length);
+                if (unsent == 0)
                 {
                     File.Delete(Path.Combine(directory, piece.File.Path));
                 }
@@ -56,16 +68,40 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
         return [.. hashes];
     }
 
+    /// <summary>
+    /// The encrypted part replaces the plain one. An attempt that timed out may still read that buffer, so later ones get their own.
+    /// </summary>
+    private Task WriteAsync(
+        string name, ReadOnlyMemory<byte> part, byte[] plain, CancellationToken cancellation)
+    {
+        var attempts = 0;
+        return StorageRetry.RunAsync(AttemptAsync, cancellation);
+
+        Task AttemptAsync(CancellationToken ending)
+        {
+            attempts++;
+            return attempts == 1
+                ? vault.WriteAsync(name, part, plain, ending)
+                : vault.WriteAsync(name, part, ending);
+        }
+    }
+
     private void Read(int number, byte[] into)
     {
         foreach (var piece in _layout.PiecesOf(number))
         {
-            using var file = File.OpenHandle(Path.Combine(directory, piece.File.Path), FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+            var path = piece.File.Path;
+            using var file = File.OpenHandle(Path.Combine(directory, path), share: FileShare.ReadWrite);
             var to = into.AsSpan(piece.InPart, piece.Length);
             for (var done = 0; done < to.Length;)
             {
                 var read = RandomAccess.Read(file, to[done..], piece.Offset + done);
-                done += read > 0 ? read : throw new EndOfStreamException($"'{piece.File.Path}' became shorter while it was copied");
+                if (read == 0)
+                {
+                    throw new EndOfStreamException($"'{path}' became shorter while it was copied");
+                }
+
+                done += read;
             }
 
             Inspect(piece, to);

@@ -21,23 +21,51 @@ internal sealed class ScratchSpace(string folder, Func<string, long> free, Func<
 
     public static long Needed(long data) => data + (data / 10) + (2 * MinDisk);
 
+    public static long FreeIn(string folder) => new DriveInfo(folder).AvailableFreeSpace;
+
+    /// <summary>Null: the folder is empty, or does not exist.</summary>
+    public static string? AnyEntryOf(string folder) => Directory.Exists(folder)
+        ? Directory.EnumerateFileSystemEntries(folder).FirstOrDefault()
+        : null;
+
     /// <summary>Warns if a copy of a quarter more data would not fit; empty: it would.</summary>
     /// <param name="isShared">The data grows on the same disk.</param>
-    public static string Warning(string place, long data, long left, bool isShared) =>
-        left - (isShared ? data / 4 : 0) >= Needed(data + (data / 4)) ? ""
-        : $"base copies {(left < Needed(data) ? "no longer fit" : "stop fitting before the data has grown by a quarter")} on the disk of "
-            + $"'{place}'; enlarge it, or name another one in 'backup.scratch'";
+    public static string Warning(string place, long data, long left, bool isShared)
+    {
+        var growth = data / 4;
+        var leftLater = isShared ? left - growth : left;
+        if (leftLater >= Needed(data + growth))
+        {
+            return "";
+        }
+
+        var when = left < Needed(data)
+            ? "no longer fit"
+            : "stop fitting before the data has grown by a quarter";
+        return $"base copies {when} on the disk of '{place}';"
+            + " enlarge it, or name another one in 'backup.scratch'";
+    }
 
     /// <summary>Describes the resource that is too scarce for this amount of data; null: the work fits.</summary>
     public string? FindShortage(long data)
     {
-        var (left, needed) = (free(folder), Needed(data));
-        return left < needed
-            ? $"the disk of '{folder}' has {left / MiB} MiB free, and {needed / MiB} MiB are needed (the data, {data / MiB} MiB,"
-                + " a tenth more, and 2 GiB that stay free); enlarge it, or name another one in 'backup.scratch'"
-            : memory() is < NeededMemory and var available
-            ? $"{available / MiB} MiB of memory are available, and {NeededMemory / MiB} MiB are needed; add memory, or give mysqld less"
-            : null;
+        var left = free(folder);
+        var needed = Needed(data);
+        if (left < needed)
+        {
+            return $"the disk of '{folder}' has {left / MiB} MiB free, and {needed / MiB} MiB are"
+                + $" needed (the data, {data / MiB} MiB, a tenth more, and 2 GiB that stay free);"
+                + " enlarge it, or name another one in 'backup.scratch'";
+        }
+
+        var available = memory();
+        if (available < NeededMemory)
+        {
+            return $"{available / MiB} MiB of memory are available, and {NeededMemory / MiB} MiB"
+                + " are needed; add memory, or give mysqld less";
+        }
+
+        return null;
     }
 
     /// <param name="work">Has to end soon after it is cancelled.</param>
@@ -45,17 +73,23 @@ internal sealed class ScratchSpace(string folder, Func<string, long> free, Func<
     /// <param name="abortError">Creates the exception from what ran short and the exception of the work.</param>
     /// <param name="cancellation">Ends the work.</param>
     public async Task<T> WithinAsync<T>(
-        Func<CancellationToken, Task<T>> work, Action<long>? report, Func<string, Exception, Exception> abortError,
+        Func<CancellationToken, Task<T>> work,
+        Action<long>? report,
+        Func<string, Exception, Exception> abortError,
         CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var working = work(ending.Token);
         string? lack = null;
-        while (await Task.WhenAny(working, Task.Delay(Interval, CancellationToken.None)) != working && !ending.IsCancellationRequested)
+        while (true)
         {
-            lack = free(folder) is < MinDisk and var left ? $"the disk of '{folder}' had only {left / MiB} MiB left"
-                : memory() is < MinMemory and var available ? $"only {available / MiB} MiB of memory were left, and mysqld needs them"
-                : null;
+            var first = await Task.WhenAny(working, Task.Delay(Interval, CancellationToken.None));
+            if (first == working || ending.IsCancellationRequested)
+            {
+                break;
+            }
+
+            lack = FindEmergency();
             if (lack is not null)
             {
                 await ending.CancelAsync();
@@ -81,6 +115,21 @@ internal sealed class ScratchSpace(string folder, Func<string, long> free, Func<
     public static long SizeOf(string folder, Func<string, bool> wanted) => new DirectoryInfo(folder)
         .EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
         .Where(f => wanted(Path.GetRelativePath(folder, f.FullName))).Sum(Length);
+
+    /// <summary>Describes the resource that mysqld is about to lack; null: there is none.</summary>
+    private string? FindEmergency()
+    {
+        var left = free(folder);
+        if (left < MinDisk)
+        {
+            return $"the disk of '{folder}' had only {left / MiB} MiB left";
+        }
+
+        var available = memory();
+        return available < MinMemory
+            ? $"only {available / MiB} MiB of memory were left, and mysqld needs them"
+            : null;
+    }
 
     private static long Length(FileInfo file)
     {

@@ -8,18 +8,24 @@ namespace MySqlHa.Backups;
 /// </summary>
 internal static class StorageRetry
 {
-    private static readonly ResiliencePipeline Pipeline = new ResiliencePipelineBuilder().AddRetry(new RetryStrategyOptions
+    private static readonly RetryStrategyOptions Retries = new()
     {
-        ShouldHandle = new PredicateBuilder().Handle<BackupStorageException>(e => e.Problem == StorageProblem.Unavailable),
+        ShouldHandle = new PredicateBuilder()
+            .Handle<BackupStorageException>(e => e.Problem == StorageProblem.Unavailable),
         BackoffType = DelayBackoffType.Exponential,
         Delay = TimeSpan.FromSeconds(0.5),
         MaxDelay = TimeSpan.FromSeconds(20),
         MaxRetryAttempts = 19,
-    }).Build();
+    };
 
-    public static async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> attempt, CancellationToken cancellation) =>
+    private static readonly ResiliencePipeline Pipeline =
+        new ResiliencePipelineBuilder().AddRetry(Retries).Build();
+
+    public static async Task<T> RunAsync<T>(
+        Func<CancellationToken, Task<T>> attempt, CancellationToken cancellation) =>
         await Pipeline.ExecuteAsync(async ending => await attempt(ending), cancellation);
 
-    public static async Task RunAsync(Func<CancellationToken, Task> attempt, CancellationToken cancellation) =>
+    public static async Task RunAsync(
+        Func<CancellationToken, Task> attempt, CancellationToken cancellation) =>
         await Pipeline.ExecuteAsync(async ending => await attempt(ending), cancellation);
 }

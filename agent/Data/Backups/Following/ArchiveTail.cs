@@ -6,7 +6,12 @@ namespace MySqlHa.Backups;
 /// <summary>The whole transactions of one log object that a standby lacks.</summary>
 /// <param name="Files">Relay logs with them. They exist until the next batch is requested.</param>
 /// <param name="After">The standby's position when they are applied.</param>
-public sealed record ArchiveBatch(LogHead Head, GtidSet Transactions, IReadOnlyList<string> Files, long Bytes, ArchivePosition After);
+public sealed record ArchiveBatch(
+    LogHead Head,
+    GtidSet Transactions,
+    IReadOnlyList<string> Files,
+    long Bytes,
+    ArchivePosition After);
 
 /// <summary>The archived log does not continue a standby's data, so only a new copy helps.</summary>
 public sealed class ArchiveBrokenException(string why) : Exception(why);
@@ -15,7 +20,8 @@ public sealed class ArchiveBrokenException(string why) : Exception(why);
 /// R26: reads another cluster's log as it is archived. A large transaction is collected on the disk, because its end may never come.
 /// </summary>
 /// <param name="folder">A folder that nothing else uses.</param>
-public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition position, string folder) : IDisposable
+public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition position, string folder)
+    : IDisposable
 {
     private LogCursor? _cursor;
     private RelayLogWriter? _writer;
@@ -29,7 +35,11 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
     /// <param name="thorough">Null is returned only if the archive had nothing more when the call began.</param>
     public async Task<ArchiveBatch?> NextAsync(bool thorough, CancellationToken cancellation)
     {
-        _cursor = thorough && Damage is not null ? null : _cursor; // a missing key may have been added since
+        if (thorough && Damage is not null)
+        {
+            _cursor = null; // a missing key may have been added since
+        }
+
         while (true)
         {
             try
@@ -40,16 +50,24 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
                     return null;
                 }
 
-                if (await FitsAsync(log.Head, cancellation) && Add(log) is { } batch)
+                if (!await FitsAsync(log.Head, cancellation))
+                {
+                    continue;
+                }
+
+                var batch = Add(log);
+                if (batch is not null)
                 {
                     return batch;
                 }
             }
             catch (BackupDamagedException e)
             {
-                var isFirst = Damage is null;
-                Damage ??= e.Message;
-                await (isFirst ? SuspectAsync(e.Name, cancellation) : Task.CompletedTask);
+                if (Damage is null)
+                {
+                    Damage = e.Message;
+                    await SuspectAsync(e.Name, cancellation);
+                }
             }
         }
     }
@@ -69,7 +87,8 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
     {
         var isMidTransaction = head is { Part: not null, Holds.IsEmpty: true };
         var parts = isMidTransaction ? (head.PartAt / LogObjectFormat.MaxBytes) + 1 : 0;
-        return new ArchivePosition(head.Epoch, head.Number - parts, transactions, head.Last > head.Until ? head.Last.Value : head.Until);
+        var until = head.Last > head.Until ? head.Last.Value : head.Until;
+        return new ArchivePosition(head.Epoch, head.Number - parts, transactions, until);
     }
 
     /// <summary>A gap is looked at twice: a list may have missed a new object, or a missing key may have been added since.</summary>
@@ -81,16 +100,17 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
             case ArchiveFit.Continues:
                 return true;
             case ArchiveFit.Undone:
-                throw new ArchiveBrokenException("the primary has given up transactions that this standby has applied");
+                throw new ArchiveBrokenException(
+                    "the primary has given up transactions that this standby has applied");
             case ArchiveFit.Gap when !_isSecondTry:
                 _isSecondTry = true;
                 _cursor = null;
                 return false;
             default:
                 await SuspectAsync(name, cancellation);
-                var missing = head.Before.Minus(position.Transactions);
-                throw new ArchiveBrokenException(
-                    Damage ?? $"the primary's archived log lacks {missing.Count} transactions before '{name}'");
+                var missing = head.Before.Minus(position.Transactions).Count;
+                var gap = $"the primary's archived log lacks {missing} transactions before '{name}'";
+                throw new ArchiveBrokenException(Damage ?? gap);
         }
     }
 
@@ -136,8 +156,11 @@ public sealed class ArchiveTail(Func<BackupVault> vault, ArchivePosition positio
             throw new BackupDamagedException(name, "ends a transaction whose beginning is missing");
         }
 
-        var numbered = head.Numbered is { } last && wanted.Contains(last.Transaction) ? last : position.Numbered;
-        var after = PositionAfter(head, position.Transactions.Union(wanted)) with { Numbered = numbered };
+        var numbersRows = head.Numbered is { } last && wanted.Contains(last.Transaction);
+        var after = PositionAfter(head, position.Transactions.Union(wanted)) with
+        {
+            Numbered = numbersRows ? head.Numbered : position.Numbered,
+        };
         position = after.Until > position.Until ? after : after with { Until = position.Until };
         _isSecondTry = false;
         Damage = null;

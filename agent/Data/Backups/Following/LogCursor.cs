@@ -30,7 +30,8 @@ internal sealed class LogCursor(Func<BackupVault> vault, long epoch, long number
     /// <param name="thorough">Null is returned only if a list confirms it.</param>
     public async Task<LogObject?> NextAsync(bool thorough, CancellationToken cancellation)
     {
-        var mustList = thorough || _guessed >= Backlog || Stopwatch.GetElapsedTime(_listedAt) > ListEvery;
+        var isListOld = Stopwatch.GetElapsedTime(_listedAt) > ListEvery;
+        var mustList = thorough || _guessed >= Backlog || isListOld;
         if (_listed.Count + _reading.Count == 0)
         {
             if (!mustList)
@@ -41,18 +42,31 @@ internal sealed class LogCursor(Func<BackupVault> vault, long epoch, long number
             await ListAsync(cancellation);
         }
 
-        while (_reading.Count < Ahead && _reading.Sum(r => r.Found.Length) < LogObjectFormat.MaxBytes && _listed.TryDequeue(out var found))
+        while (_listed.Count > 0 && MayReadAhead())
         {
+            var found = _listed.Dequeue();
             _reading.Enqueue((found, vault().ReadAsync(found.Name, cancellation)));
         }
 
-        return _reading.TryDequeue(out var next) ? await TakeAsync(next.Found.Name, next.Content, mustExist: true) : null;
+        if (_reading.Count == 0)
+        {
+            return null;
+        }
+
+        var next = _reading.Dequeue();
+        return await TakeAsync(next.Found.Name, next.Content, mustExist: true);
     }
+
+    private bool MayReadAhead() =>
+        _reading.Count < Ahead && _reading.Sum(one => one.Found.Length) < LogObjectFormat.MaxBytes;
 
     private async Task ListAsync(CancellationToken cancellation)
     {
-        var later = vault().ListAsync(ObjectNames.Logs, ObjectNames.Log(epoch, number), cancellation);
-        var page = await later.Where(o => ObjectNames.ReadLog(o.Name) is not null).Take(ArchiveAccess.Page).ToListAsync(cancellation);
+        var last = ObjectNames.Log(epoch, number);
+        var page = await vault().ListAsync(ObjectNames.Logs, last, cancellation)
+            .Where(stored => ObjectNames.ReadLog(stored.Name) is not null)
+            .Take(ArchiveAccess.Page)
+            .ToListAsync(cancellation);
         page.ForEach(_listed.Enqueue);
         _listedAt = Stopwatch.GetTimestamp();
         _guessed = 0;
@@ -69,7 +83,8 @@ internal sealed class LogCursor(Func<BackupVault> vault, long epoch, long number
         }
 
         _movedAt = Stopwatch.GetTimestamp();
-        var hasNextEpoch = await vault().ReadSealedAsync(ObjectNames.Log(epoch + 1, 1), cancellation) is not null;
+        var firstOfNext = ObjectNames.Log(epoch + 1, 1);
+        var hasNextEpoch = await vault().ReadSealedAsync(firstOfNext, cancellation) is not null;
         return hasNextEpoch ? await NextAsync(thorough: true, cancellation) : null;
     }
 

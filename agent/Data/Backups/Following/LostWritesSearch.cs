@@ -12,7 +12,8 @@ public static class LostWritesSearch
 
     /// <summary>A transaction that is in no log counts as a lost write.</summary>
     /// <param name="surplus">The transactions of the server that the new primary lacks.</param>
-    public static LostWrites Run(string dataDirectory, GtidSet executed, GtidSet surplus, CancellationToken cancellation)
+    public static LostWrites Run(
+        string dataDirectory, GtidSet executed, GtidSet surplus, CancellationToken cancellation)
     {
         var cutter = new LogCutter(dataDirectory);
         var markers = new GtidCollector();
@@ -63,7 +64,8 @@ public static class LostWritesSearch
         try
         {
             content.Add(events);
-            return content is { IsXa: false, Statements: [] } && content.Counts.Keys.All(table => table == Markers);
+            var hasOnlyRows = content is { IsXa: false, Statements: [] };
+            return hasOnlyRows && content.Counts.Keys.All(table => table == Markers);
         }
         catch (InvalidDataException)
         {

@@ -9,7 +9,8 @@ namespace MySqlHa.Backups;
 /// <param name="Root">See <see cref="StandbyRecord.Root"/>.</param>
 /// <param name="Status">Of a standby.</param>
 /// <param name="Login">Of a primary.</param>
-public sealed record ClusterNote(string Root, DateTimeOffset At, StandbyStatus? Status = null, SharedLogin? Login = null)
+public sealed record ClusterNote(
+    string Root, DateTimeOffset At, StandbyStatus? Status = null, SharedLogin? Login = null)
 {
     /// <summary>Of a primary; null: its agent is of a release up to 0.5.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -38,10 +39,17 @@ public sealed class NoteBoard
         var last = await ListRecentAsync(vault, cancellation).LastOrDefaultAsync(cancellation);
         if (last is null && _newest is null)
         {
-            last = await vault.ListAsync(ObjectNames.Notes, "", cancellation).LastOrDefaultAsync(cancellation);
+            var all = vault.ListAsync(ObjectNames.Notes, "", cancellation);
+            last = await all.LastOrDefaultAsync(cancellation);
         }
 
-        if (last is not null && await vault.ReadJsonAsync(last.Name, BackupJson.Default.ClusterNote, cancellation) is { } note)
+        if (last is null)
+        {
+            return _newest;
+        }
+
+        var note = await vault.ReadJsonAsync(last.Name, BackupJson.Default.ClusterNote, cancellation);
+        if (note is not null)
         {
             _after = last.Name;
             _newest = note;
@@ -54,9 +62,10 @@ public sealed class NoteBoard
     public async Task PostAsync(BackupVault vault, ClusterNote note, CancellationToken cancellation)
     {
         var earlier = await ListRecentAsync(vault, cancellation).ToListAsync(cancellation);
-        var number = earlier is [.., var last] ? long.Parse(last.Name[ObjectNames.Notes.Length..], CultureInfo.InvariantCulture) : 0;
+        var lastNumber = earlier is [.., var last] ? NumberOf(last) : 0;
         var content = JsonSerializer.SerializeToUtf8Bytes(note, BackupJson.Default.ClusterNote);
-        await vault.WriteAsync(ObjectNames.Note(Math.Max(number + 1, DateTimeOffset.UtcNow.ToUnixTimeSeconds())), content, cancellation);
+        var number = Math.Max(lastNumber + 1, DateTimeOffset.UtcNow.ToUnixTimeSeconds());
+        await vault.WriteAsync(ObjectNames.Note(number), content, cancellation);
         foreach (var old in earlier.SkipLast(1))
         {
             await vault.DeleteAsync(old.Name, cancellation);
@@ -64,9 +73,14 @@ public sealed class NoteBoard
         }
     }
 
-    private IAsyncEnumerable<StoredObject> ListRecentAsync(BackupVault vault, CancellationToken cancellation)
+    private static long NumberOf(StoredObject note) =>
+        long.Parse(note.Name[ObjectNames.Notes.Length..], CultureInfo.InvariantCulture);
+
+    private IAsyncEnumerable<StoredObject> ListRecentAsync(
+        BackupVault vault, CancellationToken cancellation)
     {
         var recent = DateTimeOffset.UtcNow - (Renewal * 12);
-        return vault.ListAsync(ObjectNames.Notes, _after ?? ObjectNames.Note(recent.ToUnixTimeSeconds()), cancellation);
+        var after = _after ?? ObjectNames.Note(recent.ToUnixTimeSeconds());
+        return vault.ListAsync(ObjectNames.Notes, after, cancellation);
     }
 }

@@ -6,12 +6,14 @@ namespace MySqlHa.Backups;
 /// <param name="EndedBy">The promotion that replaced it next; null: none has.</param>
 public sealed record FormerPrimary(BackupVault Vault, Promotion? EndedBy)
 {
-    public async Task<bool> HasBaseCopyAsync(CancellationToken cancellation) => (await BaseCopies.IdsAsync(Vault, cancellation)).Count > 0;
+    public async Task<bool> HasBaseCopyAsync(CancellationToken cancellation) =>
+        (await BaseCopies.IdsAsync(Vault, cancellation)).Count > 0;
 
     /// <summary>Whether its archive ends before this time, at which no other cluster took writes yet.</summary>
     public async Task<bool> WasLostBeforeAsync(DateTimeOffset time, CancellationToken cancellation)
     {
-        if (EndedBy is not { Planned: false, IsExact: true, Applied: { } applied } || applied.Until >= time)
+        var applied = EndedBy is { Planned: false, IsExact: true } ? EndedBy.Applied : null;
+        if (applied is null || applied.Until >= time)
         {
             return false;
         }
@@ -30,7 +32,8 @@ public static class PrimaryHistory
 {
     /// <summary>Throws <see cref="BackupDamagedException"/> if a turn cannot be opened.</summary>
     /// <param name="cluster">The backups of a primary, or of one of its standbys.</param>
-    public static async Task<FormerPrimary> AtAsync(BackupVault cluster, DateTimeOffset time, CancellationToken cancellation)
+    public static async Task<FormerPrimary> AtAsync(
+        BackupVault cluster, DateTimeOffset time, CancellationToken cancellation)
     {
         var root = await PrimarySearch.RootOfAsync(cluster, cancellation);
         Promotion? next = null;

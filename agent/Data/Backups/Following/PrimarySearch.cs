@@ -13,23 +13,29 @@ public static class PrimarySearch
     /// </summary>
     /// <param name="wanted"><see cref="Auto"/>, or the beginning of a cluster's id.</param>
     /// <param name="server">The version of the standby's MySQL.</param>
-    public static async Task<string> RootAsync(BackupSettings settings, string wanted, string server, CancellationToken cancellation)
+    public static async Task<string> RootAsync(
+        BackupSettings settings, string wanted, string server, CancellationToken cancellation)
     {
         try
         {
             await using var storage = settings.Open();
-            var root = await ChooseAsync(storage, BackupKeyFile.Read(settings.Key), wanted, cancellation);
+            var keys = BackupKeyFile.Read(settings.Key);
+            var root = await ChooseAsync(storage, keys, wanted, cancellation);
             var turn = await TurnLog.NewestAsync(root, null, cancellation);
-            var archive = await new ArchiveReader(root.Of(turn.Primary), retries: false).KnownAsync(cancellation);
+            var reader = new ArchiveReader(root.Of(turn.Primary), retries: false);
+            var archive = await reader.KnownAsync(cancellation);
             if (archive is { Log: [], Unusable: [var unusable, ..] })
             {
                 throw WrongKey(unusable.Why);
             }
 
             await RequireExclusiveWritesAsync(storage, root, cancellation);
-            return AgainstServer(archive.Log.LastOrDefault()?.Head.Server, server) is { } why
-                ? throw new RestoreRefusedException(why)
-                : root.Cluster;
+            if (AgainstServer(archive.Log.LastOrDefault()?.Head.Server, server) is { } why)
+            {
+                throw new RestoreRefusedException(why);
+            }
+
+            return root.Cluster;
         }
         catch (BackupDamagedException e)
         {
@@ -38,31 +44,42 @@ public static class PrimarySearch
         catch (Exception e) when (e is BackupStorageException or BackupKeyException)
         {
             throw new RestoreRefusedException(
-                $"the primary's backups cannot be read: {e.Message.TrimEnd('.')}. A node that joins a cluster needs no 'standby-of'");
+                $"the primary's backups cannot be read: {e.Message.TrimEnd('.')}."
+                + " A node that joins a cluster needs no 'standby-of'");
         }
     }
 
     /// <summary>The id of the cluster that takes the writes of this one's data now. That may be this one.</summary>
-    public static async Task<string> PrimaryOfAsync(BackupVault cluster, CancellationToken cancellation)
+    public static async Task<string> PrimaryOfAsync(
+        BackupVault cluster, CancellationToken cancellation)
     {
         var root = await RootOfAsync(cluster, cancellation);
         return (await TurnLog.NewestAsync(root, null, cancellation)).Primary;
     }
 
     /// <summary>The backups that have this cluster's turns.</summary>
-    internal static async Task<BackupVault> RootOfAsync(BackupVault cluster, CancellationToken cancellation)
+    internal static async Task<BackupVault> RootOfAsync(
+        BackupVault cluster, CancellationToken cancellation)
     {
         var note = await new NoteBoard().ReadAsync(cluster, cancellation);
         return cluster.Of(note?.Root ?? cluster.Cluster);
     }
 
     /// <summary>Null: a server of the standby's version can apply what the primary's has written.</summary>
-    public static string? AgainstServer(string? primary, string standby) => MysqlVersions.CompareSeries(primary, standby) > 0
-        ? $"the primary has MySQL {primary}, and this standby the older {standby}; give the standby MySQL {MysqlVersions.Series(primary)}"
-        : null;
+    public static string? AgainstServer(string? primary, string standby)
+    {
+        if (MysqlVersions.CompareSeries(primary, standby) <= 0)
+        {
+            return null;
+        }
+
+        return $"the primary has MySQL {primary}, and this standby the older {standby};"
+            + $" give the standby MySQL {MysqlVersions.Series(primary)}";
+    }
 
     /// <summary>Otherwise two clusters could write the same turn.</summary>
-    private static async Task RequireExclusiveWritesAsync(IBackupStorage storage, BackupVault root, CancellationToken cancellation)
+    private static async Task RequireExclusiveWritesAsync(
+        IBackupStorage storage, BackupVault root, CancellationToken cancellation)
     {
         var probe = $"probe-{Guid.NewGuid():N}";
         await root.WriteAsync(probe, default, cancellation);
@@ -70,7 +87,8 @@ public static class PrimarySearch
         if (storage.IgnoresConditions)
         {
             throw new RestoreRefusedException(
-                $"{storage.Place} has no conditional writes (If-None-Match), so two clusters could be promoted; use another storage");
+                $"{storage.Place} has no conditional writes (If-None-Match),"
+                + " so two clusters could be promoted; use another storage");
         }
     }
 
@@ -78,15 +96,18 @@ public static class PrimarySearch
         IBackupStorage storage, BackupKeys keys, string wanted, CancellationToken cancellation)
     {
         var all = await BackedUpClusters.ListAsync(storage, cancellation);
-        var here = all.Where(place => place.Length > 0 && !place.Contains('/', StringComparison.Ordinal));
+        var candidates = all
+            .Where(place => place.Length > 0 && !place.Contains('/', StringComparison.Ordinal))
+            .Where(id => wanted == Auto || id.StartsWith(wanted, StringComparison.OrdinalIgnoreCase));
         var roots = new SortedSet<string>(StringComparer.Ordinal);
         string? unreadable = null;
-        foreach (var cluster in here.Where(id => wanted == Auto || id.StartsWith(wanted, StringComparison.OrdinalIgnoreCase)))
+        foreach (var cluster in candidates)
         {
-            var reading = new NoteBoard().ReadAsync(new BackupVault(storage, keys, cluster), cancellation);
+            var vault = new BackupVault(storage, keys, cluster);
             try
             {
-                _ = roots.Add((await reading)?.Root ?? cluster);
+                var note = await new NoteBoard().ReadAsync(vault, cancellation);
+                _ = roots.Add(note?.Root ?? cluster);
             }
             catch (BackupDamagedException e)
             {
@@ -100,9 +121,11 @@ public static class PrimarySearch
             1 => new BackupVault(storage, keys, roots.Min!),
             0 when unreadable is not null => throw WrongKey(unreadable),
             0 => throw new RestoreRefusedException(
-                $"{storage.Place} has no backups of {which}; name the place that the primary has as its 'backup.to'"),
+                $"{storage.Place} has no backups of {which};"
+                + " name the place that the primary has as its 'backup.to'"),
             _ => throw new RestoreRefusedException(
-                $"{storage.Place} has the backups of several clusters; name one of them: {string.Join(", ", roots)}")
+                $"{storage.Place} has the backups of several clusters;"
+                + $" name one of them: {string.Join(", ", roots)}")
             {
                 IsAmbiguous = true,
             },

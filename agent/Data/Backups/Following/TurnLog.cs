@@ -8,14 +8,20 @@ namespace MySqlHa.Backups;
 public static class TurnLog
 {
     /// <param name="known">The result if no later one exists; null: all turns are listed.</param>
-    public static async Task<Turn> NewestAsync(BackupVault root, Turn? known, CancellationToken cancellation)
+    public static async Task<Turn> NewestAsync(
+        BackupVault root, Turn? known, CancellationToken cancellation)
     {
-        if (known is not null && await root.ReadSealedAsync(ObjectNames.Turn(known.Number + 1), cancellation) is null)
+        if (known is not null)
         {
-            return known;
+            var next = ObjectNames.Turn(known.Number + 1);
+            if (await root.ReadSealedAsync(next, cancellation) is null)
+            {
+                return known;
+            }
         }
 
-        var later = root.ListAsync(ObjectNames.Turns, ObjectNames.Turn(known?.Number ?? 0), cancellation);
+        var after = ObjectNames.Turn(known?.Number ?? 0);
+        var later = root.ListAsync(ObjectNames.Turns, after, cancellation);
         return await later.LastOrDefaultAsync(cancellation) is { } last
             ? await ReadAsync(root, last.Name, cancellation)
             : known ?? Turn.First(root.Cluster);
@@ -25,37 +31,46 @@ public static class TurnLog
     /// For when the newest turn cannot be opened. Returns the logged turn if none is later, or an earlier promotion that can be opened.
     /// Null: it is not known which cluster is the primary.
     /// </summary>
-    public static async Task<Turn?> DespiteDamageAsync(BackupVault root, Turn logged, CancellationToken cancellation)
+    public static async Task<Turn?> DespiteDamageAsync(
+        BackupVault root, Turn logged, CancellationToken cancellation)
     {
-        var later = await root.ListAsync(ObjectNames.Turns, ObjectNames.Turn(logged.Number), cancellation).ToListAsync(cancellation);
+        var after = ObjectNames.Turn(logged.Number);
+        var later = await root.ListAsync(ObjectNames.Turns, after, cancellation)
+            .ToListAsync(cancellation);
         foreach (var found in later)
         {
-            var turn = await BackupDamagedException.OrNullAsync(root.ReadJsonAsync(found.Name, BackupJson.Default.Turn, cancellation));
+            var reading = root.ReadJsonAsync(found.Name, BackupJson.Default.Turn, cancellation);
+            var turn = await BackupDamagedException.OrNullAsync(reading);
             if (turn?.Generation > logged.Generation)
             {
                 return turn;
             }
         }
 
-        return later.Count == 0 ? logged with { Key = null } : null; // the primary then writes it again
+        // Without the key's id, the primary writes the turn again.
+        return later.Count == 0 ? logged with { Key = null } : null;
     }
 
-    internal static async IAsyncEnumerable<Turn> NewestFirstAsync(BackupVault root, [EnumeratorCancellation] CancellationToken cancellation)
+    internal static async IAsyncEnumerable<Turn> NewestFirstAsync(
+        BackupVault root, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await foreach (var stored in root.ListAsync(ObjectNames.Turns, "", cancellation).Reverse().WithCancellation(cancellation))
+        var oldestFirst = root.ListAsync(ObjectNames.Turns, "", cancellation);
+        await foreach (var stored in oldestFirst.Reverse().WithCancellation(cancellation))
         {
             yield return await ReadAsync(root, stored.Name, cancellation);
         }
     }
 
     /// <summary>Returns the turn that has this one's number afterwards. Another cluster may have been faster.</summary>
-    public static async Task<Turn> AppendAsync(BackupVault root, Turn turn, CancellationToken cancellation)
+    public static async Task<Turn> AppendAsync(
+        BackupVault root, Turn turn, CancellationToken cancellation)
     {
         var name = ObjectNames.Turn(turn.Number);
         turn = turn with { Key = root.Key };
         try
         {
-            await root.WriteAsync(name, JsonSerializer.SerializeToUtf8Bytes(turn, BackupJson.Default.Turn), cancellation);
+            var content = JsonSerializer.SerializeToUtf8Bytes(turn, BackupJson.Default.Turn);
+            await root.WriteAsync(name, content, cancellation);
             return turn;
         }
         catch (BackupConflictException)
@@ -64,6 +79,8 @@ public static class TurnLog
         }
     }
 
-    private static async Task<Turn> ReadAsync(BackupVault root, string name, CancellationToken cancellation) =>
-        await root.ReadJsonAsync(name, BackupJson.Default.Turn, cancellation) ?? throw new BackupDamagedException(name, "is missing");
+    private static async Task<Turn> ReadAsync(
+        BackupVault root, string name, CancellationToken cancellation) =>
+        await root.ReadJsonAsync(name, BackupJson.Default.Turn, cancellation)
+        ?? throw new BackupDamagedException(name, "is missing");
 }

@@ -18,7 +18,8 @@ internal sealed class BackupConditions(IBackupNode node)
         lock (_gate)
         {
             _problems[part] = problem;
-            Report(_reported with { Problem = string.Join("; ", _problems.Values.Where(p => p.Length > 0)) });
+            var all = string.Join("; ", _problems.Values.Where(one => one.Length > 0));
+            Report(_reported with { Problem = all });
         }
     }
 

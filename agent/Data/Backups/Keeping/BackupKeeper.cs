@@ -8,7 +8,9 @@ namespace MySqlHa.Backups;
 /// <summary>This node's part of the cluster's backups, and the answers to operators' requests about them.</summary>
 public sealed class BackupKeeper : IAsyncDisposable
 {
-    private const string NoBackups = "the configuration of this node names no backups; add 'backup:' to agent.yaml on every node";
+    private const string NoBackups =
+        "the configuration of this node names no backups; add 'backup:' to agent.yaml on every node";
+
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private readonly OpenBackups? _backups;
@@ -41,13 +43,16 @@ public sealed class BackupKeeper : IAsyncDisposable
             _log = new LogArchiving(_backups, node.MysqldDirectory, node, conditions, logger);
             _filling = new LogFilling(_backups, node.MysqldDirectory, node, logger);
             _copies = new BaseCopying(settings, _backups, _turn, node, conditions, Copied, logger);
-            _proofs = new BackupProving(_backups, _turn, node, conditions, RequestCopy, compareWithLeader, logger);
+            _proofs = new BackupProving(
+                _backups, _turn, node, conditions, RequestCopy, compareWithLeader, logger);
             _surveys = new BackupSurveying(settings, _backups, node, conditions, found =>
             {
                 _copies.ReplaceAfter = found;
                 Wake(_copyDue);
             }, logger);
-            conditions.Update(known => known); // a cluster whose nodes report nothing has no backups
+
+            // A cluster whose nodes report nothing has no backups.
+            conditions.Update(known => known);
         }
     }
 
@@ -61,24 +66,38 @@ public sealed class BackupKeeper : IAsyncDisposable
     public ArchivePosition? Archived => _log?.End;
 
     /// <summary>The backups of this cluster, or of another one in the same place. Throws <see cref="BackupKeyException"/>.</summary>
-    public BackupVault VaultOf(string cluster) => _backups?.Vault?.Of(cluster) ?? throw new BackupKeyException(NoBackups);
+    public BackupVault VaultOf(string cluster) =>
+        _backups?.Vault?.Of(cluster) ?? throw new BackupKeyException(NoBackups);
 
     /// <summary>On the leader: returns as soon as these transactions are archived.</summary>
     public Task ArchiveNowAsync(GtidSet transactions, CancellationToken cancellation) =>
-        _log?.ArchiveNowAsync(transactions, cancellation) ?? throw new BackupKeyException(NoBackups);
+        _log?.ArchiveNowAsync(transactions, cancellation)
+        ?? throw new BackupKeyException(NoBackups);
 
     /// <summary>Runs until cancelled, or until it has cleaned up if the configuration names no backups.</summary>
-    public Task RunAsync(CancellationToken cancellation) => _log is null ? ClearRehearsalAsync() : Task.WhenAll(
-        ClearRehearsalAsync(),
-        _log.RunAsync(cancellation),
-        _loop.RunAsync(
-            "supply transactions that the leader has to archive", TimeSpan.FromSeconds(1), _filling!.SupplyAsync, null, cancellation),
-        _loop.RunAsync("watch its role as a standby", TimeSpan.FromSeconds(2), WatchStandbyAsync, null, cancellation),
-        _loop.RunAsync("check whether a base copy is due", Minute, _copies!.CheckAsync, _copyDue, cancellation),
-        _loop.RunAsync("survey and retire the backups", Minute, _surveys!.CheckAsync, _surveyDue, cancellation),
-        _loop.RunAsync("record where its applier failed", Minute, RecordStopsAsync, _stopDue, cancellation),
-        Task.Run(_proofs!.RemoveLeftovers, CancellationToken.None),
-        _loop.RunAsync("check whether the backups were compared", Minute, _proofs.CheckAsync, _proofDue, cancellation));
+    public Task RunAsync(CancellationToken cancellation)
+    {
+        if (_log is null)
+        {
+            return ClearRehearsalAsync();
+        }
+
+        var second = TimeSpan.FromSeconds(1);
+        return Task.WhenAll(
+            ClearRehearsalAsync(),
+            _log.RunAsync(cancellation),
+            Repeat("supply transactions that the leader has to archive", second, _filling!.SupplyAsync),
+            Repeat("watch its role as a standby", 2 * second, WatchStandbyAsync),
+            Repeat("check whether a base copy is due", Minute, _copies!.CheckAsync, _copyDue),
+            Repeat("survey and retire the backups", Minute, _surveys!.CheckAsync, _surveyDue),
+            Repeat("record where its applier failed", Minute, RecordStopsAsync, _stopDue),
+            Task.Run(_proofs!.RemoveLeftovers, CancellationToken.None),
+            Repeat("check whether the backups were compared", Minute, _proofs.CheckAsync, _proofDue));
+
+        Task Repeat(
+            string what, TimeSpan every, Func<CancellationToken, Task> round, SemaphoreSlim? wake = null) =>
+            _loop.RunAsync(what, every, round, wake, cancellation);
+    }
 
     /// <summary>
     /// A replay of the archived log may go wrong as this node's applier did, so a new base copy is due if it is this node's job.
@@ -97,7 +116,8 @@ public sealed class BackupKeeper : IAsyncDisposable
     }
 
     /// <summary>Waits for a base copy or a proof, because a server makes only one clone at a time.</summary>
-    public async Task<UpgradeCheck> RehearseAsync(string program, UpgradeCheck check, Action<string> report, CancellationToken cancellation)
+    public async Task<UpgradeCheck> RehearseAsync(
+        string program, UpgradeCheck check, Action<string> report, CancellationToken cancellation)
     {
         await _cleared;
         while (!_turn.Take("rehearsing an upgrade"))
@@ -116,27 +136,37 @@ public sealed class BackupKeeper : IAsyncDisposable
         }
     }
 
-    public async Task<OperatorAnswer> AnswerAsync(ServerRequest request, CancellationToken cancellation)
+    public async Task<OperatorAnswer> AnswerAsync(
+        ServerRequest request, CancellationToken cancellation)
     {
         if (_backups is null)
         {
             return Refused("no-backups", NoBackups);
         }
 
-        if (request is BackupRequest or VerifyBackupsRequest && _node.View?.Standby?.AwaitsData() == true)
+        var readsData = request is BackupRequest or VerifyBackupsRequest;
+        if (readsData && _node.View?.Standby?.AwaitsData() == true)
         {
-            return Refused("standby", "this standby is getting its data; wait until it follows its primary");
+            const string Why = "this standby is getting its data; wait until it follows its primary";
+            return Refused("standby", Why);
         }
 
         try
         {
-            return _backups.Vault is not { } vault ? Refused("not-founded", "this node is in no cluster yet")
-                : request is ListBackupsRequest ? await ListAsync(vault, cancellation)
-                : request is KeepKeyRequest { Answer: var answer } ? await KeepAsync(vault, answer, cancellation)
-                : request is VerifyBackupsRequest ? _proofs!.Begin()
-                : _copies!.Begin();
+            if (_backups.Vault is not { } vault)
+            {
+                return Refused("not-founded", "this node is in no cluster yet");
+            }
+
+            return request switch
+            {
+                ListBackupsRequest => await ListAsync(vault, cancellation),
+                KeepKeyRequest keep => await KeepAsync(vault, keep.Answer, cancellation),
+                VerifyBackupsRequest => _proofs!.Begin(),
+                _ => _copies!.Begin(),
+            };
         }
-        catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException)
+        catch (Exception e) when (IsAboutBackups(e))
         {
             return Refused("backups", e.Message);
         }
@@ -150,14 +180,23 @@ public sealed class BackupKeeper : IAsyncDisposable
     {
         try
         {
-            return _backups is null || transactions.IsEmpty ? transactions
-                : _backups.Vault is { } vault && await ArchiveEnd.FindAsync(vault, _node.View?.Epoch ?? 0, cancellation) is { } end
-                    ? transactions.Common(end.Transactions)
-                : GtidSet.Empty;
+            if (_backups is null || transactions.IsEmpty)
+            {
+                return transactions;
+            }
+
+            if (_backups.Vault is not { } vault)
+            {
+                return GtidSet.Empty;
+            }
+
+            var end = await ArchiveEnd.FindAsync(vault, _node.View?.Epoch ?? 0, cancellation);
+            return end is null ? GtidSet.Empty : transactions.Common(end.Transactions);
         }
-        catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException or OperationCanceledException)
+        catch (Exception e) when (IsAboutBackups(e) || e is OperationCanceledException)
         {
-            throw new IOException($"the agent cannot determine which logs are archived: {e.Message}", e);
+            var why = $"the agent cannot determine which logs are archived: {e.Message}";
+            throw new IOException(why, e);
         }
     }
 
@@ -178,16 +217,32 @@ public sealed class BackupKeeper : IAsyncDisposable
         }
     }
 
-    private static void Wake(params SemaphoreSlim[] loops) => Array.ForEach(loops, loop => _ = loop.CurrentCount > 0 ? 0 : loop.Release());
+    private static bool IsAboutBackups(Exception e) =>
+        e is BackupStorageException or BackupDamagedException or BackupKeyException;
 
-    private static OperatorAnswer Refused(string code, string why) => new(OperatorOutcome.Refused, new Reason(code, why));
+    private static void Wake(SemaphoreSlim loop)
+    {
+        if (loop.CurrentCount == 0)
+        {
+            _ = loop.Release();
+        }
+    }
+
+    private static OperatorAnswer Refused(string code, string why) =>
+        new(OperatorOutcome.Refused, new Reason(code, why));
 
     /// <summary>If that fails, the next rehearsal tries again and reports why.</summary>
-    private Task ClearRehearsalAsync() => _cleared = Task.Run(() => Rehearsal.Clear(_node)).ContinueWith(_ => { }, TaskScheduler.Default);
+    private Task ClearRehearsalAsync()
+    {
+        var clearing = Task.Run(() => Rehearsal.Clear(_node));
+        _cleared = clearing.ContinueWith(_ => { }, TaskScheduler.Default);
+        return _cleared;
+    }
 
     private void Copied()
     {
-        Wake(_copyDue, _surveyDue);
+        Wake(_copyDue);
+        Wake(_surveyDue);
         if (_asStandby.Copies)
         {
             Wake(_proofDue);
@@ -197,7 +252,8 @@ public sealed class BackupKeeper : IAsyncDisposable
     /// <summary>A standby may be promoted at any moment, so its new data is backed up at once.</summary>
     private Task WatchStandbyAsync(CancellationToken cancellation)
     {
-        var copies = _node.View is { Standby.Phase: StandbyPhase.Following } view && BaseCopying.Copier(view) == view.Self;
+        var copies = _node.View is { Standby.Phase: StandbyPhase.Following } view
+            && BaseCopying.Copier(view) == view.Self;
         var now = (copies, copies ? BaseCopying.GapOf(_node.View) : "");
         if (copies && now != _asStandby)
         {
@@ -220,38 +276,57 @@ public sealed class BackupKeeper : IAsyncDisposable
     private async Task<OperatorAnswer> ListAsync(BackupVault vault, CancellationToken cancellation)
     {
         var doing = _turn.Doing;
-        var reader = new ArchiveReader(vault, retries: false) { RequestLimit = ArchiveReader.Quick };
+        var reader = new ArchiveReader(vault, retries: false)
+        {
+            RequestLimit = ArchiveReader.Quick,
+        };
         var survey = await ArchiveSurvey.TakeAsync(reader, null, cancellation);
 
         // A storage that takes no writes is listed nevertheless. The next survey marks the faults, or reports why it cannot.
-        await survey.RecordAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var views = survey.Usable.Select(c => new BaseCopyView(
-                c.Id, c.Copy.Node, c.Copy.Begun, c.Copy.Ended, c.Copy.Files.Sum(f => f.Length), c.Copy.Transactions))
-            .Reverse().ToImmutableArray();
-        var (periods, ends) = (survey.Periods(), survey.Archive.Log.LastOrDefault()?.Head.Until);
+        await survey.RecordAsync(cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var views = survey.Usable.Select(ViewOf).Reverse().ToImmutableArray();
+        var periods = survey.Periods();
+        var ends = survey.Archive.Log.LastOrDefault()?.Head.Until;
         var from = periods.LastOrDefault()?.From ?? views.FirstOrDefault()?.Ended;
+        var until = periods.LastOrDefault()?.Until ?? (ends > from ? from : ends);
         var proof = await ProofRecords.NewestAsync(vault, cancellation);
-        var view = new BackupsView(vault.Place, vault.Key, from, periods.LastOrDefault()?.Until ?? (ends > from ? from : ends), views)
+        string[] caveats = survey.IsComplete ? [] : [ArchiveSurvey.Partly];
+        var view = new BackupsView(vault.Place, vault.Key, from, until, views)
         {
             Periods = periods,
-            Notes = [.. survey.Faults.Take(20), .. survey.IsComplete ? [] : (string[])[ArchiveSurvey.Partly]],
+            Notes = [.. survey.Faults.Take(20), .. caveats],
             Doing = doing,
             CopyError = _copies!.Error,
             Question = await KeptKey.QuestionAsync(vault, vault.Key, cancellation) is { } question
                 ? new KeyQuestion(question.Name, Convert.ToBase64String(question.Sealed))
                 : null,
-            Proof = proof is null ? null : BackupProving.View(proof),
+            Proof = proof is null ? null : ProofText.View(proof),
             FailedProof = _proofs!.FailedSince(proof),
         };
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason("backups", $"{views.Length} base copies in {vault.Place}"))
-        {
-            Backups = view,
-        };
+        var summary = new Reason("backups", $"{views.Length} base copies in {vault.Place}");
+        return new OperatorAnswer(OperatorOutcome.Done, summary) { Backups = view };
     }
 
-    private static async Task<OperatorAnswer> KeepAsync(BackupVault vault, string answer, CancellationToken cancellation) =>
-        await KeptKey.ConfirmAsync(vault, vault.Key, answer, DateTimeOffset.UtcNow, cancellation)
-            ? new OperatorAnswer(
-                OperatorOutcome.Done, new Reason("key-kept", $"your copy of the backup key {vault.Key} opens the backups"))
-            : Refused("wrong-key", $"the answer does not match the backup key {vault.Key}; check your copy of the key");
+    private static BaseCopyView ViewOf(StoredCopy stored)
+    {
+        var (id, copy, _) = stored;
+        var bytes = copy.Files.Sum(file => file.Length);
+        return new BaseCopyView(id, copy.Node, copy.Begun, copy.Ended, bytes, copy.Transactions);
+    }
+
+    private static async Task<OperatorAnswer> KeepAsync(
+        BackupVault vault, string answer, CancellationToken cancellation)
+    {
+        var key = vault.Key;
+        var isRight = await KeptKey.ConfirmAsync(vault, key, answer, DateTimeOffset.UtcNow, cancellation);
+        if (!isRight)
+        {
+            var why = $"the answer does not match the backup key {key}; check your copy of the key";
+            return Refused("wrong-key", why);
+        }
+
+        var kept = new Reason("key-kept", $"your copy of the backup key {key} opens the backups");
+        return new OperatorAnswer(OperatorOutcome.Done, kept);
+    }
 }

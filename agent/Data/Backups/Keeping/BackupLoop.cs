@@ -11,7 +11,11 @@ internal sealed class BackupLoop(BackupConditions conditions, ILogger logger)
     /// <param name="what">Continues "the agent cannot".</param>
     /// <param name="wake">Begins the next round early; null: nothing does.</param>
     public async Task RunAsync(
-        string what, TimeSpan every, Func<CancellationToken, Task> round, SemaphoreSlim? wake, CancellationToken cancellation)
+        string what,
+        TimeSpan every,
+        Func<CancellationToken, Task> round,
+        SemaphoreSlim? wake,
+        CancellationToken cancellation)
     {
         for (var failures = 0; !cancellation.IsCancellationRequested;)
         {
@@ -28,7 +32,8 @@ internal sealed class BackupLoop(BackupConditions conditions, ILogger logger)
             catch (Exception e) when (!cancellation.IsCancellationRequested)
             {
                 BackupLog.RoundFailed(logger, what, e.Message);
-                problem = ++failures > Tolerated ? $"the agent cannot {what}: {e.Message}" : "";
+                failures++;
+                problem = failures > Tolerated ? $"the agent cannot {what}: {e.Message}" : "";
             }
 
             conditions.SetProblem(what, problem);

@@ -18,28 +18,40 @@ internal static class BackupSchedule
     private static readonly TimeSpan CopyPatience = TimeSpan.FromMinutes(10);
 
     public static bool MayBeginCopy(ClusterView view) =>
-        !RebootsInWindow(view) && !Others(view).Any(other => other.BackupWork?.Kind == BackupWork.Copy);
+        !RebootsInWindow(view)
+        && !Others(view).Any(other => other.BackupWork?.Kind == BackupWork.Copy);
 
-    public static bool MayBeginProof(ClusterView view) => !RebootsInWindow(view) && Others(view).All(other => other.BackupWork is null);
+    public static bool MayBeginProof(ClusterView view) =>
+        !RebootsInWindow(view) && Others(view).All(other => other.BackupWork is null);
 
     /// <summary>The member whose proof comes before this node's queued one; null: none.</summary>
-    public static MemberView? ProofAhead(ClusterView view) => Others(view).FirstOrDefault(other => other.BackupWork?.Kind switch
+    public static MemberView? ProofAhead(ClusterView view)
     {
-        BackupWork.Proof => true,
-        BackupWork.QueuedProof => other.Number < view.Member(view.Self)?.Number,
-        _ => false,
-    });
+        return Others(view).FirstOrDefault(IsAhead);
+
+        bool IsAhead(MemberView other) => other.BackupWork?.Kind switch
+        {
+            BackupWork.Proof => true,
+            BackupWork.QueuedProof => other.Number < view.Member(view.Self)?.Number,
+            _ => false,
+        };
+    }
 
     /// <summary>If this node stands in for a member that is busy with a proof: since when a base copy is due. Otherwise null.</summary>
     public static DateTimeOffset? DueForStandIn(ClusterView view)
     {
-        var free = view.Members.Where(member => member is { Role: MemberRole.Follower, Health: MemberHealth.Ok, BackupWork: null });
-        var standIn = free.Where(member => BaseCopying.HasLeadersSeries(view, member.Id)).MaxBy(member => member.Number);
-        return standIn?.Id == view.Self ? Others(view).Max(other => other.BackupWork?.CopyDueSince) : null;
+        var standIn = view.Members
+            .Where(member => member is { Role: MemberRole.Follower, Health: MemberHealth.Ok })
+            .Where(member => member.BackupWork is null)
+            .Where(member => BaseCopying.HasLeadersSeries(view, member.Id))
+            .MaxBy(member => member.Number);
+        var standsIn = standIn?.Id == view.Self;
+        return standsIn ? Others(view).Max(other => other.BackupWork?.CopyDueSince) : null;
     }
 
     /// <summary>Why this node's work has to end now; null: it goes on.</summary>
-    public static string? Obstacle(ClusterView view, BackupWork work, bool isRequested, DateTimeOffset now)
+    public static string? Obstacle(
+        ClusterView view, BackupWork work, bool isRequested, DateTimeOffset now)
     {
         if (!isRequested && RebootsInWindow(view))
         {
@@ -47,7 +59,10 @@ internal static class BackupSchedule
         }
 
         var delaysCopy = now - work.CopyDueSince > CopyPatience && MayBeginCopy(view);
-        return delaysCopy ? "it gave way to a base copy that no other follower made; raise 'backup.every', or add a follower" : null;
+        return delaysCopy
+            ? "it gave way to a base copy that no other follower made;"
+                + " raise 'backup.every', or add a follower"
+            : null;
     }
 
     /// <summary>The problem of base copies that cannot keep their interval; empty: they can.</summary>
@@ -57,21 +72,28 @@ internal static class BackupSchedule
         var needed = Pace.RateFor(1, settings.Every, dataBytes);
         if (settings.Rate is > 0 and var rate && rate < needed)
         {
-            return Invariant($"base copies of {dataBytes >> 20} MiB cannot keep their interval at {rate} MiB/s;")
+            return Invariant($"base copies of {dataBytes >> 20} MiB cannot keep their interval")
+                + Invariant($" at {rate} MiB/s;")
                 + Invariant($" raise 'backup.rate' to {needed * 2}, or raise 'backup.every'");
         }
 
-        return took > settings.Every ? $"a base copy takes longer than its interval; raise 'backup.every', or {Faster(settings)}" : "";
+        return took > settings.Every
+            ? $"a base copy takes longer than its interval; raise 'backup.every', or {Faster(settings)}"
+            : "";
     }
 
     /// <summary>The same for proofs.</summary>
     public static string LateProofs(BackupSettings settings, TimeSpan took) => took > ProofEvery
-        ? $"a proof takes longer than a day; lower 'backup.every', so that less log is replayed, or raise {Faster(settings)}"
+        ? "a proof takes longer than a day; lower 'backup.every', so that less log is replayed,"
+            + $" or raise {Faster(settings)}"
         : "";
 
-    private static string Faster(BackupSettings settings) => settings.Rate > 0 ? "'backup.rate'" : "the throughput of the disks";
+    private static string Faster(BackupSettings settings) =>
+        settings.Rate > 0 ? "'backup.rate'" : "the throughput of the disks";
 
-    private static bool RebootsInWindow(ClusterView view) => view.Rolling is { UnderWay: true, InWindow: true };
+    private static bool RebootsInWindow(ClusterView view) =>
+        view.Rolling is { UnderWay: true, InWindow: true };
 
-    private static IEnumerable<MemberView> Others(ClusterView view) => view.Members.Where(member => member.Id != view.Self);
+    private static IEnumerable<MemberView> Others(ClusterView view) =>
+        view.Members.Where(member => member.Id != view.Self);
 }

@@ -9,7 +9,11 @@ namespace MySqlHa.Backups;
 /// <summary>On the node that makes the base copies: looks for damaged and missing objects, and deletes those that have expired.</summary>
 /// <param name="needsCopy">Receives the time after which a base copy has to begin.</param>
 internal sealed class BackupSurveying(
-    BackupSettings settings, OpenBackups backups, IBackupNode node, BackupConditions conditions, Action<DateTimeOffset> needsCopy,
+    BackupSettings settings,
+    OpenBackups backups,
+    IBackupNode node,
+    BackupConditions conditions,
+    Action<DateTimeOffset> needsCopy,
     ILogger logger)
 {
     /// <summary>The pause after a survey for each of its requests, so that large and small archives cost the same.</summary>
@@ -31,7 +35,7 @@ internal sealed class BackupSurveying(
     {
         var now = DateTimeOffset.UtcNow;
         var minute = now.ToUnixTimeSeconds() / 60;
-        if (node.View is not { Established: true } view || BaseCopying.Copier(view) != view.Self || backups.Vault is not { } vault)
+        if (!BaseCopying.IsOwnJob(node.View) || backups.Vault is not { } vault)
         {
             if (BaseCopying.IsAnotherNodesJob(node.View))
             {
@@ -44,8 +48,8 @@ internal sealed class BackupSurveying(
         List<string> seen =
         [
             .. await BaseCopies.IdsAsync(vault, cancellation),
-            .. await vault.ListAsync(ObjectNames.Suspects, "", cancellation).Select(o => o.Name).ToListAsync(cancellation),
-            .. await vault.ListAsync(ObjectNames.Stops, "", cancellation).Select(o => o.Name).ToListAsync(cancellation),
+            .. await vault.NamesAsync(ObjectNames.Suspects, cancellation),
+            .. await vault.NamesAsync(ObjectNames.Stops, cancellation),
         ];
         if (now < _next && seen.SequenceEqual(_seen))
         {
@@ -53,13 +57,21 @@ internal sealed class BackupSurveying(
         }
 
         var reader = new ArchiveReader(vault, retries: false);
-        await ReportAsync(await ArchiveSurvey.TakeAsync(reader, null, cancellation), now, cancellation);
-        (_next, _seen) = (now + (PerRequest * reader.Requests), seen);
+        var survey = await ArchiveSurvey.TakeAsync(reader, null, cancellation);
+        await ReportAsync(survey, now, cancellation);
+        _next = now + (PerRequest * reader.Requests);
+        _seen = seen;
 
         // After a long pause as another node's job, that node has read the objects.
-        (var after, _audited) = (minute - _audited > 24 * 60 ? minute : _audited, minute);
-        await ReportAsync(await ArchiveSurvey.TakeAsync(reader, name => IsAudited(name, after, minute), cancellation), now, cancellation);
-        if (await Retirement.RunAsync(reader, settings.Keep, settings.Rule, now, cancellation) is var (copies, logs) && copies + logs > 0)
+        var after = minute - _audited > 24 * 60 ? minute : _audited;
+        _audited = minute;
+        var audit = await ArchiveSurvey.TakeAsync(
+            reader, name => IsAudited(name, after, minute), cancellation);
+        await ReportAsync(audit, now, cancellation);
+
+        var (copies, logs) =
+            await Retirement.RunAsync(reader, settings.Keep, settings.Rule, now, cancellation);
+        if (copies + logs > 0)
         {
             BackupLog.Retired(logger, copies, logs);
         }
@@ -67,17 +79,22 @@ internal sealed class BackupSurveying(
         Heap.Trim();
     }
 
-    private async Task ReportAsync(ArchiveSurvey survey, DateTimeOffset begun, CancellationToken cancellation)
+    private async Task ReportAsync(
+        ArchiveSurvey survey, DateTimeOffset begun, CancellationToken cancellation)
     {
         await survey.RecordAsync(cancellation);
-        (var known, _faults) = (_faults, [.. survey.Faults]);
+        var known = _faults;
+        _faults = [.. survey.Faults];
         foreach (var fault in _faults.Except(known).Take(3))
         {
-            node.ReportEvent(new Reason("backups", $"{fault}; 'mysqlha backup list' shows which moments can be restored"));
+            var text = $"{fault}; 'mysqlha backup list' shows which moments can be restored";
+            node.ReportEvent(new Reason("backups", text));
         }
 
-        conditions.SetProblem(
-            "survey", survey.NeedsCopy && _faults is [.., var last] ? $"the newest backup is damaged, so a base copy is due: {last}" : "");
+        var problem = survey.NeedsCopy && _faults is [.., var last]
+            ? $"the newest backup is damaged, so a base copy is due: {last}"
+            : "";
+        conditions.SetProblem("survey", problem);
         if (survey.NeedsCopy && (survey.Archive.Copies.Length > 0 || _faults.Count > 0))
         {
             needsCopy(begun);

@@ -7,7 +7,8 @@ namespace MySqlHa.Backups;
 /// Ensures that a node does only one thing at a time that reads or writes all its data: a base copy, or a proof of the backups. The node's
 /// view shows the progress.
 /// </summary>
-internal sealed class BackupTurn(IBackupNode node, BackupConditions conditions, TimeSpan pollInterval)
+internal sealed class BackupTurn(
+    IBackupNode node, BackupConditions conditions, TimeSpan pollInterval)
 {
     private readonly Lock _gate = new();
     private string? _doing;
@@ -80,7 +81,8 @@ internal sealed class BackupTurn(IBackupNode node, BackupConditions conditions, 
         {
             if (_work is { Kind: not BackupWork.Copy } proof)
             {
-                Publish(proof with { CopyDueSince = isDue ? proof.CopyDueSince ?? DateTimeOffset.UtcNow : null });
+                DateTimeOffset? since = isDue ? proof.CopyDueSince ?? DateTimeOffset.UtcNow : null;
+                Publish(proof with { CopyDueSince = since });
             }
         }
     }
@@ -90,7 +92,8 @@ internal sealed class BackupTurn(IBackupNode node, BackupConditions conditions, 
     {
         // The report of a proof that began at the same moment has to arrive first.
         var forReports = pollInterval + TimeSpan.FromSeconds(1);
-        await Task.Delay(node.View is { Standalone: true } ? TimeSpan.Zero : forReports, cancellation);
+        var isAlone = node.View is { Standalone: true };
+        await Task.Delay(isAlone ? TimeSpan.Zero : forReports, cancellation);
         while (node.View is { } view && BackupSchedule.ProofAhead(view) is { } other)
         {
             Report($"waiting for the proof on {other.Name}");
@@ -111,7 +114,8 @@ internal sealed class BackupTurn(IBackupNode node, BackupConditions conditions, 
         {
             while (!ends.Token.IsCancellationRequested && node.View is { } view && _work is { } work)
             {
-                var isUnfit = needsFollower && (node.LeaseRuns() || view.Member(view.Self)?.Defect is not null);
+                var isUnfit = needsFollower
+                    && (node.LeaseRuns() || view.Member(view.Self)?.Defect is not null);
                 Obstacle = BackupSchedule.Obstacle(view, work, isRequested, DateTimeOffset.UtcNow);
                 if (isUnfit || Obstacle is not null)
                 {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Connections;
@@ -46,12 +47,21 @@ internal sealed class BaseCopying(
     {
         await RemoveLeftoversAsync(cancellation);
         var isDue = await IsDueAsync(cancellation) || await IsDueAsStandInAsync(cancellation);
-        var isWanted = isDue && DateTimeOffset.UtcNow >= _notBefore && BackupSchedule.MayBeginCopy(node.View!);
+        var isWanted = isDue
+            && DateTimeOffset.UtcNow >= _notBefore
+            && BackupSchedule.MayBeginCopy(node.View!);
         turn.NoteCopy(isWanted);
-        if (isWanted && Take())
+        if (!isWanted)
+        {
+            return;
+        }
+
+        var hasTurn = Take();
+        if (hasTurn)
         {
             await CopyAsync(isRequested: false, cancellation);
-            _notBefore = DateTimeOffset.UtcNow + (_failures > Tolerated ? AfterFailures : ShortestPause);
+            var pause = _failures > Tolerated ? AfterFailures : ShortestPause;
+            _notBefore = DateTimeOffset.UtcNow + pause;
         }
     }
 
@@ -60,14 +70,15 @@ internal sealed class BaseCopying(
     {
         if (!Take())
         {
-            return new OperatorAnswer(
-                OperatorOutcome.Refused, new Reason("backup-runs", $"{node.Name} is busy with backups already: {turn.Doing}"));
+            var why = $"{node.Name} is busy with backups already: {turn.Doing}";
+            return new OperatorAnswer(OperatorOutcome.Refused, new Reason("backup-runs", why));
         }
 
         // The operator chose this node, so it is copied even if it leads, because perhaps no follower can be copied.
         _ = Task.Run(() => CopyAsync(isRequested: true, node.AgentEnded));
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason(
-            "backup-begun", $"{node.Name} is making a base copy; 'mysqlha backup list' shows it when it is complete"));
+        var text = $"{node.Name} is making a base copy;"
+            + " 'mysqlha backup list' shows it when it is complete";
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason("backup-begun", text));
     }
 
     private static string ScratchIn(string folder) => Path.Combine(folder, "base-copy");
@@ -77,9 +88,15 @@ internal sealed class BaseCopying(
     /// </summary>
     private async Task RemoveLeftoversAsync(CancellationToken cancellation)
     {
-        List<string> left = _cleared ? [] : [.. new[] { Scratch, ScratchIn(node.Data) }.Where(Directory.Exists)];
-        if (left.Count == 0 || node.View is not { Established: true } || backups.Vault is not { } vault
-            || !turn.Take("removing the files of an earlier base copy"))
+        string[] folders = _cleared ? [] : [Scratch, ScratchIn(node.Data)];
+        var left = folders.Where(Directory.Exists).ToList();
+        if (left.Count == 0 || node.View is not { Established: true } || backups.Vault is not { } vault)
+        {
+            return;
+        }
+
+        var hasTurn = turn.Take("removing the files of an earlier base copy");
+        if (!hasTurn)
         {
             return;
         }
@@ -95,7 +112,8 @@ internal sealed class BaseCopying(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            BackupLog.NotCopied(logger, $"the files of an earlier copy cannot be removed: {e.Message}");
+            var why = $"the files of an earlier copy cannot be removed: {e.Message}";
+            BackupLog.NotCopied(logger, why);
         }
         finally
         {
@@ -106,7 +124,8 @@ internal sealed class BaseCopying(
     /// <summary>Whether the newest copy is older than the interval, and this is the node that makes the next one.</summary>
     private async Task<bool> IsDueAsync(CancellationToken cancellation)
     {
-        if (node.View is not { Established: true } view || Copier(view) != view.Self || backups.Vault is not { } vault)
+        var view = node.View;
+        if (!IsOwnJob(view) || backups.Vault is not { } vault)
         {
             if (IsAnotherNodesJob(node.View))
             {
@@ -123,19 +142,19 @@ internal sealed class BaseCopying(
         conditions.Update(known => known with { Copied = newest });
         WarnOfSpace();
         WarnOfLateness();
-        conditions.SetProblem("copy-due", newest is { } last && DateTimeOffset.UtcNow - last > settings.Every * 2
-            ? string.Create(
-                CultureInfo.InvariantCulture,
-                $"the newest base copy is from {last.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and the next one is overdue")
-            : "");
+        var isOverdue = DateTimeOffset.UtcNow - newest > settings.Every * 2;
+        var overdue = FormattableString.Invariant(
+            $"the newest base copy is from {newest?.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
+        conditions.SetProblem("copy-due", isOverdue ? $"{overdue}, and the next one is overdue" : "");
         if (newest is not null && DateTimeOffset.UtcNow - _counted > CountInterval)
         {
             await CountAsync(vault, cancellation);
         }
 
-        var isDue =
-            IsDue(DateTimeOffset.UtcNow - newest, settings.Every, GapOf(view), _madeFor) || newest < NeededAfter || newest < ReplaceAfter
-            || (HasLeadersSeries(view, view.Self) && newest < view.SeriesChangedAt);
+        var age = DateTimeOffset.UtcNow - newest;
+        var isNotEnough = newest < NeededAfter || newest < ReplaceAfter;
+        var isOfOtherSeries = HasLeadersSeries(view, view.Self) && newest < view.SeriesChangedAt;
+        var isDue = IsDue(age, settings.Every, GapOf(view), _madeFor) || isNotEnough || isOfOtherSeries;
         if (!isDue)
         {
             ClearProblems();
@@ -146,7 +165,8 @@ internal sealed class BaseCopying(
 
     private async Task<bool> IsDueAsStandInAsync(CancellationToken cancellation)
     {
-        var since = node.View is { Established: true } view ? BackupSchedule.DueForStandIn(view) : null;
+        var view = node.View;
+        var since = view is { Established: true } ? BackupSchedule.DueForStandIn(view) : null;
         if (since is null || backups.Vault is not { } vault)
         {
             return false;
@@ -167,8 +187,11 @@ internal sealed class BaseCopying(
     /// <summary>
     /// The transactions that the archived log lacks, as reported by the leader; only a new base copy contains them. Empty: none.
     /// </summary>
-    public static string GapOf(ClusterView? view) =>
-        view?.Members.SelectMany(m => m.Problems).FirstOrDefault(p => p.Code == "backup-gap")?.Text ?? "";
+    public static string GapOf(ClusterView? view)
+    {
+        var problems = view?.Members.SelectMany(member => member.Problems);
+        return problems?.FirstOrDefault(problem => problem.Code == "backup-gap")?.Text ?? "";
+    }
 
     /// <summary>For the page and the metrics. A storage error is only logged, because the next copy counts again.</summary>
     private async Task CountAsync(BackupVault vault, CancellationToken cancellation)
@@ -176,7 +199,9 @@ internal sealed class BaseCopying(
         _counted = DateTimeOffset.UtcNow;
         try
         {
-            var onAws = settings.To.IsBucket && settings.S3.Endpoint?.Host.EndsWith(".amazonaws.com", StringComparison.Ordinal) != false;
+            var host = settings.S3.Endpoint?.Host;
+            var isAwsHost = host is null || host.EndsWith(".amazonaws.com", StringComparison.Ordinal);
+            var onAws = settings.To.IsBucket && isAwsHost;
             var stored = await StoredObjects.CountAsync(vault, onAws, _counted, cancellation);
             conditions.Update(known => known with { Stored = stored });
         }
@@ -191,10 +216,13 @@ internal sealed class BaseCopying(
     {
         if (turn.Doing is null && Directory.Exists(settings.Scratch ?? node.Data))
         {
-            var (disk, own) = (new DriveInfo(settings.Scratch ?? node.Data), new DriveInfo(node.Data));
+            var disk = new DriveInfo(settings.Scratch ?? node.Data);
+            var own = new DriveInfo(node.Data);
             _dataBytes = ScratchSpace.SizeOf(node.MysqldDirectory, PageCheck.HasPages);
-            var isShared = settings.Scratch is null || (disk.TotalSize, disk.AvailableFreeSpace) == (own.TotalSize, own.AvailableFreeSpace);
-            conditions.SetProblem("copy-room", ScratchSpace.Warning(disk.Name, _dataBytes, disk.AvailableFreeSpace, isShared));
+            var isShared = settings.Scratch is null
+                || (disk.TotalSize, disk.AvailableFreeSpace) == (own.TotalSize, own.AvailableFreeSpace);
+            var warning = ScratchSpace.Warning(disk.Name, _dataBytes, disk.AvailableFreeSpace, isShared);
+            conditions.SetProblem("copy-room", warning);
         }
     }
 
@@ -214,13 +242,24 @@ internal sealed class BaseCopying(
         : view.Members.Where(m => m is { Role: MemberRole.Follower, Health: MemberHealth.Ok })
             .MaxBy(m => (HasLeadersSeries(view, m.Id), m.Number))?.Id;
 
+    public static bool IsOwnJob([NotNullWhen(true)] ClusterView? view) =>
+        view is { Established: true } && Copier(view) == view.Self;
+
     /// <summary>While no node can make copies, the last one that could keeps reporting their problems.</summary>
     public static bool IsAnotherNodesJob(ClusterView? view) =>
         view is { Established: true } && Copier(view) is { } copier && copier != view.Self;
 
     /// <summary>A server restores only copies and logs of its own series or an older one, so each change needs a new copy.</summary>
-    internal static bool HasLeadersSeries(ClusterView view, NodeId member) => view.Leader is not { } leader
-        || MysqlVersions.CompareSeries(view.Member(member)?.MysqlVersion, view.Member(leader)?.MysqlVersion) == 0;
+    internal static bool HasLeadersSeries(ClusterView view, NodeId member)
+    {
+        if (view.Leader is not { } leader)
+        {
+            return true;
+        }
+
+        var version = view.Member(member)?.MysqlVersion;
+        return MysqlVersions.CompareSeries(version, view.Member(leader)?.MysqlVersion) == 0;
+    }
 
     /// <summary>Every member lists and proves base copies, so the newest format is used only while all run the same version.</summary>
     internal static int FormatFor(IEnumerable<string> versions) =>
@@ -239,38 +278,48 @@ internal sealed class BaseCopying(
                 return;
             }
 
-            (Error, var gap) = (null, GapOf(node.View));
+            Error = null;
+            var gap = GapOf(node.View);
             _copying.Restart();
-            _ = turn.WatchAsync(ends, isRequested, needsFollower: !isRequested && node.View is not { Standalone: true });
+            var needsFollower = !isRequested && node.View is not { Standalone: true };
+            _ = turn.WatchAsync(ends, isRequested, needsFollower);
+            var epoch = node.View?.Epoch ?? 0;
+            var share = settings.Every * BackupSchedule.ShareOfInterval;
             var order = Order() with
             {
-                ArchivedFrom = await ArchiveEnd.RequiredAsync(vault, node.View?.Epoch ?? 0, ends.Token),
+                ArchivedFrom = await ArchiveEnd.RequiredAsync(vault, epoch, ends.Token),
                 Rate = settings.Rate ?? (isRequested ? CopyRate.Unlimited : CopyRate.Gentle),
-                Longest = settings.Rate is null ? settings.Every * BackupSchedule.ShareOfInterval : null,
+                Longest = settings.Rate is null ? share : null,
                 Strain = new ClientStrain(() => node.View, TimeProvider.System),
             };
             var copy = await BaseCopier.RunAsync(order, vault, new Reports(this), ends.Token);
             var bytes = copy.Files.Sum(f => f.Length);
-            BackupLog.Copied(logger, node.Name, bytes, (long)(copy.Ended - copy.Begun).TotalSeconds);
+            var seconds = (copy.Ended - copy.Begun).TotalSeconds;
+            BackupLog.Copied(logger, node.Name, bytes, (long)seconds);
             node.ReportEvent(new Reason("backup-made", string.Create(
                 CultureInfo.InvariantCulture,
-                $"a base copy of {node.Name} is complete: {bytes >> 20} MiB in {(copy.Ended - copy.Begun).TotalSeconds:0} s")));
+                $"a base copy of {node.Name} is complete: {bytes >> 20} MiB in {seconds:0} s")));
             _madeFor = gap;
             _lastTook = _copying.Elapsed;
             ClearProblems();
             conditions.Update(known => known with { Copied = copy.Begun });
-            (_counted, ReplaceAfter) = (default, null); // the next survey shows whether this copy is enough
+            _counted = default;
+            ReplaceAfter = null; // the next survey shows whether this copy is enough
             made();
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            BackupLog.NotCopied(logger, Error = e.Message);
-            var lacksRoom = e is CopyException { Problem: CopyProblem.NoRoom } or UnauthorizedAccessException;
-            Failed(++_failures > Tolerated || lacksRoom, "copy", $"no base copy was made: {e.Message}");
+            Error = e.Message;
+            BackupLog.NotCopied(logger, e.Message);
+            _failures++;
+            var lacksRoom =
+                e is CopyException { Problem: CopyProblem.NoRoom } or UnauthorizedAccessException;
+            Failed(_failures > Tolerated || lacksRoom, "copy", $"no base copy was made: {e.Message}");
         }
         catch (OperationCanceledException)
         {
-            Error = turn.Obstacle ?? "this node leads now, or its server or agent ends; another node makes the copy";
+            Error = turn.Obstacle
+                ?? "this node leads now, or its server or agent ends; another node makes the copy";
             BackupLog.NotCopied(logger, Error);
         }
         finally
@@ -315,17 +364,26 @@ internal sealed class BaseCopying(
         Scratch = Scratch,
         Configured = node.View?.Configuration?.Settings,
         Format = FormatFor(node.View?.Members.Select(m => m.AgentVersion) ?? []),
-        Acknowledged = _ => Task.FromResult(
-            node.View is { Established: true, Leader: { } leader } view && view.Member(leader) is { Executed.IsEmpty: false } known
-                ? known.Executed
-                : null),
+        Acknowledged = _ => Task.FromResult(ExecutedByLeader(node.View)),
     };
 
-    private string Describe(CopyProgress? progress) => progress is not { Total: > 0 } known
-        ? $"making a base copy of {node.Name}"
-        : string.Create(
-            CultureInfo.InvariantCulture,
-            $"making a base copy: {known.Step.ToString().ToLowerInvariant()}, {known.Done * 100 / known.Total} %");
+    private static GtidSet? ExecutedByLeader(ClusterView? view)
+    {
+        var leader = view is { Established: true, Leader: { } id } ? view.Member(id) : null;
+        return leader is { Executed.IsEmpty: false } ? leader.Executed : null;
+    }
+
+    private string Describe(CopyProgress? progress)
+    {
+        if (progress is not { Total: > 0 })
+        {
+            return $"making a base copy of {node.Name}";
+        }
+
+        var step = progress.Step.ToString().ToLowerInvariant();
+        var percent = progress.Done * 100 / progress.Total;
+        return FormattableString.Invariant($"making a base copy: {step}, {percent} %");
+    }
 
     /// <summary>Unlike <see cref="Progress{T}"/>, it keeps the order of the reports.</summary>
     private sealed class Reports(BaseCopying copying) : IProgress<CopyProgress>

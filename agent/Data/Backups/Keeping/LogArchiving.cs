@@ -9,7 +9,11 @@ namespace MySqlHa.Backups;
 
 /// <summary>While this node leads an established epoch: archives committed transactions within a second.</summary>
 internal sealed class LogArchiving(
-    OpenBackups backups, string dataDirectory, IBackupNode node, BackupConditions conditions, ILogger logger)
+    OpenBackups backups,
+    string dataDirectory,
+    IBackupNode node,
+    BackupConditions conditions,
+    ILogger logger)
     : IAsyncDisposable
 {
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(700);
@@ -61,13 +65,16 @@ internal sealed class LogArchiving(
             var round = Task.Run(() => TryArchiveAsync(cancellation), CancellationToken.None);
             while (await Task.WhenAny(round, Task.Delay(Every, CancellationToken.None)) != round)
             {
-                ReportIfLate(); // a call to a bucket takes half a minute to fail, and one to a folder may hang for ever
+                // A call to a bucket takes half a minute to fail, and one to a folder may hang for ever.
+                ReportIfLate();
             }
 
             var why = await round;
             Report(why);
-            pause = why.Length == 0 ? Every : pause * 2 < LongestPause ? pause * 2 : LongestPause;
-            await ((Task)_due.WaitAsync(pause, cancellation)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var longer = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+            pause = why.Length == 0 ? Every : longer;
+            Task waiting = _due.WaitAsync(pause, cancellation);
+            await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -85,7 +92,8 @@ internal sealed class LogArchiving(
         {
             return await ArchiveAsync(cancellation);
         }
-        catch (Exception e) when (e is BackupStorageException or BackupConflictException or BackupDamagedException or BackupKeyException
+        catch (Exception e) when (e is BackupStorageException or BackupConflictException
+            or BackupDamagedException or BackupKeyException
             or SupervisionException or IOException or UnauthorizedAccessException)
         {
             return e.Message;
@@ -105,7 +113,8 @@ internal sealed class LogArchiving(
         var epoch = EpochNow();
         if (epoch == 0 || backups.Vault is not { } vault)
         {
-            (_archiver, _since) = (null, DateTimeOffset.UtcNow);
+            _archiver = null;
+            _since = DateTimeOffset.UtcNow;
             ReportGap("");
             conditions.SetProblem("others", "");
             ReportWanted(0, Model.GtidSet.Empty);
@@ -118,11 +127,14 @@ internal sealed class LogArchiving(
             await DisconnectAsync();
             _executed = null;
             var version = node.View!.Member(node.View.Self)?.MysqlVersion ?? "";
-            _archiver = new LogArchiver(vault, new LogCutter(dataDirectory), epoch, version, TimeProvider.System)
+            var cutter = new LogCutter(dataDirectory);
+            _archiver = new LogArchiver(vault, cutter, epoch, version, TimeProvider.System)
             {
                 CopyMark = node.Standby?.Mark,
             };
-            (_vault, _epoch, _since) = (vault, epoch, DateTimeOffset.UtcNow);
+            _vault = vault;
+            _epoch = epoch;
+            _since = DateTimeOffset.UtcNow;
             BackupLog.Archiving(logger, vault.Place, vault.Key);
         }
 
@@ -144,7 +156,8 @@ internal sealed class LogArchiving(
         ReportWanted(epoch, _archiver.Wanted);
         if (!_archiver.Wanted.IsEmpty)
         {
-            return "this node was cloned recently, and waits for other nodes to supply the transactions that its log lacks";
+            return "this node was cloned recently, and waits for other nodes to supply"
+                + " the transactions that its log lacks";
         }
 
         _since = read;
@@ -168,39 +181,56 @@ internal sealed class LogArchiving(
         if (DateTimeOffset.UtcNow - _othersCheckedAt >= OthersInterval)
         {
             _othersCheckedAt = DateTimeOffset.UtcNow;
-            var others = await ArchiveEnd.HasLaterEpochAsync(vault, _epoch, cancellation) && EpochNow() == _epoch;
-            conditions.SetProblem("others", others
-                ? $"another cluster with this one's id archives to {vault.Place} too, and they corrupt each other's backups:"
-                    + " give each of them a new 'backup.to'"
+            var hasLaterEpoch = await ArchiveEnd.HasLaterEpochAsync(vault, _epoch, cancellation);
+            var isOtherCluster = hasLaterEpoch && EpochNow() == _epoch;
+            conditions.SetProblem("others", isOtherCluster
+                ? $"another cluster with this one's id archives to {vault.Place} too,"
+                    + " and they corrupt each other's backups: give each of them a new 'backup.to'"
                 : "");
         }
     }
 
     /// <summary>Other members see this in the node's reports.</summary>
-    private void ReportWanted(long epoch, Model.GtidSet wanted) =>
-        conditions.Update(known => known with { Wanted = wanted.IsEmpty ? null : new Model.WantedLog(epoch, wanted) });
+    private void ReportWanted(long epoch, Model.GtidSet wanted)
+    {
+        var log = wanted.IsEmpty ? null : new Model.WantedLog(epoch, wanted);
+        conditions.Update(known => known with { Wanted = log });
+    }
 
     /// <summary>
     /// Transactions that could not be archived are reported until a base copy contains them. The follower that makes copies makes one for
     /// that.
     /// </summary>
-    private async Task CheckGapAsync(BackupVault vault, LogArchiver archiver, CancellationToken cancellation)
+    private async Task CheckGapAsync(
+        BackupVault vault, LogArchiver archiver, CancellationToken cancellation)
     {
         if (!archiver.Missing.IsEmpty && DateTimeOffset.UtcNow - _gapCheckedAt >= GapInterval)
         {
             _gapCheckedAt = DateTimeOffset.UtcNow;
-            var ids = await BaseCopies.IdsAsync(vault, cancellation);
-            if (BaseCopies.NewestOf(ids, DateTimeOffset.UtcNow) is { } newest
-                && await BackupDamagedException.OrNullAsync(
-                    BaseCopies.ReadAsync(vault, ids.Last(id => BaseCopies.TimeOf(id) == newest), cancellation)) is { } copy)
+            if (await NewestCopyAsync(vault, cancellation) is { } copy)
             {
                 archiver.MarkCopied(copy.Transactions);
             }
         }
 
         ReportGap(archiver.Missing.IsEmpty ? ""
-            : $"the archived log lacks transactions that no node has in a log any more: {RestorePlanner.Shortened(archiver.Missing)}. "
-            + "Moments from then to the next base copy cannot be restored; a follower makes that copy now");
+            : "the archived log lacks transactions that no node has in a log any more: "
+            + $"{RestorePlanner.Shortened(archiver.Missing)}. Moments from then to the next base copy"
+            + " cannot be restored; a follower makes that copy now");
+    }
+
+    /// <summary>Null: there is none, or it is damaged.</summary>
+    private static async Task<BaseCopy?> NewestCopyAsync(
+        BackupVault vault, CancellationToken cancellation)
+    {
+        var ids = await BaseCopies.IdsAsync(vault, cancellation);
+        if (BaseCopies.NewestOf(ids, DateTimeOffset.UtcNow) is not { } newest)
+        {
+            return null;
+        }
+
+        var id = ids.Last(one => BaseCopies.TimeOf(one) == newest);
+        return await BackupDamagedException.OrNullAsync(BaseCopies.ReadAsync(vault, id, cancellation));
     }
 
     private void ReportGap(string gap)
@@ -215,9 +245,16 @@ internal sealed class LogArchiving(
     }
 
     /// <summary>The epoch that this node archives; 0: none.</summary>
-    private long EpochNow() => node.View is { } view && view.Standby?.AwaitsData() != true
-        ? ArchiveGate.EpochOf(view.Self, view.EpochOpen ? view.Leader : null, view.Epoch, view.Established, node.LeaseRuns())
-        : 0;
+    private long EpochNow()
+    {
+        if (node.View is not { } view || view.Standby?.AwaitsData() == true)
+        {
+            return 0;
+        }
+
+        var leader = view.EpochOpen ? view.Leader : null;
+        return ArchiveGate.EpochOf(view.Self, leader, view.Epoch, view.Established, node.LeaseRuns());
+    }
 
     private void Report(string why)
     {
@@ -232,10 +269,13 @@ internal sealed class LogArchiving(
 
     private void ReportIfLate()
     {
-        var late = (_problem.Length > 0 || _archiver is not null) && DateTimeOffset.UtcNow - _since > Late;
-        var why = _problem.Length > 0 ? _problem : "the storage is slow, does not answer, or cannot keep up with the commits";
-        conditions.SetProblem("log", !late ? "" : string.Create(
-            CultureInfo.InvariantCulture,
-            $"nothing that was committed since {_since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC is archived: {why}"));
+        var isResponsible = _problem.Length > 0 || _archiver is not null;
+        var isLate = isResponsible && DateTimeOffset.UtcNow - _since > Late;
+        var why = _problem.Length > 0
+            ? _problem
+            : "the storage is slow, does not answer, or cannot keep up with the commits";
+        var since = FormattableString.Invariant($"{_since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
+        var problem = $"nothing that was committed since {since} is archived: {why}";
+        conditions.SetProblem("log", isLate ? problem : "");
     }
 }

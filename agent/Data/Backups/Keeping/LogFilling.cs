@@ -4,7 +4,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Backups;
 
 /// <summary>While this node follows: archives transactions for the leader that the leader's own log lacks.</summary>
-internal sealed class LogFilling(OpenBackups backups, string dataDirectory, IBackupNode node, ILogger logger)
+internal sealed class LogFilling(
+    OpenBackups backups, string dataDirectory, IBackupNode node, ILogger logger)
 {
     /// <summary>How long a lagging member may catch up before it supplies the transactions that it has. The leader waits longer.</summary>
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(30);
@@ -15,17 +16,27 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, IBac
 
     public async Task SupplyAsync(CancellationToken cancellation)
     {
-        if (node.View is not { Backups.Wanted: { } wanted } view || wanted.Epoch != view.Epoch || view.Leader == view.Self
-            || wanted.Equals(_given)
-            || view.Member(view.Self) is not { Executed: var executed } || executed.Common(wanted.Transactions).IsEmpty
-            || backups.Vault is not { } vault)
+        if (node.View is not { Backups.Wanted: { } wanted } view)
+        {
+            return;
+        }
+
+        var isAsked = wanted.Epoch == view.Epoch && view.Leader != view.Self && !wanted.Equals(_given);
+        if (!isAsked || view.Member(view.Self) is not { Executed: var executed })
+        {
+            return;
+        }
+
+        var available = executed.Common(wanted.Transactions);
+        if (available.IsEmpty || backups.Vault is not { } vault)
         {
             return;
         }
 
         if (!wanted.Equals(_asked))
         {
-            (_asked, _since) = (wanted, DateTimeOffset.UtcNow);
+            _asked = wanted;
+            _since = DateTimeOffset.UtcNow;
         }
 
         if (!executed.Contains(wanted.Transactions) && DateTimeOffset.UtcNow - _since < CatchUp)
@@ -33,8 +44,10 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, IBac
             return;
         }
 
-        await LogFill.WriteAsync(vault, new LogCutter(dataDirectory), wanted.Epoch, wanted.Transactions, executed, cancellation);
+        var cutter = new LogCutter(dataDirectory);
+        await LogFill.WriteAsync(
+            vault, cutter, wanted.Epoch, wanted.Transactions, executed, cancellation);
         _given = wanted;
-        BackupLog.Filled(logger, executed.Common(wanted.Transactions).Count);
+        BackupLog.Filled(logger, available.Count);
     }
 }

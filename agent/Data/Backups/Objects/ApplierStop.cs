@@ -9,20 +9,24 @@ namespace MySqlHa.Backups;
 /// <param name="Applied">The transactions before the place. Their text is the object's content.</param>
 internal sealed record ApplierStop(string Name, GtidSet Applied)
 {
-    public static Task WriteAsync(BackupVault vault, GtidSet applied, CancellationToken cancellation)
+    public static Task WriteAsync(
+        BackupVault vault, GtidSet applied, CancellationToken cancellation)
     {
         var content = Encoding.UTF8.GetBytes(applied.ToString());
-        return vault.WriteAsync(ObjectNames.Stops + Convert.ToHexStringLower(SHA256.HashData(content), 0, 8), content, cancellation);
+        var id = Convert.ToHexStringLower(SHA256.HashData(content), 0, 8);
+        return vault.WriteAsync(ObjectNames.Stops + id, content, cancellation);
     }
 
-    public static async Task<List<ApplierStop>> AllAsync(BackupVault vault, CancellationToken cancellation)
+    public static async Task<List<ApplierStop>> AllAsync(
+        BackupVault vault, CancellationToken cancellation)
     {
         var all = new List<ApplierStop>();
         await foreach (var found in vault.ListAsync(ObjectNames.Stops, "", cancellation))
         {
-            if (await BackupDamagedException.OrNullAsync(vault.ReadAsync(found.Name, cancellation)) is { } content)
+            if (await vault.ReadIntactAsync(found.Name, cancellation) is { } content)
             {
-                all.Add(new ApplierStop(found.Name, GtidSet.Parse(Encoding.UTF8.GetString(content))));
+                var applied = GtidSet.Parse(Encoding.UTF8.GetString(content));
+                all.Add(new ApplierStop(found.Name, applied));
             }
         }
 
@@ -36,5 +40,6 @@ internal sealed record ApplierStop(string Name, GtidSet Applied)
     public ArchivedObject? In(ImmutableArray<ArchivedObject> log) =>
         log.Reverse().TakeWhile(one => !Applied.Contains(one.Head.After)).LastOrDefault();
 
-    public ArchivedObject? Before(ImmutableArray<ArchivedObject> log) => log.LastOrDefault(one => Applied.Contains(one.Head.After));
+    public ArchivedObject? Before(ImmutableArray<ArchivedObject> log) =>
+        log.LastOrDefault(one => Applied.Contains(one.Head.After));
 }

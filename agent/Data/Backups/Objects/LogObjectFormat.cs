@@ -18,7 +18,8 @@ internal static class LogObjectFormat
     {
         var head = JsonSerializer.SerializeToUtf8Bytes(log.Head, BackupJson.Default.LogHead);
         Span<byte> length = stackalloc byte[4];
-        using var all = new MemoryStream(length.Length + head.Length + BrotliEncoder.GetMaxCompressedLength(log.Events.Length));
+        var mostPacked = BrotliEncoder.GetMaxCompressedLength(log.Events.Length);
+        using var all = new MemoryStream(length.Length + head.Length + mostPacked);
         BinaryPrimitives.WriteInt32LittleEndian(length, head.Length);
         all.Write(length);
         all.Write(head);
@@ -35,7 +36,8 @@ internal static class LogObjectFormat
     public static LogObject Read(string name, byte[] content)
     {
         var head = ReadHead(name, content, out var events);
-        using var packed = new BrotliStream(new MemoryStream(content, events, content.Length - events), CompressionMode.Decompress);
+        var afterHead = new MemoryStream(content, events, content.Length - events);
+        using var packed = new BrotliStream(afterHead, CompressionMode.Decompress);
         using var all = new MemoryStream(content.Length);
         var part = new byte[1 << 16];
         try
@@ -45,7 +47,8 @@ internal static class LogObjectFormat
                 all.Write(part.AsSpan(0, count));
                 if (all.Length > 2L * MaxBytes)
                 {
-                    throw new BackupDamagedException(name, "exceeds the maximum size of a log object");
+                    throw new BackupDamagedException(
+                        name, "exceeds the maximum size of a log object");
                 }
             }
         }
@@ -71,11 +74,17 @@ internal static class LogObjectFormat
         events = 4 + length;
         try
         {
-            var head = JsonSerializer.Deserialize(content.AsSpan(4, length), BackupJson.Default.LogHead);
-            return head is { Format: 1 }
-                ? head
-                : throw new BackupDamagedException(
-                    name, $"has format {head?.Format}; this program reads format 1: use the version that wrote it");
+            var json = content.AsSpan(4, length);
+            var head = JsonSerializer.Deserialize(json, BackupJson.Default.LogHead);
+            if (head is not { Format: 1 })
+            {
+                throw new BackupDamagedException(
+                    name,
+                    $"has format {head?.Format}; this program reads format 1:"
+                    + " use the version that wrote it");
+            }
+
+            return head;
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {

@@ -24,22 +24,37 @@ internal static class ObjectNames
     /// <summary>See <see cref="NoteBoard"/>.</summary>
     public const string Notes = "note/";
 
-    public static string Turn(long number) => string.Create(CultureInfo.InvariantCulture, $"{Turns}{number:D10}");
+    public static string Turn(long number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Turns}{number:D10}");
 
-    public static string Note(long number) => string.Create(CultureInfo.InvariantCulture, $"{Notes}{number:D10}");
+    public static string Note(long number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Notes}{number:D10}");
 
-    public static string Log(long epoch, long number) => string.Create(CultureInfo.InvariantCulture, $"{Logs}{epoch:D10}/{number:D10}");
+    public static string Log(long epoch, long number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Logs}{epoch:D10}/{number:D10}");
 
     /// <summary>Returns null if this is not the name of a log object.</summary>
-    public static (long Epoch, long Number)? ReadLog(string name) =>
-        name.StartsWith(Logs, StringComparison.Ordinal) && name[Logs.Length..].Split('/') is [{ Length: 10 } epoch, { Length: 10 } number]
-        && long.TryParse(epoch, NumberStyles.None, CultureInfo.InvariantCulture, out var e)
-        && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var n)
-            ? (e, n)
+    public static (long Epoch, long Number)? ReadLog(string name)
+    {
+        if (!name.StartsWith(Logs, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var parts = name[Logs.Length..].Split('/');
+        return parts.Length == 2 && NumberOf(parts[0]) is { } epoch && NumberOf(parts[1]) is { } number
+            ? (epoch, number)
             : null;
 
+        static long? NumberOf(string digits) => digits.Length == 10
+            && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
+            ? value
+            : null;
+    }
+
     /// <summary>The prefix of the objects that members supply to the leader of this epoch.</summary>
-    public static string FillsOf(long epoch) => string.Create(CultureInfo.InvariantCulture, $"{Fills}{epoch:D10}/");
+    public static string FillsOf(long epoch) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Fills}{epoch:D10}/");
 
     /// <param name="epoch">The epoch of the leader that asks.</param>
     /// <param name="run">The id of one member's answer.</param>
@@ -49,5 +64,6 @@ internal static class ObjectNames
 
     public static string Manifest(string copy) => $"{Copies}{copy}/manifest";
 
-    public static string Part(string copy, int number) => string.Create(CultureInfo.InvariantCulture, $"{Copies}{copy}/{number:D8}");
+    public static string Part(string copy, int number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Copies}{copy}/{number:D8}");
 }

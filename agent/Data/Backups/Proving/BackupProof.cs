@@ -20,8 +20,13 @@ internal sealed class BackupProof
     private readonly IProgress<ProofProgress> _progress;
     private readonly ProofScratch _scratch;
 
-    private BackupProof(ProofOrder order, BackupVault vault, IProgress<ProofProgress> progress) =>
-        (_order, _vault, _progress, _scratch) = (order, vault, progress, new ProofScratch(order.Scratch));
+    private BackupProof(ProofOrder order, BackupVault vault, IProgress<ProofProgress> progress)
+    {
+        _order = order;
+        _vault = vault;
+        _progress = progress;
+        _scratch = new ProofScratch(order.Scratch);
+    }
 
     private ScratchSpace Space => new(_order.Scratch, _order.Free, _order.Memory);
 
@@ -31,14 +36,19 @@ internal sealed class BackupProof
     /// <see cref="OperationCanceledException"/>. In any case nothing is left on the disk.
     /// </summary>
     public static async Task<ProofRecord> RunAsync(
-        ProofOrder order, BackupVault vault, IProgress<ProofProgress> progress, CancellationToken cancellation)
+        ProofOrder order,
+        BackupVault vault,
+        IProgress<ProofProgress> progress,
+        CancellationToken cancellation)
     {
         Clear(order.Scratch);
-        var proof = new BackupProof(order, vault.Of(order.Following?.Turn.Primary ?? vault.Cluster), progress);
+        var proved = vault.Of(order.Following?.Turn.Primary ?? vault.Cluster);
+        var proof = new BackupProof(order, proved, progress);
         proof._scratch.Begin();
         try
         {
-            var record = await proof.RunAsync(await ProofRecords.NewestAsync(vault, cancellation), cancellation);
+            var before = await ProofRecords.NewestAsync(vault, cancellation);
+            var record = await proof.RunAsync(before, cancellation);
             if (!order.IsStillValid())
             {
                 throw new OperationCanceledException();
@@ -71,8 +81,10 @@ internal sealed class BackupProof
         var at = DateTimeOffset.UtcNow;
 
         // information_schema reads the snapshot too, so the catalog needs neither the pause nor a lock.
-        var shapes = await SummedTables.RequireAsync(() => follower.UseAsync(c => Catalog.ShapesAsync(c, null)), cancellation);
-        var definitions = await SummedTables.RequireAsync(() => follower.UseAsync(c => Catalog.DefinitionsAsync(c)), cancellation);
+        var shapes = await SummedTables.RequireAsync(
+            () => follower.UseAsync(c => Catalog.ShapesAsync(c, null)), cancellation);
+        var definitions = await SummedTables.RequireAsync(
+            () => follower.UseAsync(c => Catalog.DefinitionsAsync(c)), cancellation);
         var tables = await SummedTables.RequireAsync(() => SummedTables.ComputeAsync(
             follower, shapes, _order, before?.NotCompared ?? [], done =>
                 _progress.Report(new ProofProgress(ProofStep.Read, done, shapes.Length)),
@@ -81,13 +93,20 @@ internal sealed class BackupProof
 
         var record = new ProofRecord
         {
-            Node = _order.Node, Begun = begun, Ended = begun, Moment = at, Transactions = transactions,
-            Bytes = tables.Sum(t => t.Bytes), Primary = _order.Following?.Turn.Primary,
+            Node = _order.Node,
+            Begun = begun,
+            Ended = begun,
+            Moment = at,
+            Transactions = transactions,
+            Bytes = tables.Sum(t => t.Bytes),
+            Primary = _order.Following?.Turn.Primary,
         };
         try
         {
-            var (archive, plan) = await PlanAsync(await InBackupsAsync(transactions, cancellation), cancellation);
-            record = record with { Copy = plan.Copy.Id, Copied = record.Primary is null ? null : plan.Copy.Copy.Transactions };
+            var wanted = await InBackupsAsync(transactions, cancellation);
+            var (archive, plan) = await PlanAsync(wanted, cancellation);
+            var copied = record.Primary is null ? null : plan.Copy.Copy.Transactions;
+            record = record with { Copy = plan.Copy.Id, Copied = copied };
             record = await Space.WithinAsync(
                 ending => RestoreAsync(archive, plan, record, definitions, tables, ending), null,
                 (lack, e) => new ProofException(lack, e) { LacksSpace = true }, cancellation);
@@ -97,18 +116,27 @@ internal sealed class BackupProof
             cancellation.ThrowIfCancellationRequested();
             throw new ProofException(e.Message, e);
         }
-        catch (Exception e) when (e is RestoreRefusedException or RestoreFailedException or BackupDamagedException or SupervisionException)
+        catch (Exception e) when (DisprovesBackups(e))
         {
             cancellation.ThrowIfCancellationRequested();
             record = record with { Problem = e.Message };
-            await (e is BackupDamagedException bad ? ArchiveSurvey.SuspectAsync(_vault, bad.Name, cancellation) : Task.CompletedTask);
+            if (e is BackupDamagedException damaged)
+            {
+                await ArchiveSurvey.SuspectAsync(_vault, damaged.Name, cancellation);
+            }
         }
 
         return record with { Ended = DateTimeOffset.UtcNow };
     }
 
-    private static bool SaysNothingAboutBackups(Exception e) => e is RestoreRefusedException { NeedsNewerServer: true }
-        or RestoreFailedException { IsPassing: true } or SupervisionException { Error: SupervisionError.Stalled };
+    private static bool SaysNothingAboutBackups(Exception e) =>
+        e is RestoreRefusedException { NeedsNewerServer: true }
+            or RestoreFailedException { IsPassing: true }
+            or SupervisionException { Error: SupervisionError.Stalled };
+
+    private static bool DisprovesBackups(Exception e) =>
+        e is RestoreRefusedException or RestoreFailedException
+            or BackupDamagedException or SupervisionException;
 
     /// <summary>Checks disk and memory before the proof causes any load.</summary>
     private async Task RequireSpaceAsync(CancellationToken cancellation)
@@ -121,7 +149,8 @@ internal sealed class BackupProof
 
         try
         {
-            RequireSpace(await BaseCopies.ReadAsync(_vault, ids[^1], cancellation) is { } copy ? copy.Files.Sum(f => f.Length) : 0);
+            var newest = await BaseCopies.ReadAsync(_vault, ids[^1], cancellation);
+            RequireSpace(newest?.Files.Sum(file => file.Length) ?? 0);
         }
         catch (BackupDamagedException)
         {
@@ -150,16 +179,20 @@ internal sealed class BackupProof
     }
 
     /// <summary>Plans the restore, and retries for a while, because the follower's newest transactions may not be archived yet.</summary>
-    private async Task<(ArchiveReader Archive, RestorePlan Plan)> PlanAsync(GtidSet transactions, CancellationToken cancellation)
+    private async Task<(ArchiveReader Archive, RestorePlan Plan)> PlanAsync(
+        GtidSet transactions, CancellationToken cancellation)
     {
-        for (var (begun, pause) = (Stopwatch.GetTimestamp(), TimeSpan.FromSeconds(1)); ; pause *= 2)
+        var point = new RestorePoint.AtSet(transactions);
+        var begun = Stopwatch.GetTimestamp();
+        for (var pause = TimeSpan.FromSeconds(1); ; pause *= 2)
         {
             try
             {
                 var archive = new ArchiveReader(_vault);
-                return (archive, await archive.PlanAsync(new RestorePoint.AtSet(transactions), cancellation));
+                return (archive, await archive.PlanAsync(point, cancellation));
             }
-            catch (RestoreRefusedException e) when (!e.Missing.IsEmpty && Stopwatch.GetElapsedTime(begun) < _order.Timeout)
+            catch (RestoreRefusedException e)
+                when (!e.Missing.IsEmpty && Stopwatch.GetElapsedTime(begun) < _order.Timeout)
             {
                 await Task.Delay(pause, cancellation);
             }
@@ -167,27 +200,38 @@ internal sealed class BackupProof
     }
 
     private async Task<ProofRecord> RestoreAsync(
-        ArchiveReader archive, RestorePlan plan, ProofRecord record, ImmutableDictionary<SchemaObject, DefinitionSums> definitions,
-        ImmutableArray<SummedTable> tables, CancellationToken cancellation)
+        ArchiveReader archive,
+        RestorePlan plan,
+        ProofRecord record,
+        ImmutableDictionary<SchemaObject, DefinitionSums> definitions,
+        ImmutableArray<SummedTable> tables,
+        CancellationToken cancellation)
     {
         RequireSpace(plan.CopyBytes);
-        var rate = Pace.RateFor(_order.Rate, _order.Longest, plan.Copy.Copy.Files.Sum(f => f.Length));
-        var run = new RestoreRun(archive, _order.Mysqld, _scratch.Data) { InBackground = true, Rate = rate, Strain = _order.Strain };
-        var steps = new InlineProgress(step => _progress.Report(new ProofProgress(ProofStep.Restore, 0, 0) { Restore = step }));
+        var run = new RestoreRun(archive, _order.Mysqld, _scratch.Data)
+        {
+            InBackground = true,
+            Rate = Pace.RateFor(_order.Rate, _order.Longest, plan.CopyBytes),
+            Strain = _order.Strain,
+        };
+        var steps = new InlineProgress(
+            step => _progress.Report(new ProofProgress(ProofStep.Restore, 0, 0) { Restore = step }));
         _ = await run.RunAsync(plan, steps, cancellation);
         var options = new ScratchOptions
         {
-            Command = _order.Mysqld, DataDirectory = _scratch.Data, RunDirectory = _scratch.Run, Settings = plan.Copy.Copy.Settings,
+            Command = _order.Mysqld,
+            DataDirectory = _scratch.Data,
+            RunDirectory = _scratch.Run,
+            Settings = plan.Copy.Copy.Settings,
         };
         var mysqld = await PrivateMysqld.StartAsync(options, cancellation);
         try
         {
             var access = new ServerAccess(PrivateMysqld.SocketOf(options), PrivateMysqld.User, "");
             await using var restored = new TableReader(access, cancellation) { LimitsScans = false };
-            var there = new RestoredTables(restored, done => _progress.Report(new ProofProgress(ProofStep.Compare, done, tables.Length)))
-            {
-                Strain = _order.Strain,
-            };
+            void Report(int done) =>
+                _progress.Report(new ProofProgress(ProofStep.Compare, done, tables.Length));
+            var there = new RestoredTables(restored, Report) { Strain = _order.Strain };
             var comparing = there.CompareAsync(record, definitions, tables, cancellation);
             await PrivateMysqld.WhileWorkingAsync(mysqld, comparing, "reading the restored tables");
             return await comparing;

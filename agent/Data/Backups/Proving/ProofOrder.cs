@@ -52,7 +52,7 @@ internal sealed record ProofOrder
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>Returns how many bytes are free on a folder's disk.</summary>
-    internal Func<string, long> Free { get; init; } = folder => new DriveInfo(folder).AvailableFreeSpace;
+    internal Func<string, long> Free { get; init; } = ScratchSpace.FreeIn;
 
     /// <summary>Returns how many bytes of memory are available; null: unknown.</summary>
     internal Func<long?> Memory { get; init; } = () => MachineMemory.Available();
@@ -85,7 +85,8 @@ internal sealed record ProofProgress(ProofStep Step, long Done, long Total)
 }
 
 /// <summary>The proof could not be completed, which says nothing about the backups. The message is one sentence for the operator.</summary>
-internal sealed class ProofException(string sentence, Exception? inner = null) : Exception(sentence, inner)
+internal sealed class ProofException(string sentence, Exception? inner = null)
+    : Exception(sentence, inner)
 {
     /// <summary>Disk or memory do not suffice, which an operator has to change.</summary>
     public bool LacksSpace { get; init; }

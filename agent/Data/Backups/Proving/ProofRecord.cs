@@ -61,7 +61,8 @@ internal sealed record ProofRecord
 
     /// <summary>The share of the data that was compared.</summary>
     [JsonIgnore]
-    public int Percent => (int)Math.Min(NotCompared.IsEmpty ? 100 : 99, BytesCompared * 100 / Math.Max(1, Bytes));
+    public int Percent =>
+        (int)Math.Min(NotCompared.IsEmpty ? 100 : 99, BytesCompared * 100 / Math.Max(1, Bytes));
 }
 
 /// <param name="Table">The table's name with its schema.</param>

@@ -13,20 +13,30 @@ internal static class ProofRecords
     /// Returns the newest result; null: there was no proof yet, or it is damaged. Results from the future do not count, because the clock
     /// of the node that wrote them was ahead. Throws <see cref="BackupDamagedException"/>.
     /// </summary>
-    public static async Task<ProofRecord?> NewestAsync(BackupVault vault, CancellationToken cancellation)
+    public static async Task<ProofRecord?> NewestAsync(
+        BackupVault vault, CancellationToken cancellation)
     {
         var end = NameOf(DateTimeOffset.UtcNow + BaseCopies.MaxClockSkew);
-        return (await NamesAsync(vault, cancellation)).LastOrDefault(name => string.CompareOrdinal(name, end) <= 0) is { } newest
-            && await BackupDamagedException.OrNullAsync(vault.ReadAsync(newest, cancellation)) is { } content
-            ? Parse(content, newest) : null;
+        var names = await vault.NamesAsync(ObjectNames.Proofs, cancellation);
+        if (names.LastOrDefault(name => string.CompareOrdinal(name, end) <= 0) is not { } newest)
+        {
+            return null;
+        }
+
+        var content = await vault.ReadIntactAsync(newest, cancellation);
+        return content is null ? null : Parse(content, newest);
     }
 
-    internal static async Task WriteAsync(BackupVault vault, ProofRecord proof, CancellationToken cancellation)
+    internal static async Task WriteAsync(
+        BackupVault vault, ProofRecord proof, CancellationToken cancellation)
     {
         var name = NameOf(proof.Begun);
         var content = JsonSerializer.SerializeToUtf8Bytes(proof, BackupJson.Default.ProofRecord);
         await StorageRetry.RunAsync(now => vault.WriteAsync(name, content, now), cancellation);
-        foreach (var old in (await NamesAsync(vault, cancellation)).SkipLast(Kept))
+
+        // A name contains the time, so the oldest results are listed first.
+        var names = await vault.NamesAsync(ObjectNames.Proofs, cancellation);
+        foreach (var old in names.SkipLast(Kept))
         {
             await vault.DeleteAsync(old, cancellation);
         }
@@ -37,10 +47,14 @@ internal static class ProofRecords
     {
         try
         {
-            return JsonSerializer.Deserialize(content, BackupJson.Default.ProofRecord) is { Format: 1 } proof
-                && !proof.Differences.IsDefault && !proof.NotCompared.IsDefault
-                && proof.Differences.All(d => d is not null) && proof.NotCompared.All(t => t is not null) ? proof
-                : throw new BackupDamagedException(name, "has a format that this program does not read: use the version that wrote it");
+            var proof = JsonSerializer.Deserialize(content, BackupJson.Default.ProofRecord);
+            if (proof is not { Format: 1 } || !HasItsLists(proof))
+            {
+                throw new BackupDamagedException(
+                    name, "has a format that this program does not read: use the version that wrote it");
+            }
+
+            return proof;
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
@@ -48,18 +62,13 @@ internal static class ProofRecords
         }
     }
 
-    private static string NameOf(DateTimeOffset begun) =>
-        string.Create(CultureInfo.InvariantCulture, $"{ObjectNames.Proofs}{begun.UtcDateTime:yyyyMMdd'T'HHmmssfff'Z'}");
+    private static bool HasItsLists(ProofRecord proof) =>
+        !proof.Differences.IsDefault
+        && !proof.NotCompared.IsDefault
+        && proof.Differences.All(difference => difference is not null)
+        && proof.NotCompared.All(table => table is not null);
 
-    /// <summary>Returns the names of the results, oldest first, because a name contains the time.</summary>
-    private static async Task<List<string>> NamesAsync(BackupVault vault, CancellationToken cancellation)
-    {
-        var names = new List<string>();
-        await foreach (var found in vault.ListAsync(ObjectNames.Proofs, "", cancellation))
-        {
-            names.Add(found.Name);
-        }
-
-        return names;
-    }
+    private static string NameOf(DateTimeOffset begun) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{ObjectNames.Proofs}{begun.UtcDateTime:yyyyMMdd'T'HHmmssfff'Z'}");
 }

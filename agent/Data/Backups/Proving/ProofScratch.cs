@@ -19,9 +19,11 @@ internal sealed class ProofScratch(string folder)
 
     public void Begin()
     {
-        if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).FirstOrDefault() is { } other)
+        if (ScratchSpace.AnyEntryOf(folder) is { } other)
         {
-            throw new ProofException($"'{other}' is in the folder for proofs of backups, but belongs to no proof; move it away");
+            throw new ProofException(
+                $"'{other}' is in the folder for proofs of backups, but belongs to no proof;"
+                + " move it away");
         }
 
         SecretFile.CreateDirectory(folder);

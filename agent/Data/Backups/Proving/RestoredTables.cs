@@ -21,44 +21,66 @@ internal sealed class RestoredTables(TableReader restored, Action<int> report)
 
     /// <summary>Returns the record with the results of the comparison.</summary>
     public async Task<ProofRecord> CompareAsync(
-        ProofRecord record, ImmutableDictionary<SchemaObject, DefinitionSums> definitions, ImmutableArray<SummedTable> tables,
+        ProofRecord record,
+        ImmutableDictionary<SchemaObject, DefinitionSums> definitions,
+        ImmutableArray<SummedTable> tables,
         CancellationToken cancellation)
     {
-        var there =
-            await SummedTables.RequireAsync(() => restored.UseAsync(c => Catalog.DefinitionsAsync(c)), cancellation);
-        var unequal =
-            definitions.Keys.Union(there.Keys).Where(o => definitions.GetValueOrDefault(o) != there.GetValueOrDefault(o)).ToHashSet();
-        var (compared, bytes, done, left, differences) = (0, 0L, 0, new List<UncomparedTable>(), new List<string>());
-        foreach (var table in tables)
+        var there = await SummedTables.RequireAsync(
+            () => restored.UseAsync(c => Catalog.DefinitionsAsync(c)), cancellation);
+        var unequal = definitions.Keys.Union(there.Keys)
+            .Where(what => definitions.GetValueOrDefault(what) != there.GetValueOrDefault(what))
+            .ToHashSet();
+        var compared = 0;
+        var bytes = 0L;
+        var left = new List<UncomparedTable>();
+        var differences = new List<string>();
+        foreach (var (done, table) in tables.Index())
         {
-            report(done++);
+            report(done);
             var name = table.Shape.Name;
             var why = _hasEnded ? "MySQL exited while reading another table of the backup" : table.Why;
             if (why.Length > 0)
             {
                 left.Add(new UncomparedTable(name.ToString(), why));
             }
+            else
+            {
+                compared++;
+                bytes += table.Bytes;
+            }
 
-            if (!_hasEnded && !unequal.Contains(SchemaObject.Of(name)) && await DifferenceAsync(table, cancellation) is { } difference)
+            var isComparable = !_hasEnded && !unequal.Contains(SchemaObject.Of(name));
+            if (isComparable && await DifferenceAsync(table, cancellation) is { } difference)
             {
                 differences.Add($"{name} {difference}");
             }
-
-            (compared, bytes) = why.Length == 0 ? (compared + 1, bytes + table.Bytes) : (compared, bytes);
         }
 
-        differences.AddRange(unequal.Order(SchemaObject.Order).Select(o => $"{o.AsTable()?.ToString() ?? o.ToString()} " + (
-            !there.ContainsKey(o) ? "is missing in the backup"
-            : definitions.ContainsKey(o) ? "has another definition in the backup"
-            : "is in the backup, and was not in the cluster")));
+        differences.AddRange(unequal.Order(SchemaObject.Order).Select(Describe));
+        var more = differences.Count - MaxNames;
         return record with
         {
             Compared = compared,
             BytesCompared = bytes,
             NotCompared = [.. left],
-            Differences = differences.Count <= MaxNames ? [.. differences]
-                : [.. differences.Take(MaxNames), $"{differences.Count - MaxNames} other objects differ too"],
+            Differences = more <= 0
+                ? [.. differences]
+                : [.. differences.Take(MaxNames), $"{more} other objects differ too"],
         };
+
+        string Describe(SchemaObject what)
+        {
+            var name = what.AsTable()?.ToString() ?? what.ToString();
+            if (!there.ContainsKey(what))
+            {
+                return $"{name} is missing in the backup";
+            }
+
+            return definitions.ContainsKey(what)
+                ? $"{name} has another definition in the backup"
+                : $"{name} is in the backup, and was not in the cluster";
+        }
     }
 
     /// <summary>Describes the rows of a run. The only user data in the text are numbers.</summary>
@@ -66,11 +88,21 @@ internal sealed class RestoredTables(TableReader restored, Action<int> report)
     {
         var ((after, last), sum) = table.Runs[run];
         var before = table.Runs.Take(run).Sum(r => r.Sum.Rows);
-        return table.Runs.Length <= 2 ? "its rows"
-            : table.Shape.Key is [{ Descends: false, Column: { IsNumber: true, Name: var key } }]
-                ? "the rows with " + (after is null ? $"{key} <= {last}"
-                    : $"{key} > {after}{(last is null ? "" : $" and {key} <= {last}")}")
-            : FormattableString.Invariant($"the rows {before + 1} to {before + Math.Max(1, sum.Rows)} in the order of its primary key");
+        if (table.Runs.Length <= 2)
+        {
+            return "its rows";
+        }
+
+        if (table.Shape.Key is [{ Descends: false, Column: { IsNumber: true, Name: var key } }])
+        {
+            var upper = last is null ? "" : $" and {key} <= {last}";
+            var range = after is null ? $"{key} <= {last}" : $"{key} > {after}{upper}";
+            return $"the rows with {range}";
+        }
+
+        var end = before + Math.Max(1, sum.Rows);
+        return FormattableString.Invariant(
+            $"the rows {before + 1} to {end} in the order of its primary key");
     }
 
     /// <summary>
@@ -93,13 +125,18 @@ internal sealed class RestoredTables(TableReader restored, Action<int> report)
                     return $"differs in {Rows(table, run)}";
                 }
 
-                await Task.Delay(Strain?.RestAfter(Stopwatch.GetElapsedTime(begun)) ?? TimeSpan.Zero, cancellation);
+                var rest = Strain?.RestAfter(Stopwatch.GetElapsedTime(begun)) ?? TimeSpan.Zero;
+                await Task.Delay(rest, cancellation);
             }
 
             return null;
         }, () => "a checksum");
-        cancellation.ThrowIfCancellationRequested(); // after a cancellation the outcome has no reason to report
+
+        // After a cancellation the outcome has no reason to report.
+        cancellation.ThrowIfCancellationRequested();
         _hasEnded = outcome is Outcome<string?>.Unknown;
-        return outcome is Outcome<string?>.Done done ? done.Value : $"cannot be read in the backup: {ServerCalls.Sentence(outcome)}";
+        return outcome is Outcome<string?>.Done done
+            ? done.Value
+            : $"cannot be read in the backup: {ServerCalls.Sentence(outcome)}";
     }
 }

@@ -8,7 +8,9 @@ namespace MySqlHa.Backups;
 /// <param name="Log">The log objects, in the order in which their transactions were committed.</param>
 /// <param name="Unusable">Objects that exist but cannot be opened. They count as missing.</param>
 internal sealed record Archive(
-    ImmutableArray<StoredCopy> Copies, ImmutableArray<ArchivedObject> Log, ImmutableArray<UnusableObject> Unusable);
+    ImmutableArray<StoredCopy> Copies,
+    ImmutableArray<ArchivedObject> Log,
+    ImmutableArray<UnusableObject> Unusable);
 
 /// <param name="Id">The id in the names of the copy's objects.</param>
 /// <param name="Copy">Its manifest.</param>
@@ -30,7 +32,8 @@ public sealed record ArchivedObject(string Name, LogHead Head, DateTimeOffset? L
 
     public long Count => Unread ?? 1;
 
-    internal IEnumerable<(long Epoch, long Number)> Places => Enumerable.Range(0, (int)Count).Select(n => (Head.Epoch, Head.Number + n));
+    internal IEnumerable<(long Epoch, long Number)> Places =>
+        Enumerable.Range(0, (int)Count).Select(n => (Head.Epoch, Head.Number + n));
 }
 
 /// <param name="Name">The name in the vault.</param>

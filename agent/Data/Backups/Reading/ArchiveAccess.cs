@@ -21,27 +21,51 @@ internal sealed class ArchiveAccess(BackupVault vault, bool retries)
 
     public int Requests => _requests;
 
-    public static Task EachAsync<T>(IEnumerable<T> all, int together, Func<T, Task> work) =>
-        Parallel.ForEachAsync(all, new ParallelOptions { MaxDegreeOfParallelism = together }, async (one, _) => await work(one));
+    public static Task EachAsync<T>(IEnumerable<T> all, int together, Func<T, Task> work)
+    {
+        var options = new ParallelOptions { MaxDegreeOfParallelism = together };
+        return Parallel.ForEachAsync(all, options, async (one, _) => await work(one));
+    }
 
-    public Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellation)
+    public Task<T> CallAsync<T>(
+        Func<CancellationToken, Task<T>> request, CancellationToken cancellation)
     {
         _ = Interlocked.Increment(ref _requests);
         return retries ? StorageRetry.RunAsync(request, cancellation) : request(cancellation);
     }
 
-    public Task<IReadOnlyList<StoredObject>> FindAsync(IEnumerable<string> names, CancellationToken cancellation) =>
+    public Task<IReadOnlyList<StoredObject>> FindAsync(
+        IEnumerable<string> names, CancellationToken cancellation) =>
         CallAsync(now => vault.FindAsync(names, now), cancellation);
 
-    public Task<List<string>> NamesAsync(string prefix, string after, int limit, CancellationToken cancellation) => CallAsync(
-        async now => await vault.ListAsync(prefix, after, now).Take(limit).Select(found => found.Name).ToListAsync(now), cancellation);
+    public Task<List<string>> NamesAsync(
+        string prefix, string after, int limit, CancellationToken cancellation)
+    {
+        return CallAsync(ListAsync, cancellation);
+
+        async Task<List<string>> ListAsync(CancellationToken ending)
+        {
+            var listed = vault.ListAsync(prefix, after, ending).Take(limit);
+            return await listed.Select(found => found.Name).ToListAsync(ending);
+        }
+    }
 
     /// <summary>Null: there is no such object. Throws <see cref="BackupDamagedException"/>.</summary>
     public async Task<byte[]?> ReadAsync(string name, CancellationToken cancellation)
     {
-        if (!_cache.TryGetValue(name, out var content)
-            && (content = await CallAsync(now => vault.ReadAsync(name, now), cancellation)) is not null
-            && Interlocked.Add(ref _cached, content.Length) <= CacheBytes)
+        if (_cache.TryGetValue(name, out var cached))
+        {
+            return cached;
+        }
+
+        var content = await CallAsync(now => vault.ReadAsync(name, now), cancellation);
+        if (content is null)
+        {
+            return null;
+        }
+
+        var total = Interlocked.Add(ref _cached, content.Length);
+        if (total <= CacheBytes)
         {
             _cache[name] = content;
         }
@@ -50,18 +74,21 @@ internal sealed class ArchiveAccess(BackupVault vault, bool retries)
     }
 
     /// <summary>Returns the epochs that have log objects, in order.</summary>
-    public async Task<List<long>> EpochsAsync(CancellationToken cancellation) =>
-    [
-        .. (await CallAsync(now => vault.FoldersAsync(ObjectNames.Logs, now), cancellation))
-            .Select(folder => ObjectNames.ReadLog($"{ObjectNames.Logs}{folder}/{0:D10}")?.Epoch).OfType<long>(),
-    ];
+    public async Task<List<long>> EpochsAsync(CancellationToken cancellation)
+    {
+        var folders = await CallAsync(now => vault.FoldersAsync(ObjectNames.Logs, now), cancellation);
+        var places = folders.Select(f => ObjectNames.ReadLog($"{ObjectNames.Logs}{f}/{0:D10}"));
+        return [.. places.Select(place => place?.Epoch).OfType<long>()];
+    }
 
     /// <summary>Returns the numbers of an epoch's next objects.</summary>
-    public async Task<List<long>> NumbersAsync(long epoch, long after, int limit, CancellationToken cancellation) =>
-    [
-        .. (await NamesAsync(ObjectNames.Log(epoch, 0)[..^10], ObjectNames.Log(epoch, after), limit, cancellation))
-            .Select(name => ObjectNames.ReadLog(name)?.Number).OfType<long>(),
-    ];
+    public async Task<List<long>> NumbersAsync(
+        long epoch, long after, int limit, CancellationToken cancellation)
+    {
+        var folder = ObjectNames.Log(epoch, 0)[..^10];
+        var names = await NamesAsync(folder, ObjectNames.Log(epoch, after), limit, cancellation);
+        return [.. names.Select(name => ObjectNames.ReadLog(name)?.Number).OfType<long>()];
+    }
 
     /// <summary>
     /// Returns the last number of an epoch, or <paramref name="known"/> if none is higher. The search goes in growing, then in shrinking
@@ -77,7 +104,7 @@ internal sealed class ArchiveAccess(BackupVault vault, bool retries)
                 step *= 8;
             }
 
-            while ((step /= 2) >= Page / 2)
+            for (step /= 2; step >= Page / 2; step /= 2)
             {
                 _ = await SkipAsync(step);
             }
@@ -92,8 +119,13 @@ internal sealed class ArchiveAccess(BackupVault vault, bool retries)
 
         async Task<bool> SkipAsync(long step)
         {
-            var exists = await FindAsync([ObjectNames.Log(epoch, known + step)], cancellation) is [_];
-            known += exists ? step : 0;
+            var name = ObjectNames.Log(epoch, known + step);
+            var exists = await FindAsync([name], cancellation) is [_];
+            if (exists)
+            {
+                known += step;
+            }
+
             return exists;
         }
     }

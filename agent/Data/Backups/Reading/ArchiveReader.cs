@@ -28,7 +28,9 @@ public sealed class ArchiveReader
     public ArchiveReader(BackupVault vault, bool retries = true)
     {
         _access = new ArchiveAccess(vault, retries);
-        (Copies, Log, _listing) = (new CopyMap(_access), new LogMap(_access), new LogListing(_access));
+        Copies = new CopyMap(_access);
+        Log = new LogMap(_access);
+        _listing = new LogListing(_access);
     }
 
     /// <summary>After this many requests, no more objects are examined for damage.</summary>
@@ -52,16 +54,20 @@ public sealed class ArchiveReader
     {
         if (_suspects is null)
         {
-            var marks = await _access.NamesAsync(ObjectNames.Suspects, "", int.MaxValue, cancellation);
+            var marks =
+                await _access.NamesAsync(ObjectNames.Suspects, "", int.MaxValue, cancellation);
             _suspects = marks.ConvertAll(name => name[ObjectNames.Suspects.Length..]);
-            await Task.WhenAll(Copies.OpenAsync(_suspects, cancellation), Log.OpenAsync(_suspects, cancellation));
+            await Task.WhenAll(
+                Copies.OpenAsync(_suspects, cancellation), Log.OpenAsync(_suspects, cancellation));
         }
 
-        return LogOrder.Repair(new Archive(Copies.Copies, [.. Log.Objects()], [.. Copies.Unusable, .. Log.Unusable]));
+        ImmutableArray<UnusableObject> unusable = [.. Copies.Unusable, .. Log.Unusable];
+        return LogOrder.Repair(new Archive(Copies.Copies, [.. Log.Objects()], unusable));
     }
 
     /// <summary>Splits runs until none is left that the function finds.</summary>
-    internal async Task<Archive> SplitAsync(Func<ImmutableArray<ArchivedObject>, ArchivedObject?> find, CancellationToken cancellation)
+    internal async Task<Archive> SplitAsync(
+        Func<ImmutableArray<ArchivedObject>, ArchivedObject?> find, CancellationToken cancellation)
     {
         while (true)
         {
@@ -76,7 +82,10 @@ public sealed class ArchiveReader
     }
 
     /// <summary>Looks for missing and changed objects. True: more is known now, so the caller has to ask again.</summary>
-    internal async Task<bool> ExamineAsync(IEnumerable<StoredCopy> copies, IEnumerable<ArchivedObject> log, CancellationToken cancellation)
+    internal async Task<bool> ExamineAsync(
+        IEnumerable<StoredCopy> copies,
+        IEnumerable<ArchivedObject> log,
+        CancellationToken cancellation)
     {
         foreach (var copy in copies)
         {
@@ -88,7 +97,8 @@ public sealed class ArchiveReader
 
         var runs = log.Where(o => o.Unread is not null).ToList();
         var open = runs.FindLastIndex(run => run.Unread == 0);
-        if (await Log.ReadAsync(await _listing.ListAsync(runs[(open + 1)..], Left, cancellation), cancellation))
+        var doubtful = await _listing.ListAsync(runs[(open + 1)..], Left, cancellation);
+        if (await Log.ReadAsync(doubtful, cancellation))
         {
             return true;
         }
@@ -99,37 +109,57 @@ public sealed class ArchiveReader
             return true;
         }
 
-        return runs.Sum(run => run.Count) <= Math.Min(Few, Left) && runs.Sum(_listing.BytesOf) <= FewBytes
-            && await Log.ReadAsync(runs.SelectMany(run => run.Places), cancellation);
+        var areFew = runs.Sum(run => run.Count) <= Math.Min(Few, Left)
+            && runs.Sum(_listing.BytesOf) <= FewBytes;
+        return areFew && await Log.ReadAsync(runs.SelectMany(run => run.Places), cancellation);
     }
 
     internal bool HasExamined(IEnumerable<StoredCopy> copies, IEnumerable<ArchivedObject> log) =>
         copies.All(Copies.Covers) && log.All(_listing.Covers);
 
     /// <summary>Reads parts and log objects. True: more is known now.</summary>
-    internal async Task<bool> ReadAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
-        await Copies.ReadAsync(names, cancellation)
-        | await Log.ReadAsync(names.Select(ObjectNames.ReadLog).OfType<(long, long)>(), cancellation);
+    internal async Task<bool> ReadAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        var hasFoundPart = await Copies.ReadAsync(names, cancellation);
+        var places = names.Select(ObjectNames.ReadLog).OfType<(long, long)>();
+        var hasReadLog = await Log.ReadAsync(places, cancellation);
+        return hasFoundPart || hasReadLog;
+    }
 
-    internal ArchivedObject WithLength(ArchivedObject run) =>
-        run.Unread is null ? run : run with { Length = (long)(_listing.BytesOf(run) * Log.Expansion) };
+    internal ArchivedObject WithLength(ArchivedObject run) => run.Unread is null
+        ? run
+        : run with { Length = (long)(_listing.BytesOf(run) * Log.Expansion) };
 
     /// <summary>Returns the transactions that end in an object. Throws <see cref="BackupDamagedException"/>.</summary>
-    internal async Task<ImmutableArray<LoggedTransaction>> TransactionsAsync(string name, CancellationToken cancellation) =>
-        _transactions.TryGetValue(name, out var known) ? known
-        : _transactions[name] = LogEvents.TransactionsOf(name, LogEvents.Read(name, await _access.ReadAsync(name, cancellation)));
+    internal async Task<ImmutableArray<LoggedTransaction>> TransactionsAsync(
+        string name, CancellationToken cancellation)
+    {
+        if (!_transactions.TryGetValue(name, out var known))
+        {
+            var log = LogEvents.Read(name, await _access.ReadAsync(name, cancellation));
+            known = LogEvents.TransactionsOf(name, log);
+            _transactions[name] = known;
+        }
+
+        return known;
+    }
 
     /// <summary>Fetches many objects at a time, and returns them in order. Each has its content, or the reason why it has none.</summary>
     internal async IAsyncEnumerable<(string Name, LogObject? Log, BackupDamagedException? Damage)> FetchAsync(
         IEnumerable<ArchivedObject> log, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var (reading, bytes) = (new Queue<(string Name, long Bytes, Task<byte[]?> Content)>(), 0L);
-        foreach (var (run, place) in log.SelectMany(run => run.Places, (run, place) => (run, place)))
+        var reading = new Queue<(string Name, long Bytes, Task<byte[]?> Content)>();
+        var bytes = 0L;
+        var places = log.SelectMany(run => run.Places, (run, place) => (run, place));
+        foreach (var (run, place) in places)
         {
             var name = ObjectNames.Log(place.Epoch, place.Number);
-            var size = run.Unread is null ? run.Length : _listing.SizeOf(place) ?? LogObjectFormat.MaxBytes;
+            var size = run.Unread is null
+                ? run.Length
+                : _listing.SizeOf(place) ?? LogObjectFormat.MaxBytes;
             reading.Enqueue((name, size, _access.ReadAsync(name, cancellation)));
-            for (bytes += size; reading.Count >= Ahead || bytes >= BytesAhead;)
+            bytes += size;
+            while (reading.Count >= Ahead || bytes >= BytesAhead)
             {
                 yield return await NextAsync();
             }

@@ -6,14 +6,20 @@ namespace MySqlHa.Backups;
 /// <summary>Which moments an archive can restore, and what is wrong with it.</summary>
 internal sealed class ArchiveSurvey
 {
-    public const string Partly = "only the newest objects were listed now; for the others the agents' last survey counts";
+    public const string Partly =
+        "only the newest objects were listed now; for the others the agents' last survey counts";
 
     private readonly ArchiveReader _reader;
     private readonly LogSets _sets;
     private readonly List<ApplierStop> _stops;
 
-    private ArchiveSurvey(ArchiveReader reader, Archive archive, List<ApplierStop> stops) =>
-        (_reader, Archive, _sets, _stops) = (reader, archive, new LogSets(archive.Log), stops);
+    private ArchiveSurvey(ArchiveReader reader, Archive archive, List<ApplierStop> stops)
+    {
+        _reader = reader;
+        Archive = archive;
+        _sets = new LogSets(archive.Log);
+        _stops = stops;
+    }
 
     public Archive Archive { get; }
 
@@ -22,25 +28,35 @@ internal sealed class ArchiveSurvey
 
     public bool IsComplete => _reader.HasExamined(Archive.Copies, Archive.Log);
 
-    public IEnumerable<string> Faults => new ArchiveFaults(Archive).All().Concat(_sets.Gaps().Select(gap => gap.Text)).Concat(
+    public IEnumerable<string> Faults => new ArchiveFaults(Archive).All()
+        .Concat(_sets.Gaps().Select(gap => gap.Text))
+        .Concat(StopFaults);
+
+    /// <summary>The newest base copy is damaged, or the log does not lead from it to the end of the archive.</summary>
+    public bool NeedsCopy
+    {
+        get
+        {
+            var latest = DateTimeOffset.UtcNow + BaseCopies.MaxClockSkew;
+            var newest = Archive.Copies.LastOrDefault(stored => stored.Copy.Begun <= latest);
+            return newest is not { MissingParts: [] }
+                || HasUnusableSuccessor(newest)
+                || !LeadsToEnd(newest.Copy);
+        }
+    }
+
+    private IEnumerable<string> StopFaults =>
         from stop in _stops.Where(IsReachable)
         let place = stop.In(Archive.Log)?.Head
         where place is not null
-        select $"A follower could not apply a transaction of about {RestorePoint.TextOf(place.First ?? place.Until)},"
-            + " so later moments need a newer base copy");
-
-    /// <summary>The newest base copy is damaged, or the log does not lead from it to the end of the archive.</summary>
-    public bool NeedsCopy =>
-        Archive.Copies.LastOrDefault(
-            c => c.Copy.Begun <= DateTimeOffset.UtcNow + BaseCopies.MaxClockSkew) is not { MissingParts: [] } newest
-        || _reader.Copies.Unusable.Any(u => string.CompareOrdinal(u.Name, ObjectNames.Manifest(newest.Id)) > 0)
-        || _stops.Exists(stop => stop.IsAfter(newest.Copy) && stop.In(Archive.Log) is not null)
-        || !newest.Copy.Transactions.Common(_sets.Undone(Archive.Log.Length - 1)).IsEmpty
-        || (!Archive.Log.IsEmpty && !_sets.Stored.Union(newest.Copy.Transactions).Contains(_sets.After(Archive.Log.Length - 1)));
+        let time = RestorePoint.TextOf(place.First ?? place.Until)
+        select $"A follower could not apply a transaction of about {time},"
+            + " so later moments need a newer base copy";
 
     /// <summary>Examines the archive, newest objects first, within the reader's limit.</summary>
     /// <param name="audits">Chooses objects that are read although nothing speaks against them; null: none.</param>
-    public static async Task<ArchiveSurvey> TakeAsync(ArchiveReader reader, Func<string, bool>? audits, CancellationToken cancellation)
+    public static async Task<ArchiveSurvey> TakeAsync(
+        ArchiveReader reader, Func<string, bool>? audits, CancellationToken cancellation)
     {
         var archive = await reader.KnownAsync(cancellation);
         while (await reader.ExamineAsync(archive.Copies.Reverse(), archive.Log, cancellation))
@@ -50,8 +66,10 @@ internal sealed class ArchiveSurvey
 
         if (audits is not null)
         {
-            var names = archive.Log.SelectMany(o => o.Places).Select(p => ObjectNames.Log(p.Epoch, p.Number));
-            _ = await reader.ReadAsync([.. names.Concat(archive.Copies.SelectMany(CopyMap.PartsOf)).Where(audits)], cancellation);
+            var logs = archive.Log.SelectMany(one => one.Places)
+                .Select(place => ObjectNames.Log(place.Epoch, place.Number));
+            var parts = archive.Copies.SelectMany(CopyMap.PartsOf);
+            _ = await reader.ReadAsync([.. logs.Concat(parts).Where(audits)], cancellation);
         }
 
         var stops = await ApplierStop.AllAsync(reader.Vault, cancellation);
@@ -65,7 +83,8 @@ internal sealed class ArchiveSurvey
     }
 
     /// <summary>Makes every later reader examine an object.</summary>
-    public static async Task SuspectAsync(BackupVault vault, string name, CancellationToken cancellation) =>
+    public static async Task SuspectAsync(
+        BackupVault vault, string name, CancellationToken cancellation) =>
         await vault.WriteAsync(ObjectNames.Suspects + vault.Relative(name), default, cancellation);
 
     /// <summary>Returns the periods in which every moment can be restored, oldest first.</summary>
@@ -74,12 +93,7 @@ internal sealed class ArchiveSurvey
         var periods = new List<RestorablePeriod>();
         foreach (var copy in Usable.Select(c => c.Copy).OrderBy(c => c.Ended))
         {
-            var reachable = _sets.Stored.Union(copy.Transactions);
-            var stops = _stops.Where(stop => stop.IsAfter(copy)).Select(stop => stop.In(Archive.Log)).ToList();
-            var until = Archive.Log.TakeWhile(o => !stops.Contains(o))
-                .Select((o, index) => (Until: (DateTimeOffset?)o.Head.Until, Held: _sets.After(index)))
-                .SkipWhile(o => !o.Held.Contains(copy.Transactions))
-                .TakeWhile(o => o.Held.Contains(copy.Transactions) && reachable.Contains(o.Held)).LastOrDefault().Until;
+            var until = LastMomentFrom(copy);
             if (periods is [.., var last] && last.Until >= copy.Ended)
             {
                 periods[^1] = until > last.Until ? last with { Until = until.Value } : last;
@@ -102,14 +116,53 @@ internal sealed class ArchiveSurvey
             .. _reader.Copies.Unusable.Select(u => u.Name),
             .. _sets.Breaks(),
         ];
-        await ArchiveAccess.EachAsync(faults.Except(_reader.Suspects), 8, name => SuspectAsync(_reader.Vault, name, cancellation));
-        await ArchiveAccess.EachAsync(
-            _reader.Suspects.Except(faults), 8, name => _reader.Vault.DeleteAsync(ObjectNames.Suspects + name, cancellation));
+        var vault = _reader.Vault;
+        var unmarked = faults.Except(_reader.Suspects);
+        await ArchiveAccess.EachAsync(unmarked, 8, name => SuspectAsync(vault, name, cancellation));
+        var oldMarks = _reader.Suspects.Except(faults).Select(name => ObjectNames.Suspects + name);
+        await ArchiveAccess.EachAsync(oldMarks, 8, name => vault.DeleteAsync(name, cancellation));
 
         // Without a copy, the first one may be under way.
-        var passed = _stops.Where(stop => IsComplete && !Archive.Copies.IsEmpty && !IsReachable(stop)).Select(stop => stop.Name);
-        await ArchiveAccess.EachAsync(passed, 8, name => _reader.Vault.DeleteAsync(name, cancellation));
+        if (IsComplete && !Archive.Copies.IsEmpty)
+        {
+            var passed = _stops.Where(stop => !IsReachable(stop)).Select(stop => stop.Name);
+            await ArchiveAccess.EachAsync(passed, 8, name => vault.DeleteAsync(name, cancellation));
+        }
     }
 
-    private bool IsReachable(ApplierStop stop) => Archive.Copies.Any(stored => stop.IsAfter(stored.Copy));
+    private bool HasUnusableSuccessor(StoredCopy copy)
+    {
+        var manifest = ObjectNames.Manifest(copy.Id);
+        return _reader.Copies.Unusable.Any(one => string.CompareOrdinal(one.Name, manifest) > 0);
+    }
+
+    private bool LeadsToEnd(BaseCopy copy)
+    {
+        var last = Archive.Log.Length - 1;
+        var meetsStop = _stops.Exists(stop => stop.IsAfter(copy) && stop.In(Archive.Log) is not null);
+        var hasUndone = !copy.Transactions.Common(_sets.Undone(last)).IsEmpty;
+        if (meetsStop || hasUndone)
+        {
+            return false;
+        }
+
+        return Archive.Log.IsEmpty || _sets.Stored.Union(copy.Transactions).Contains(_sets.After(last));
+    }
+
+    /// <summary>Null: the log does not continue this copy.</summary>
+    private DateTimeOffset? LastMomentFrom(BaseCopy copy)
+    {
+        var reachable = _sets.Stored.Union(copy.Transactions);
+        var stops = _stops.Where(stop => stop.IsAfter(copy))
+            .Select(stop => stop.In(Archive.Log))
+            .ToList();
+        return Archive.Log.TakeWhile(o => !stops.Contains(o))
+            .Select((o, index) => (Until: (DateTimeOffset?)o.Head.Until, Held: _sets.After(index)))
+            .SkipWhile(o => !o.Held.Contains(copy.Transactions))
+            .TakeWhile(o => o.Held.Contains(copy.Transactions) && reachable.Contains(o.Held))
+            .LastOrDefault().Until;
+    }
+
+    private bool IsReachable(ApplierStop stop) =>
+        Archive.Copies.Any(stored => stop.IsAfter(stored.Copy));
 }

@@ -9,20 +9,25 @@ public static class BackedUpClusters
     /// <summary>
     /// Returns the places of the clusters that are nearest to the storage's own; an empty one: it is a cluster's place itself.
     /// </summary>
-    public static async Task<IReadOnlyList<string>> ListAsync(IBackupStorage storage, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<string>> ListAsync(
+        IBackupStorage storage, CancellationToken cancellation)
     {
-        var (found, level) = (new List<string>(), new List<string> { "" });
-        for (var left = MaxFolders; found.Count == 0 && level.Count > 0;)
+        var found = new List<string>();
+        var level = new List<string> { "" };
+        var left = MaxFolders;
+        while (found.Count == 0 && level.Count > 0)
         {
             var below = new List<string>();
-            foreach (var prefix in level.TakeWhile(_ => left-- > 0))
+            foreach (var prefix in level.Take(left))
             {
+                left--;
                 var folders = await FoldersAsync(storage, prefix, cancellation);
                 below.AddRange(folders.Select(name => $"{prefix}{name}/"));
-                found.AddRange(folders.Where(name => name.Length == 32 && name.All(char.IsAsciiHexDigitLower)).Select(id => prefix + id));
-                if (found.Count == 0 || prefix.Length > 0)
+                found.AddRange(folders.Where(IsClusterId).Select(id => prefix + id));
+                var mayBeCluster = found.Count == 0 || prefix.Length > 0;
+                if (mayBeCluster && folders.Any(IsFolderOfCluster))
                 {
-                    found.AddRange(folders.Any(name => $"{name}/" is ObjectNames.Copies or ObjectNames.Logs) ? [prefix.TrimEnd('/')] : []);
+                    found.Add(prefix.TrimEnd('/'));
                 }
             }
 
@@ -32,8 +37,15 @@ public static class BackedUpClusters
         return found;
     }
 
+    private static bool IsClusterId(string name) =>
+        name.Length == 32 && name.All(char.IsAsciiHexDigitLower);
+
+    private static bool IsFolderOfCluster(string name) =>
+        $"{name}/" is ObjectNames.Copies or ObjectNames.Logs;
+
     /// <summary>Waits for a service that throttles, but not for an address that may be wrong.</summary>
-    private static async Task<IReadOnlyList<string>> FoldersAsync(IBackupStorage storage, string prefix, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<string>> FoldersAsync(
+        IBackupStorage storage, string prefix, CancellationToken cancellation)
     {
         try
         {
@@ -41,7 +53,8 @@ public static class BackedUpClusters
         }
         catch (BackupStorageException e) when (e.IsThrottled)
         {
-            return await StorageRetry.RunAsync(now => storage.FoldersAsync(prefix, now), cancellation);
+            return await StorageRetry.RunAsync(
+                now => storage.FoldersAsync(prefix, now), cancellation);
         }
     }
 }

@@ -18,22 +18,29 @@ internal sealed class CopyMap(ArchiveAccess access)
     public IReadOnlyList<string> Ids { get; private set; } = [];
 
     /// <summary>Oldest first.</summary>
-    public ImmutableArray<StoredCopy> Copies => [.. _copies.Values.OrderBy(c => c.Id, StringComparer.Ordinal)];
+    public ImmutableArray<StoredCopy> Copies =>
+        [.. _copies.Values.OrderBy(c => c.Id, StringComparer.Ordinal)];
 
-    public IEnumerable<UnusableObject> Unusable => _unusable.OrderBy(u => u.Name, StringComparer.Ordinal);
+    public IEnumerable<UnusableObject> Unusable =>
+        _unusable.OrderBy(u => u.Name, StringComparer.Ordinal);
 
-    public static IEnumerable<string> PartsOf(StoredCopy copy) => copy.Copy.Parts.Select((_, number) => ObjectNames.Part(copy.Id, number));
+    public static IEnumerable<string> PartsOf(StoredCopy copy) =>
+        copy.Copy.Parts.Select((_, number) => ObjectNames.Part(copy.Id, number));
 
-    public bool Covers(StoredCopy copy) => _listed.ContainsKey(copy.Id) || !copy.MissingParts.IsEmpty;
+    public bool Covers(StoredCopy copy) =>
+        _listed.ContainsKey(copy.Id) || !copy.MissingParts.IsEmpty;
 
     public async Task OpenAsync(IEnumerable<string> suspects, CancellationToken cancellation)
     {
-        Ids = await access.CallAsync(now => access.Vault.FoldersAsync(ObjectNames.Copies, now), cancellation);
+        var vault = access.Vault;
+        Ids = await access.CallAsync(now => vault.FoldersAsync(ObjectNames.Copies, now), cancellation);
         await ArchiveAccess.EachAsync(Ids, 8, async id =>
         {
             try
             {
-                if (await access.CallAsync(now => BaseCopies.ReadAsync(access.Vault, id, now), cancellation) is { } copy)
+                var copy =
+                    await access.CallAsync(now => BaseCopies.ReadAsync(vault, id, now), cancellation);
+                if (copy is not null)
                 {
                     _copies[id] = new StoredCopy(id, copy, []);
                 }
@@ -57,41 +64,75 @@ internal sealed class CopyMap(ArchiveAccess access)
             return false;
         }
 
-        var (manifest, found) = (ObjectNames.Manifest(copy.Id), new ConcurrentDictionary<string, DateTimeOffset>());
-        await ArchiveAccess.EachAsync(PartsOf(copy).Append(manifest).Chunk(ArchiveAccess.Page), 16, async names =>
+        var manifest = ObjectNames.Manifest(copy.Id);
+        var found = new ConcurrentDictionary<string, DateTimeOffset>();
+        var pages = PartsOf(copy).Append(manifest).Chunk(ArchiveAccess.Page);
+        await ArchiveAccess.EachAsync(pages, 16, async names =>
         {
             foreach (var one in await access.FindAsync(names, cancellation))
             {
                 found[one.Name] = one.Written;
             }
         });
-        ImmutableArray<int> missing = [.. PartsOf(copy).Index().Where(part => !found.ContainsKey(part.Item)).Select(part => part.Index)];
-        (_listed[copy.Id], _copies[copy.Id]) = (true, copy with { MissingParts = missing });
-        var changed = found.Where(part => part.Value > found.GetValueOrDefault(manifest)).OrderByDescending(part => part.Value);
-        return !missing.IsEmpty || await ReadAsync(changed.Take(MaxChanged).Select(part => part.Key), cancellation);
+        var missing = PartsOf(copy).Index()
+            .Where(part => !found.ContainsKey(part.Item))
+            .Select(part => part.Index)
+            .ToImmutableArray();
+        _listed[copy.Id] = true;
+        _copies[copy.Id] = copy with { MissingParts = missing };
+        if (!missing.IsEmpty)
+        {
+            return true;
+        }
+
+        var changed = found.Where(part => part.Value > found.GetValueOrDefault(manifest))
+            .OrderByDescending(part => part.Value);
+        return await ReadAsync(changed.Take(MaxChanged).Select(part => part.Key), cancellation);
     }
 
     /// <summary>Reads the parts among these objects. True: a copy turned out to be unusable.</summary>
     public async Task<bool> ReadAsync(IEnumerable<string> names, CancellationToken cancellation)
     {
         var found = false;
-        foreach (var name in names.Where(name => name.StartsWith(ObjectNames.Copies, StringComparison.Ordinal)))
+        foreach (var name in names)
         {
-            if (name.Split('/') is [_, var id, var part] && _copies.GetValueOrDefault(id) is { MissingParts.IsEmpty: true } copy
-                && int.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number < copy.Copy.Parts.Length)
+            if (FindPart(name) is not var (copy, number))
             {
-                try
-                {
-                    var buffer = new byte[CopyLayout.Of(copy.Copy, name).LengthOf(number)];
-                    await new PartReader(access.Vault, id, copy.Copy).ReadAsync(number, buffer, cancellation);
-                }
-                catch (BackupDamagedException)
-                {
-                    (_copies[id], found) = (copy with { MissingParts = [number] }, true);
-                }
+                continue;
+            }
+
+            try
+            {
+                var buffer = new byte[CopyLayout.Of(copy.Copy, name).LengthOf(number)];
+                var parts = new PartReader(access.Vault, copy.Id, copy.Copy);
+                await parts.ReadAsync(number, buffer, cancellation);
+            }
+            catch (BackupDamagedException)
+            {
+                _copies[copy.Id] = copy with { MissingParts = [number] };
+                found = true;
             }
         }
 
         return found;
+    }
+
+    /// <summary>Null: the name is not that of a part of a copy that still seems usable.</summary>
+    private (StoredCopy Copy, int Number)? FindPart(string name)
+    {
+        var isOfCopy = name.StartsWith(ObjectNames.Copies, StringComparison.Ordinal);
+        if (!isOfCopy || name.Split('/') is not [_, var id, var part])
+        {
+            return null;
+        }
+
+        if (_copies.GetValueOrDefault(id) is not { MissingParts.IsEmpty: true } copy)
+        {
+            return null;
+        }
+
+        var isNumber =
+            int.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+        return isNumber && number < copy.Copy.Parts.Length ? (copy, number) : null;
     }
 }

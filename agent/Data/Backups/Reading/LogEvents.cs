@@ -14,9 +14,19 @@ internal static class LogEvents
     /// <summary>Throws <see cref="BackupDamagedException"/>, also if there is no content.</summary>
     public static LogObject Read(string name, byte[]? content)
     {
-        var log = LogObjectFormat.Read(name, content ?? throw new BackupDamagedException(name, "is missing"));
-        return ObjectNames.Log(log.Head.Epoch, log.Head.Number) == name ? log
-            : throw new BackupDamagedException(name, "has the content of another object");
+        if (content is null)
+        {
+            throw new BackupDamagedException(name, "is missing");
+        }
+
+        var log = LogObjectFormat.Read(name, content);
+        var ownName = ObjectNames.Log(log.Head.Epoch, log.Head.Number);
+        if (ownName != name)
+        {
+            throw new BackupDamagedException(name, "has the content of another object");
+        }
+
+        return log;
     }
 
     /// <summary>
@@ -28,22 +38,39 @@ internal static class LogEvents
         var head = log.Head;
         if (head.Part is { } part)
         {
-            return head.Holds.IsEmpty ? []
-                : head.Holds.Count == 1 && head.Holds.ToString() == part && head.Holds.Each().First() is var (source, number)
-                    ? [new LoggedTransaction(source, number, head.Last ?? head.Until)]
-                    : throw new BackupDamagedException(
-                        name, $"has the end of {PlainText.OneLine(part)}, but its header lists {head.Holds}");
+            if (head.Holds.IsEmpty)
+            {
+                return [];
+            }
+
+            if (head.Holds.Count != 1 || head.Holds.ToString() != part)
+            {
+                throw new BackupDamagedException(
+                    name,
+                    $"has the end of {PlainText.OneLine(part)}, but its header lists {head.Holds}");
+            }
+
+            var (source, number) = head.Holds.Each().First();
+            return [new LoggedTransaction(source, number, head.Last ?? head.Until)];
         }
 
-        var (transactions, set) = (ImmutableArray.CreateBuilder<LoggedTransaction>(), new GtidCollector());
+        var transactions = ImmutableArray.CreateBuilder<LoggedTransaction>();
+        var set = new GtidCollector();
         foreach (var one in log.Events.Length > 0 ? Of(name, log) : [])
         {
             set.Add(one.Source, one.Number);
-            transactions.Add(new LoggedTransaction(one.Source, one.Number, TimeOf(one) ?? head.Last ?? head.Until));
+            var committed = TimeOf(one) ?? head.Last ?? head.Until;
+            transactions.Add(new LoggedTransaction(one.Source, one.Number, committed));
         }
 
-        return set.ToSet().Equals(head.Holds) ? transactions.ToImmutable()
-            : throw new BackupDamagedException(name, "holds transactions that do not match its header");
+        var found = set.ToSet();
+        if (!found.Equals(head.Holds))
+        {
+            throw new BackupDamagedException(
+                name, "holds transactions that do not match its header");
+        }
+
+        return transactions.ToImmutable();
     }
 
     /// <summary>Returns the transactions with their positions in the events. Not for objects with a part of a large transaction.</summary>
@@ -59,10 +86,21 @@ internal static class LogEvents
     /// <summary>Whether a statement is logged as text. That happens at the beginning of a transaction, and never compressed.</summary>
     public static bool MayHaveDdl(LogObject log)
     {
-        using var events = log.Head.PartAt > 0 ? null : BinlogReader.Open(new MemoryStream(log.Events, writable: false));
+        if (log.Head.PartAt > 0)
+        {
+            return false;
+        }
+
+        using var events = BinlogReader.Open(new MemoryStream(log.Events, writable: false));
         while (events?.Next() == true)
         {
-            if (events.Type == BinlogEvent.Query && BinlogQuery.Read(events.Body(BinlogQuery.LongestHead))?.OnlyFrames != true)
+            if (events.Type != BinlogEvent.Query)
+            {
+                continue;
+            }
+
+            var query = BinlogQuery.Read(events.Body(BinlogQuery.LongestHead));
+            if (query is not { OnlyFrames: true })
             {
                 return true;
             }
@@ -119,8 +157,11 @@ internal static class LogEvents
         }
     }
 
-    public static DateTimeOffset? TimeOf(BinlogTransaction one) =>
-        one.Committed is { } microseconds && microseconds <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() * 1000
+    public static DateTimeOffset? TimeOf(BinlogTransaction one)
+    {
+        var latest = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() * 1000;
+        return one.Committed is { } microseconds && microseconds <= latest
             ? DateTimeOffset.UnixEpoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond)
             : null;
+    }
 }

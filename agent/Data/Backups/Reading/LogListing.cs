@@ -17,25 +17,36 @@ internal sealed class LogListing(ArchiveAccess access)
     private readonly ConcurrentDictionary<(long Epoch, long Page), int[]> _sizes = new();
 
     /// <summary>Null: the object was not listed.</summary>
-    public int? SizeOf((long Epoch, long Number) place) =>
-        _sizes.GetValueOrDefault((place.Epoch, (place.Number - 1) / Step))?[(place.Number - 1) % Step];
+    public int? SizeOf((long Epoch, long Number) place)
+    {
+        var (page, index) = Math.DivRem(place.Number - 1, Step);
+        return _sizes.GetValueOrDefault((place.Epoch, page))?[index];
+    }
 
-    public bool Covers(ArchivedObject run) => run.Unread != 0 && PagesOf(run).All(_sizes.ContainsKey);
+    public bool Covers(ArchivedObject run) =>
+        run.Unread != 0 && PagesOf(run).All(_sizes.ContainsKey);
 
     /// <summary>The stored size of a run; objects that were not listed count as average ones.</summary>
-    public long BytesOf(ArchivedObject run) =>
-        (long)(run.Count * (run.Places.Average(SizeOf) ?? _sizes.Values.FirstOrDefault()?.Average() ?? 0));
+    public long BytesOf(ArchivedObject run)
+    {
+        var average = run.Places.Average(SizeOf) ?? _sizes.Values.FirstOrDefault()?.Average() ?? 0;
+        return (long)(run.Count * average);
+    }
 
     /// <summary>Lists the pages of these runs, newest first, and returns the objects that should be read.</summary>
     public async Task<List<(long Epoch, long Number)>> ListAsync(
         IReadOnlyList<ArchivedObject> runs, int limit, CancellationToken cancellation)
     {
-        var changed = new ConcurrentBag<((long Epoch, long Number) Place, DateTimeOffset Written)>();
-        var pages = runs.SelectMany(PagesOf).Distinct().Where(page => !_sizes.ContainsKey(page)).OrderDescending().Take(limit);
+        var changed = new ConcurrentBag<((long, long) Place, DateTimeOffset Written)>();
+        var unlisted = runs.SelectMany(PagesOf).Distinct().Where(page => !_sizes.ContainsKey(page));
+        var pages = unlisted.OrderDescending().Take(limit);
         await ArchiveAccess.EachAsync(pages, 16, async page =>
         {
-            var (first, sizes, later) = ((page.Page * Step) + 1, new int[ArchiveAccess.Page], DateTimeOffset.MaxValue);
-            var found = await access.FindAsync(sizes.Select((_, n) => ObjectNames.Log(page.Epoch, first + n)), cancellation);
+            var first = (page.Page * Step) + 1;
+            var sizes = new int[ArchiveAccess.Page];
+            var names = sizes.Select((_, n) => ObjectNames.Log(page.Epoch, first + n));
+            var found = await access.FindAsync(names, cancellation);
+            var later = DateTimeOffset.MaxValue;
             foreach (var one in found.Reverse())
             {
                 var place = ObjectNames.ReadLog(one.Name)!.Value;
@@ -50,12 +61,19 @@ internal sealed class LogListing(ArchiveAccess access)
 
             _sizes[page] = sizes;
         });
-        return [.. changed.OrderByDescending(c => c.Written).Take(MaxChanged).Select(c => c.Place), .. runs.SelectMany(EdgesOfHoles)];
+        var newest = changed.OrderByDescending(change => change.Written).Take(MaxChanged);
+        return [.. newest.Select(change => change.Place), .. runs.SelectMany(EdgesOfHoles)];
     }
 
     private static IEnumerable<(long Epoch, long Page)> PagesOf(ArchivedObject run)
     {
-        for (var page = (run.Head.Number - 1) / Step; run.Unread > 0 && page <= (run.Head.Number + run.Count - 2) / Step; page++)
+        if (run.Unread is not > 0)
+        {
+            yield break;
+        }
+
+        var last = (run.Head.Number + run.Count - 2) / Step;
+        for (var page = (run.Head.Number - 1) / Step; page <= last; page++)
         {
             yield return (run.Head.Epoch, page);
         }

@@ -19,21 +19,25 @@ internal sealed class LogMap(ArchiveAccess access)
     private readonly Dictionary<long, long> _ends = [];
 
     /// <summary>The size of the events for each stored byte, in the objects that were read.</summary>
-    public double Expansion => _read.Values.Sum(p => p.Object?.Length ?? 0) / Math.Max(1.0, _read.Values.Sum(p => p.Stored));
+    public double Expansion =>
+        _read.Values.Sum(p => p.Object?.Length ?? 0) / Math.Max(1.0, _read.Values.Sum(p => p.Stored));
 
-    public IEnumerable<UnusableObject> Unusable => Probes().Select(p => p.Damage).OfType<UnusableObject>();
+    public IEnumerable<UnusableObject> Unusable =>
+        Probes().Select(p => p.Damage).OfType<UnusableObject>();
 
     public async Task OpenAsync(IEnumerable<string> suspects, CancellationToken cancellation)
     {
         // The retention has deleted the beginning of the oldest epoch.
         var epochs = await access.EpochsAsync(cancellation);
-        for (; epochs.Count > 0; epochs.RemoveAt(0))
+        foreach (var (index, oldest) in epochs.Index())
         {
-            if (await access.NumbersAsync(epochs[0], 0, 1, cancellation) is [var number])
+            if (await access.NumbersAsync(oldest, 0, 1, cancellation) is [var number])
             {
-                var first = (epochs[0], number);
-                var named = suspects.Select(ObjectNames.ReadLog).OfType<(long, long)>().Where(place => place.CompareTo(first) > 0);
-                _ = await ReadAsync([first, .. epochs.Skip(1).Select(epoch => (epoch, 1L)), .. named], cancellation);
+                var first = (oldest, number);
+                var beginnings = epochs.Skip(index + 1).Select(epoch => (epoch, 1L));
+                var named = suspects.Select(ObjectNames.ReadLog).OfType<(long, long)>()
+                    .Where(place => place.CompareTo(first) > 0);
+                _ = await ReadAsync([first, .. beginnings, .. named], cancellation);
                 return;
             }
         }
@@ -45,7 +49,15 @@ internal sealed class LogMap(ArchiveAccess access)
         foreach (var (one, next) in Pairs().Where(pair => pair.One.Object is not null))
         {
             yield return one.Object!;
-            if (next?.Object is { } after && (next.Epoch == one.Epoch ? next.Number > one.Number + 1 : !_ends.ContainsKey(one.Epoch)))
+            if (next?.Object is not { } after)
+            {
+                continue;
+            }
+
+            var hasRunBetween = next.Epoch == one.Epoch
+                ? next.Number > one.Number + 1
+                : !_ends.ContainsKey(one.Epoch);
+            if (hasRunBetween)
             {
                 yield return Between(one.Object!.Head, after);
             }
@@ -53,11 +65,17 @@ internal sealed class LogMap(ArchiveAccess access)
     }
 
     /// <summary>Reads the object in the middle of a run, or finds the end of its epoch.</summary>
-    public async Task SplitAsync(ArchivedObject run, CancellationToken cancellation) => _ = await ReadAsync(
-        [run.Count > 0 ? (run.Head.Epoch, run.Head.Number + (run.Count / 2)) : await EndAsync(run.Head.Epoch, cancellation)], cancellation);
+    public async Task SplitAsync(ArchivedObject run, CancellationToken cancellation)
+    {
+        var place = run.Count > 0
+            ? (run.Head.Epoch, run.Head.Number + (run.Count / 2))
+            : await EndAsync(run.Head.Epoch, cancellation);
+        _ = await ReadAsync([place], cancellation);
+    }
 
     /// <summary>Reads objects, and as many around them as show where damage begins and ends. False: all were known.</summary>
-    public async Task<bool> ReadAsync(IEnumerable<(long Epoch, long Number)> places, CancellationToken cancellation)
+    public async Task<bool> ReadAsync(
+        IEnumerable<(long Epoch, long Number)> places, CancellationToken cancellation)
     {
         var known = _read.Count;
         var wanted = places.Select(place => new Probe(place.Epoch, place.Number, 1)).ToList();
@@ -75,7 +93,8 @@ internal sealed class LogMap(ArchiveAccess access)
                 }
                 else if (!_ends.ContainsKey(one.Epoch))
                 {
-                    wanted.Add(new Probe(one.Epoch, (await EndAsync(one.Epoch, cancellation)).Number, 1));
+                    var end = await EndAsync(one.Epoch, cancellation);
+                    wanted.Add(new Probe(one.Epoch, end.Number, 1));
                 }
             }
         }
@@ -84,25 +103,49 @@ internal sealed class LogMap(ArchiveAccess access)
     }
 
     /// <summary>Whether the two objects show what is between them.</summary>
-    private static bool IsPlain(Probe one, Probe? next) => one.Object?.Head is { MayBeOutOfOrder: false } first
-        && next?.Object?.Head is { Undone.IsEmpty: true } second && first.Lost.Contains(second.Lost);
+    private static bool IsPlain(Probe one, Probe? next) =>
+        one.Object?.Head is { MayBeOutOfOrder: false } first
+        && next?.Object?.Head is { Undone.IsEmpty: true } second
+        && first.Lost.Contains(second.Lost);
 
     private static IEnumerable<Probe> Inside(Probe one, Probe next)
     {
         var count = next.Number - one.Number - 1;
-        return count == 0 ? []
-            : one.Object?.Head.MayBeOutOfOrder == true ? All()
-            : one is { Object: null, Row: < ShortRun } ? [new Probe(one.Epoch, one.Number + 1, one.Row + 1)]
-            : next is { Object: null, Row: < ShortRun } ? [new Probe(one.Epoch, next.Number - 1, next.Row + 1)]
-            : (one.Object ?? next.Object) is not null ? [new Probe(one.Epoch, one.Number + 1 + (count / 2), ShortRun)]
-            : count <= 16 ? All() : [];
+        if (count == 0)
+        {
+            return [];
+        }
 
-        IEnumerable<Probe> All() => Enumerable.Range(1, (int)count).Select(n => new Probe(one.Epoch, one.Number + n, ShortRun));
+        if (one.Object?.Head.MayBeOutOfOrder == true)
+        {
+            return All();
+        }
+
+        if (one is { Object: null, Row: < ShortRun })
+        {
+            return [new Probe(one.Epoch, one.Number + 1, one.Row + 1)];
+        }
+
+        if (next is { Object: null, Row: < ShortRun })
+        {
+            return [new Probe(one.Epoch, next.Number - 1, next.Row + 1)];
+        }
+
+        if (one.Object is not null || next.Object is not null)
+        {
+            return [new Probe(one.Epoch, one.Number + 1 + (count / 2), ShortRun)];
+        }
+
+        return count <= 16 ? All() : [];
+
+        IEnumerable<Probe> All() => Enumerable.Range(1, (int)count)
+            .Select(n => new Probe(one.Epoch, one.Number + n, ShortRun));
     }
 
     private static ArchivedObject Between(LogHead first, ArchivedObject next)
     {
-        var (isOpen, part) = (first.Epoch != next.Head.Epoch, first.Holds.IsEmpty ? first.Part : null);
+        var isOpen = first.Epoch != next.Head.Epoch;
+        var part = first.Holds.IsEmpty ? first.Part : null;
         var head = first with
         {
             Number = first.Number + 1,
@@ -114,15 +157,23 @@ internal sealed class LogMap(ArchiveAccess access)
             Part = part,
             PartAt = part is null ? 0 : first.PartAt + 1,
         };
-        var latest = (next.Latest > next.Head.Until ? next.Latest : next.Head.Until) + (isOpen ? BaseCopies.MaxClockSkew : TimeSpan.Zero);
-        return new ArchivedObject(ObjectNames.Log(head.Epoch, head.Number), head, head.Holds.IsEmpty ? null : latest, 0)
+        var bound = next.Latest > next.Head.Until ? next.Latest : next.Head.Until;
+        var latest = isOpen ? bound + BaseCopies.MaxClockSkew : bound;
+        var name = ObjectNames.Log(head.Epoch, head.Number);
+        return new ArchivedObject(name, head, head.Holds.IsEmpty ? null : latest, 0)
         {
             Unread = isOpen ? 0 : next.Head.Number - head.Number,
         };
     }
 
-    private async Task<(long Epoch, long Number)> EndAsync(long epoch, CancellationToken cancellation) =>
-        (epoch, _ends[epoch] = await access.LastOfAsync(epoch, _read.Keys.Where(p => p.Epoch == epoch).Max(p => p.Number), cancellation));
+    private async Task<(long Epoch, long Number)> EndAsync(
+        long epoch, CancellationToken cancellation)
+    {
+        var known = _read.Keys.Where(place => place.Epoch == epoch).Max(place => place.Number);
+        var last = await access.LastOfAsync(epoch, known, cancellation);
+        _ends[epoch] = last;
+        return (epoch, last);
+    }
 
     private async Task<Probe> ReadAsync(Probe probe, CancellationToken cancellation)
     {
@@ -147,8 +198,11 @@ internal sealed class LogMap(ArchiveAccess access)
 
     private List<Probe> Probes() => [.. _read.Values.OrderBy(p => p.Place)];
 
-    private IEnumerable<(Probe One, Probe? Next)> Pairs() =>
-        Probes() is var all ? all.Select((one, index) => (one, all.ElementAtOrDefault(index + 1))) : [];
+    private IEnumerable<(Probe One, Probe? Next)> Pairs()
+    {
+        var all = Probes();
+        return all.Select((one, index) => (one, all.ElementAtOrDefault(index + 1)));
+    }
 
     /// <summary>An attempt to read an object.</summary>
     /// <param name="Row">How many attempts in a row led here from neighbour to neighbour.</param>

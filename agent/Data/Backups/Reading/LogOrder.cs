@@ -24,7 +24,8 @@ internal static class LogOrder
     /// <summary>Returns the archive with its log in commit order. An object that fits nowhere in that order counts as unusable.</summary>
     public static Archive Repair(Archive archive)
     {
-        var (log, unusable) = (new List<ArchivedObject>(archive.Log.Length), new List<UnusableObject>());
+        var log = new List<ArchivedObject>(archive.Log.Length);
+        var unusable = new List<UnusableObject>();
         foreach (var one in archive.Log)
         {
             log.Add(one);
@@ -33,10 +34,17 @@ internal static class LogOrder
                 continue;
             }
 
-            var (begin, order) = (BeginningOf(log, log.Count - 1), Order.Right);
+            var begin = BeginningOf(log, log.Count - 1);
+            var order = Order.Right;
             var to = begin;
-            for (var i = begin - 1; i >= 0 && log[i].Head is { Undone.IsEmpty: true } head && head.Epoch == one.Head.Epoch; i--)
+            for (var i = begin - 1; i >= 0; i--)
             {
+                var head = log[i].Head;
+                if (!head.Undone.IsEmpty || head.Epoch != one.Head.Epoch)
+                {
+                    break;
+                }
+
                 if (head.Holds.IsEmpty)
                 {
                     continue;
@@ -48,13 +56,15 @@ internal static class LogOrder
                     break;
                 }
 
-                i = to = BeginningOf(log, i);
+                to = BeginningOf(log, i);
+                i = to;
             }
 
             if (order == Order.Mixed)
             {
-                unusable.Add(new UnusableObject(
-                    one.Name, $"'{one.Name}' cannot be used: it has transactions from before and after those of other objects"));
+                var why = $"'{one.Name}' cannot be used: it has transactions from before and after"
+                    + " those of other objects";
+                unusable.Add(new UnusableObject(one.Name, why));
                 log.RemoveRange(begin, log.Count - begin);
             }
             else if (to < begin)
@@ -69,25 +79,39 @@ internal static class LogOrder
     /// <summary>Moves the last objects, from an index on, before earlier ones.</summary>
     private static void Move(List<ArchivedObject> log, int begin, int to)
     {
-        var (moved, later) = (log[begin..], log[to..begin]);
-        var (last, before) = (moved[^1].Head, later[0].Head.Before);
+        var moved = log[begin..];
+        var later = log[to..begin];
+        var last = moved[^1].Head;
+        var before = later[0].Head.Before;
         log.RemoveRange(to, log.Count - to);
-        log.AddRange(moved.Select(o => o with { Head = o.Head with { Before = before, Until = last.Last ?? o.Head.Until } }));
-        log.AddRange(later.Select(o => o with { Head = o.Head with { Before = o.Head.Before.Union(last.Holds) } }));
+        foreach (var one in moved)
+        {
+            var head = one.Head with { Before = before, Until = last.Last ?? one.Head.Until };
+            log.Add(one with { Head = head });
+        }
+
+        foreach (var one in later)
+        {
+            var head = one.Head with { Before = one.Head.Before.Union(last.Holds) };
+            log.Add(one with { Head = head });
+        }
+
         log[^1] = log[^1] with { Head = log[^1].Head with { Until = last.Until } };
     }
 
     /// <summary>Returns the index of the first part of a large transaction, or the same index.</summary>
     private static int BeginningOf(List<ArchivedObject> log, int index)
     {
-        while (index > 0 && log[index].Head is { PartAt: > 0 } here && log[index - 1].Head is var before
-            && before.Part == here.Part && before.Epoch == here.Epoch)
+        while (index > 0 && Continues(log[index].Head, log[index - 1].Head))
         {
             index--;
         }
 
         return index;
     }
+
+    private static bool Continues(LogHead head, LogHead before) =>
+        head.PartAt > 0 && before.Part == head.Part && before.Epoch == head.Epoch;
 
     /// <summary>
     /// Compares two objects of one leader. Both the commit times and the numbers have to be reversed: a clock can be set back, and MySQL
@@ -100,7 +124,8 @@ internal static class LogOrder
             return Order.Right;
         }
 
-        var (earlier, later) = (RangesOf(first.Holds), RangesOf(second.Holds));
+        var earlier = RangesOf(first.Holds);
+        var later = RangesOf(second.Holds);
         var common = later.Keys.Where(earlier.ContainsKey).ToList();
         return common.TrueForAll(s => later[s].First > earlier[s].Last) ? Order.Right
             : common.TrueForAll(s => later[s].Last < earlier[s].First) ? Order.Reversed
@@ -112,7 +137,8 @@ internal static class LogOrder
         var ranges = new Dictionary<string, GtidInterval>(StringComparer.Ordinal);
         foreach (var (source, number) in set.Each())
         {
-            ranges[source] = new GtidInterval(ranges.TryGetValue(source, out var known) ? known.First : number, number);
+            var first = ranges.TryGetValue(source, out var known) ? known.First : number;
+            ranges[source] = new GtidInterval(first, number);
         }
 
         return ranges;

@@ -17,11 +17,15 @@ internal sealed class LogSets
         _log = log;
         _undone = new GtidSet[log.Length];
         _whole = new GtidSet[log.Length];
-        var (undone, there) = (GtidSet.Empty, GtidSet.Empty);
+        var undone = GtidSet.Empty;
+        var there = GtidSet.Empty;
         for (var i = 0; i < log.Length; i++)
         {
-            _undone[i] = undone = undone.Union(log[i].Head.Undone);
-            _whole[i] = BeginningOf(i) is null ? log[i].Head.Holds.Minus(GtidSet.Parse(log[i].Head.Part ?? "")) : log[i].Head.Holds;
+            var head = log[i].Head;
+            undone = undone.Union(head.Undone);
+            _undone[i] = undone;
+            var lacksPart = BeginningOf(i) is null;
+            _whole[i] = lacksPart ? head.Holds.Minus(GtidSet.Parse(head.Part ?? "")) : head.Holds;
             there = there.Union(_whole[i]);
         }
 
@@ -35,10 +39,12 @@ internal sealed class LogSets
     public GtidSet Undone(int index) => index < 0 ? GtidSet.Empty : _undone[index];
 
     /// <summary>Returns the cluster's transactions after an object.</summary>
-    public GtidSet After(int index) => _log[index].Head.Before.Union(_log[index].Head.Holds).Minus(_undone[index]);
+    public GtidSet After(int index) =>
+        _log[index].Head.Before.Union(_log[index].Head.Holds).Minus(_undone[index]);
 
     /// <summary>Returns the cluster's transactions right before an object, including those that this object gives up.</summary>
-    public GtidSet Start(int index) => _log[index].Head.Before.Union(_log[index].Head.Undone).Minus(Undone(index - 1));
+    public GtidSet Start(int index) =>
+        _log[index].Head.Before.Union(_log[index].Head.Undone).Minus(Undone(index - 1));
 
     /// <summary>Returns the cluster's transactions after the first transactions of an object.</summary>
     public GtidSet Within(int index, ImmutableArray<LoggedTransaction> first)
@@ -90,7 +96,8 @@ internal sealed class LogSets
         for (var i = 1; i < heads.Count; i++)
         {
             var head = heads[i];
-            var from = heads[i - 1].Epoch == head.Epoch ? heads[i - 1].Number + heads[i - 1].Count : 1;
+            var before = heads[i - 1];
+            var from = before.Epoch == head.Epoch ? before.Number + before.Count : 1;
             for (var number = from; number < head.Number; number++)
             {
                 yield return ObjectNames.Log(head.Epoch, number);
@@ -99,14 +106,16 @@ internal sealed class LogSets
     }
 
     /// <summary>Returns the transactions that the cluster had before an object, and that the log before it does not name.</summary>
-    public GtidSet LostBefore(int index) => index == 0 ? GtidSet.Empty : Start(index).Minus(After(index - 1));
+    public GtidSet LostBefore(int index) =>
+        index == 0 ? GtidSet.Empty : Start(index).Minus(After(index - 1));
 
     /// <summary>Describes transactions that no object contains, with the index of the object after them.</summary>
     public IEnumerable<(int Index, string Text)> Gaps() =>
         from index in Enumerable.Range(0, _log.Length).Skip(1)
         let lost = LostBefore(index).Union(_log[index].Head.Holds).Minus(Stored)
         where !lost.IsEmpty
-        select (index, $"The log lacks {lost.Count} transactions after {RestorePoint.TextOf(_log[index - 1].Head.Until)}, before "
+        let time = RestorePoint.TextOf(_log[index - 1].Head.Until)
+        select (index, $"The log lacks {lost.Count} transactions after {time}, before "
             + $"{_log[index].Name}: {RestorePlanner.Shortened(lost)}");
 
     /// <summary>Returns the names at both ends of each place where objects or transactions are missing.</summary>
@@ -115,12 +124,31 @@ internal sealed class LogSets
         let head = _log[index].Head
         let before = _log[index - 1].Head
         where !LostBefore(index).IsEmpty || (head.Number > 1 && !Follows(index))
-        from name in (string[])[ObjectNames.Log(before.Epoch, before.Number + 1), ObjectNames.Log(head.Epoch, Math.Max(1, head.Number - 1))]
+        let first = ObjectNames.Log(before.Epoch, before.Number + 1)
+        let last = ObjectNames.Log(head.Epoch, Math.Max(1, head.Number - 1))
+        from name in (string[])[first, last]
         select name;
 
-    private bool Follows(int index) =>
-        (_log[index - 1].Head.Epoch, _log[index - 1].Head.Number + _log[index - 1].Count) == (_log[index].Head.Epoch,
-            _log[index].Head.Number);
+    private bool Follows(int index)
+    {
+        var before = _log[index - 1];
+        var head = _log[index].Head;
+        return before.Head.Epoch == head.Epoch && before.Head.Number + before.Count == head.Number;
+    }
+
+    /// <summary>Whether an object has the part before this one. Of an unread run that is assumed.</summary>
+    private static bool HasPartBefore(ArchivedObject before, LogHead head)
+    {
+        if (before.Unread is not null)
+        {
+            return true;
+        }
+
+        var start = before.Head.PartAt;
+        return before.Head.Part == head.Part
+            && start < head.PartAt
+            && start + before.Length >= head.PartAt;
+    }
 
     /// <summary>
     /// Returns the index of the object in which this one's transactions begin. That is another object only for the last part of a large
@@ -131,11 +159,12 @@ internal sealed class LogSets
         var at = index;
         while (_log[at].Head is { PartAt: > 0 } here && here.Part == _log[index].Head.Part)
         {
-            if (at == 0 || !Follows(at--) || _log[at] is { Unread: null, Head: var before } read
-                && (before.Part != here.Part || before.PartAt >= here.PartAt || before.PartAt + read.Length < here.PartAt))
+            if (at == 0 || !Follows(at) || !HasPartBefore(_log[at - 1], here))
             {
                 return null;
             }
+
+            at--;
         }
 
         return at;

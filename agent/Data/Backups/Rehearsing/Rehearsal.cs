@@ -20,7 +20,9 @@ internal sealed class Rehearsal(IBackupNode node, string program, Action<string>
 {
     private const int MaxObstacles = 30;
     private const string Otherwise = "; remove the cause, or pass --no-rehearsal";
-    private static readonly string[] Plugins = ["semisync_source.so", "semisync_replica.so", "mysql_clone.so"];
+    private static readonly string[] Plugins =
+        ["semisync_source.so", "semisync_replica.so", "mysql_clone.so"];
+
     private readonly ProofScratch _scratch = new(FolderOf(node));
 
     /// <summary>Removes the remains of a rehearsal whose agent was killed.</summary>
@@ -36,14 +38,24 @@ internal sealed class Rehearsal(IBackupNode node, string program, Action<string>
             _scratch.Clear();
             _scratch.Begin();
             var space = new ScratchSpace(
-                FolderOf(node), folder => new DriveInfo(folder).AvailableFreeSpace, () => MachineMemory.Available());
+                FolderOf(node), ScratchSpace.FreeIn, () => MachineMemory.Available());
             var data = ScratchSpace.SizeOf(node.MysqldDirectory, PageCheck.HasPages);
-            return space.FindShortage(data) is { } shortage ? throw new ProofException(shortage) : await space.WithinAsync(
-                ending => RehearseAsync(copying, check, ending), null, (lack, e) => new ProofException(lack, e), cancellation);
+            if (space.FindShortage(data) is { } shortage)
+            {
+                throw new ProofException(shortage);
+            }
+
+            return await space.WithinAsync(
+                ending => RehearseAsync(copying, check, ending),
+                report: null,
+                (lack, e) => new ProofException(lack, e),
+                cancellation);
         }
-        catch (Exception e) when (e is ProofException or SupervisionException or DbException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is ProofException or SupervisionException or DbException
+            or IOException or UnauthorizedAccessException)
         {
-            return check with { Obstacles = [$"the rehearsal failed: {e.Message.TrimEnd('.')}{Otherwise}"] };
+            var obstacle = $"the rehearsal failed: {e.Message.TrimEnd('.')}{Otherwise}";
+            return check with { Obstacles = [obstacle] };
         }
         finally
         {
@@ -51,41 +63,60 @@ internal sealed class Rehearsal(IBackupNode node, string program, Action<string>
         }
     }
 
-    private static string FolderOf(IBackupNode node) => Path.Combine(node.Backup?.Scratch ?? node.Data, "upgrade-rehearsal");
+    private static string FolderOf(IBackupNode node) =>
+        Path.Combine(node.Backup?.Scratch ?? node.Data, "upgrade-rehearsal");
 
-    private async Task<UpgradeCheck> RehearseAsync(DataCopying copying, UpgradeCheck check, CancellationToken cancellation)
+    private async Task<UpgradeCheck> RehearseAsync(
+        DataCopying copying, UpgradeCheck check, CancellationToken cancellation)
     {
         report("copying the data for a rehearsal");
         var source = SummedTables.Value(await copying.InspectAsync(cancellation), cancellation);
         if (!source.Unfit.IsEmpty)
         {
-            throw new ProofException($"the data cannot be copied, because it has {string.Join("; ", source.Unfit)}");
+            var unfit = string.Join("; ", source.Unfit);
+            throw new ProofException($"the data cannot be copied, because it has {unfit}");
         }
 
-        var pace = Pace.Of(node.Backup?.Rate ?? CopyRate.Unlimited, new ClientStrain(() => node.View, TimeProvider.System));
-        _ = SummedTables.Value(await copying.RunAsync(_scratch.Data, pace.NextLimit, cancellation), cancellation);
+        var strain = new ClientStrain(() => node.View, TimeProvider.System);
+        var pace = Pace.Of(node.Backup?.Rate ?? CopyRate.Unlimited, strain);
+        var cloned = await copying.RunAsync(_scratch.Data, pace.NextLimit, cancellation);
+        _ = SummedTables.Value(cloned, cancellation);
         var options = new ScratchOptions
         {
-            Command = node.Mysqld.Command, DataDirectory = _scratch.Data, RunDirectory = _scratch.Run,
+            Command = node.Mysqld.Command,
+            DataDirectory = _scratch.Data,
+            RunDirectory = _scratch.Run,
             Settings = source.Settings.SetItems(source.DataSettings),
         };
         var (before, _) = await ReadAsync(options, source.Version, cancellation);
-        var (after, start) = await ReadAsync(options with { Command = program }, check.Version, cancellation);
-        var obstacles = Plugins.Where(file => !File.Exists(Path.Combine(after.PluginFolder, file)))
-            .Select(file => $"the plugin {file} is not in {after.PluginFolder}; install the whole server").Concat(before.BrokenIn(after))
-            .ToList();
-        var (reserved, more) = (before.NewlyReservedIn(after), obstacles.Count - MaxObstacles);
-        string?[] notes =
+        var upgraded = options with { Command = program };
+        var (after, start) = await ReadAsync(upgraded, check.Version, cancellation);
+        var read = after.Objects.Count(one => one.Value.Works);
+        List<string> notes =
         [
-            Invariant($"in the rehearsal MySQL {check.Version} took {start.TotalSeconds:0} s to start on a copy of the data;")
-                + Invariant($" tables and views read: {after.Objects.Count(o => o.Value.Works)}"),
-            reserved.Count == 0 ? null : $"these names become reserved words: {NewNames.List(reserved)}; quote them in all statements",
+            Invariant($"in the rehearsal MySQL {check.Version} took {start.TotalSeconds:0} s")
+                + Invariant($" to start on a copy of the data; tables and views read: {read}"),
         ];
-        return check with
+        if (before.NewlyReservedIn(after) is [_, ..] reserved)
         {
-            Obstacles = more <= 0 ? [.. obstacles] : [.. obstacles.Take(MaxObstacles), Invariant($"{more} more; correct these first")],
-            Notes = [.. notes.OfType<string>()],
-        };
+            var names = NewNames.List(reserved);
+            notes.Add($"these names become reserved words: {names}; quote them in all statements");
+        }
+
+        return check with { Obstacles = [.. ObstaclesOf(before, after)], Notes = [.. notes] };
+    }
+
+    private static List<string> ObstaclesOf(ServerContent before, ServerContent after)
+    {
+        var folder = after.PluginFolder;
+        var all = Plugins.Where(file => !File.Exists(Path.Combine(folder, file)))
+            .Select(file => $"the plugin {file} is not in {folder}; install the whole server")
+            .Concat(before.BrokenIn(after))
+            .ToList();
+        var more = all.Count - MaxObstacles;
+        return more <= 0
+            ? all
+            : [.. all.Take(MaxObstacles), Invariant($"{more} more; correct these first")];
     }
 
     private async Task<(ServerContent Content, TimeSpan Start)> ReadAsync(
@@ -99,8 +130,9 @@ internal sealed class Rehearsal(IBackupNode node, string program, Action<string>
         {
             var access = new ServerAccess(PrivateMysqld.SocketOf(options), PrivateMysqld.User, "");
             await using var server = new TableReader(access, cancellation) { LimitsScans = false };
-            var content = await ServerContent.ReadAsync(
-                server, (done, all) => report(Invariant($"rehearsing: MySQL {version} reads the tables, {done * 10 / all * 10} %")));
+            void Report(int done, int all) => report(
+                Invariant($"rehearsing: MySQL {version} reads the tables, {done * 10 / all * 10} %"));
+            var content = await ServerContent.ReadAsync(server, Report);
             _ = await PrivateMysqld.ShutDownAsync(mysqld, cancellation);
             return (content, start);
         }

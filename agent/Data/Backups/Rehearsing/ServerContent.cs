@@ -13,8 +13,12 @@ namespace MySqlHa.Backups;
 /// <param name="Accounts">The accounts that are not locked, by their plugin.</param>
 /// <param name="Names">The names of schemas, tables, columns and routines, in upper case.</param>
 internal sealed record ServerContent(
-    ImmutableSortedDictionary<string, (string Result, bool Works)> Objects, ImmutableHashSet<string> Plugins, string PluginFolder,
-    ILookup<string, string> Accounts, ImmutableHashSet<string> ReservedWords, ImmutableHashSet<string> Names)
+    ImmutableSortedDictionary<string, (string Result, bool Works)> Objects,
+    ImmutableHashSet<string> Plugins,
+    string PluginFolder,
+    ILookup<string, string> Accounts,
+    ImmutableHashSet<string> ReservedWords,
+    ImmutableHashSet<string> Names)
 {
     /// <summary>Views with MD5() or SHA1() are left out, because only the cluster's own servers load these functions.</summary>
     private const string Query =
@@ -34,24 +38,40 @@ internal sealed record ServerContent(
     {
         var answers = await server.UseAsync(connection => connection.QueryAllAsync(Query));
         var tables = await server.UseAsync(connection => Catalog.ShapesAsync(connection, null));
-        var objects = ImmutableSortedDictionary.CreateBuilder<string, (string, bool)>(StringComparer.Ordinal);
+        var objects =
+            ImmutableSortedDictionary.CreateBuilder<string, (string, bool)>(StringComparer.Ordinal);
         foreach (var (done, table) in tables.Index())
         {
             report(done, tables.Length);
-            await TryAsync($"table {table.Name}", async () => $"{await server.SumAsync(table, KeyRange.All)}");
+            await TryAsync($"table {table.Name}", () => SumAsync(table));
         }
 
-        foreach (var view in answers[0].Select(r => new TableName(r.First, r.Text("TABLE_NAME"))).Where(v => UserSchemas.Include(v.Schema)))
+        var views = answers[0].Select(row => new TableName(row.First, row.Text("TABLE_NAME")));
+        foreach (var view in views.Where(one => UserSchemas.Include(one.Schema)))
         {
-            await TryAsync($"view {view}", async () => $"{(await server.RunAsync($"SELECT * FROM {Sql.Name(view)} LIMIT 0")).Length}");
+            await TryAsync($"view {view}", () => OpenAsync(view));
         }
 
         var names = answers[5].Concat(answers[6]).Where(r => UserSchemas.Include(r.First))
-            .SelectMany(r => (string[])[r.First, r.Text("name"), r.Has("TABLE_NAME") ? r.Text("TABLE_NAME") : ""]);
+            .SelectMany(NamesIn);
         return new ServerContent(
-            objects.ToImmutable(), [.. answers[1].Select(r => r.First)], answers[2][0].First,
-            answers[3].ToLookup(r => r.First, r => r.Text("name")), [.. answers[4].Select(r => r.First)],
-            [.. names.Select(name => name.ToUpperInvariant())]);
+            objects.ToImmutable(),
+            Plugins: [.. answers[1].Select(r => r.First)],
+            PluginFolder: answers[2][0].First,
+            Accounts: answers[3].ToLookup(r => r.First, r => r.Text("name")),
+            ReservedWords: [.. answers[4].Select(r => r.First)],
+            Names: [.. names.Select(name => name.ToUpperInvariant())]);
+
+        static string[] NamesIn(Row row) =>
+            [row.First, row.Text("name"), row.Has("TABLE_NAME") ? row.Text("TABLE_NAME") : ""];
+
+        async Task<string> SumAsync(TableShape table) => $"{await server.SumAsync(table, KeyRange.All)}";
+
+        async Task<string> OpenAsync(TableName view)
+        {
+            var rows = await server.RunAsync($"SELECT * FROM {Sql.Name(view)} LIMIT 0");
+            return $"{rows.Length}";
+        }
 
         async Task TryAsync(string what, Func<Task<string>> read)
         {
@@ -62,7 +82,10 @@ internal sealed record ServerContent(
             catch (DbException e) when (MysqlSession.IsServersAnswer(e))
             {
                 // MySQL looks for an unknown function in the default schema, and reports that there is none.
-                objects[what] = (e.SqlState == "3D000" ? "it calls a function that is gone, such as MD5()" : Quoted.Of(e.Message), false);
+                var why = e.SqlState == "3D000"
+                    ? "it calls a function that is gone, such as MD5()"
+                    : Quoted.Of(e.Message);
+                objects[what] = (why, false);
             }
         }
     }
@@ -75,14 +98,18 @@ internal sealed record ServerContent(
             var (after, works) = upgraded.Objects.GetValueOrDefault(what, ("it is not listed", false));
             if (after != result)
             {
-                yield return works ? $"{what} has other rows after the upgrade; keep this version, and compare a dump of both"
+                yield return works
+                    ? $"{what} has other rows after the upgrade;"
+                        + " keep this version, and compare a dump of both"
                     : $"{what} cannot be read after the upgrade ({after}); change or drop it first";
             }
         }
 
-        foreach (var plugin in Accounts.Where(a => Plugins.Contains(a.Key) && !upgraded.Plugins.Contains(a.Key)))
+        var gone = Accounts.Where(a => Plugins.Contains(a.Key) && !upgraded.Plugins.Contains(a.Key));
+        foreach (var plugin in gone)
         {
-            yield return $"these accounts could not log in, because {plugin.Key} is gone: {NewNames.List([.. plugin])};"
+            var accounts = NewNames.List([.. plugin]);
+            yield return $"these accounts could not log in, because {plugin.Key} is gone: {accounts};"
                 + " run ALTER USER … IDENTIFIED WITH caching_sha2_password BY '…'";
         }
     }

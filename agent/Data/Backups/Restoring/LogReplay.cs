@@ -14,7 +14,11 @@ namespace MySqlHa.Backups;
 /// <param name="progress">Receives the number of applied transactions.</param>
 /// <param name="batchLength">A batch ends after this number of bytes. A transaction is never divided between two batches.</param>
 internal sealed class LogReplay(
-    ArchiveReader archive, ReplayHost host, RestoreFolder folder, IProgress<RestoreProgress> progress, long batchLength)
+    ArchiveReader archive,
+    ReplayHost host,
+    RestoreFolder folder,
+    IProgress<RestoreProgress> progress,
+    long batchLength)
 {
     /// <summary>The usual size of a batch. Two batches are on the disk at a time.</summary>
     public const long BatchBytes = 128 << 20;
@@ -34,8 +38,9 @@ internal sealed class LogReplay(
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        await using var objects = archive.LogOfAsync(plan, ends.Token).GetAsyncEnumerator(CancellationToken.None);
-        var (number, had) = (0, plan.Copy.Copy.Transactions);
+        var log = archive.LogOfAsync(plan, ends.Token);
+        await using var objects = log.GetAsyncEnumerator(CancellationToken.None);
+        var number = 0;
         if (!plan.Replayed.IsEmpty)
         {
             progress.Report(new RestoreProgress(RestoreStep.Replay, 0, plan.Replayed.Count));
@@ -49,16 +54,17 @@ internal sealed class LogReplay(
             {
                 await RestAsync(worked, cancellation);
                 var begun = Stopwatch.GetTimestamp();
-                next = WriteAsync(objects, ++number, batch.Left, ends.Token);
-                had = plan.Transactions.Minus(batch.Left);
-                await ApplyAsync(batch, had, plan, cancellation);
+                number++;
+                next = WriteAsync(objects, number, batch.Left, ends.Token);
+                var awaited = plan.Transactions.Minus(batch.Left);
+                await ApplyAsync(batch, awaited, plan, cancellation);
                 worked = Stopwatch.GetElapsedTime(begun);
             }
         }
         catch
         {
             await ends.CancelAsync();
-            await next.ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+            await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -74,13 +80,22 @@ internal sealed class LogReplay(
     }
 
     private async Task<RelayLogWriter> WriteAsync(
-        IAsyncEnumerator<(string Name, LogObject Log)> objects, int number, GtidSet wanted, CancellationToken cancellation)
+        IAsyncEnumerator<(string Name, LogObject Log)> objects,
+        int number,
+        GtidSet wanted,
+        CancellationToken cancellation)
     {
         var directory = $"{folder.Relay}-{number}";
         SecretFile.CreateDirectory(directory);
         using var batch = new RelayLogWriter(directory, wanted);
-        while ((batch.Length < batchLength || batch.IsMidTransaction) && (_isPending || await objects.MoveNextAsync()))
+        while (batch.Length < batchLength || batch.IsMidTransaction)
         {
+            var hasObject = _isPending || await objects.MoveNextAsync();
+            if (!hasObject)
+            {
+                break;
+            }
+
             cancellation.ThrowIfCancellationRequested();
             _isPending = !batch.Takes(objects.Current.Log.Head);
             if (_isPending)
@@ -94,7 +109,8 @@ internal sealed class LogReplay(
         return batch;
     }
 
-    private async Task ApplyAsync(RelayLogWriter batch, GtidSet awaited, RestorePlan plan, CancellationToken cancellation)
+    private async Task ApplyAsync(
+        RelayLogWriter batch, GtidSet awaited, RestorePlan plan, CancellationToken cancellation)
     {
         var server = await host.WithAsync(batch.Settings, cancellation);
         if (Directory.Exists(folder.Relay))
@@ -103,15 +119,21 @@ internal sealed class LogReplay(
         }
 
         Directory.Move(Path.GetDirectoryName(batch.Files[0])!, folder.Relay);
-        var files = batch.Files.Select(f => Path.Combine(folder.Relay, Path.GetFileName(f))).ToList();
-        SecretFile.Write(Path.Combine(folder.Relay, IndexName), string.Concat(files.Select(f => $"{f}\n")));
+        var files = batch.Files.Select(Path.GetFileName)
+            .Select(name => Path.Combine(folder.Relay, name!))
+            .ToList();
+        var index = string.Concat(files.Select(file => $"{file}\n"));
+        SecretFile.Write(Path.Combine(folder.Relay, IndexName), index);
         _ = RestoreFailedException.Of(await server.BeginAsync(files[0], cancellation));
 
         while (true)
         {
             var state = RestoreFailedException.Of(await server.WaitAsync(awaited, cancellation));
             var applied = state.Executed.Common(plan.Replayed).Count;
-            progress.Report(new RestoreProgress(RestoreStep.Replay, applied, plan.Replayed.Count) { Statement = state.Statement });
+            progress.Report(new RestoreProgress(RestoreStep.Replay, applied, plan.Replayed.Count)
+            {
+                Statement = state.Statement,
+            });
             if (state.Executed.Contains(awaited))
             {
                 return;
@@ -120,27 +142,28 @@ internal sealed class LogReplay(
             var missing = awaited.Minus(state.Executed);
             if (folder.Free < MinFree)
             {
-                throw new RestoreFailedException("the data has grown by the log until the disk was full: use a larger disk");
+                throw new RestoreFailedException(
+                    "the data has grown by the log until the disk was full: use a larger disk");
             }
 
             if (!state.Runs || state.Error.Length > 0)
             {
-                var why = $"MySQL stopped applying the archived log, and {Count(missing)} are missing";
+                var why = "MySQL stopped applying the archived log,"
+                    + $" and {Count(missing)} are missing";
                 throw new RestoreFailedException(why) { Missing = missing };
             }
 
             if (state.HasStalled)
             {
                 var place = state.Statement is { } statement ? $"; it stands in {statement}" : "";
-                throw new RestoreFailedException(
-                    $"MySQL has applied nothing of the archived log for {host.Patience.TotalSeconds:0} s and does no other work,"
-                    + $" and {Count(missing)} are missing{place}")
-                {
-                    Missing = missing,
-                };
+                var seconds = host.Patience.TotalSeconds;
+                var why = $"MySQL has applied nothing of the archived log for {seconds:0} s and does"
+                    + $" no other work, and {Count(missing)} are missing{place}";
+                throw new RestoreFailedException(why) { Missing = missing };
             }
         }
     }
 
-    private static string Count(GtidSet missing) => $"{missing.Count} transactions ({RestorePlanner.Shortened(missing)})";
+    private static string Count(GtidSet missing) =>
+        $"{missing.Count} transactions ({RestorePlanner.Shortened(missing)})";
 }

@@ -9,9 +9,12 @@ internal static class PlannedLog
     /// object without needed transactions does no harm.
     /// </summary>
     public static async IAsyncEnumerable<(string Name, LogObject Log)> LogOfAsync(
-        this ArchiveReader reader, RestorePlan plan, [EnumeratorCancellation] CancellationToken cancellation)
+        this ArchiveReader reader,
+        RestorePlan plan,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var (left, bad) = (plan.Replayed, default(BackupDamagedException));
+        var left = plan.Replayed;
+        BackupDamagedException? bad = null;
         await foreach (var (name, log, damage) in reader.FetchAsync(plan.Log, cancellation))
         {
             bad ??= damage;
@@ -20,12 +23,16 @@ internal static class PlannedLog
                 continue;
             }
 
-            if ((bad is not null && head.PartAt > 0) || (!head.MayBeOutOfOrder && !head.Before.Common(left).IsEmpty))
+            var continuesBadPart = bad is not null && head.PartAt > 0;
+            var followsGap = !head.MayBeOutOfOrder && !head.Before.Common(left).IsEmpty;
+            if (continuesBadPart || followsGap)
             {
-                throw bad ?? new BackupDamagedException(name, "follows transactions that are in no object");
+                throw bad
+                    ?? new BackupDamagedException(name, "follows transactions that are in no object");
             }
 
-            (left, bad) = (left.Minus(head.Holds), null);
+            left = left.Minus(head.Holds);
+            bad = null;
             yield return (name, log);
         }
 

@@ -41,13 +41,24 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
 
     /// <summary>False: the object needs a server with other settings than the transactions so far.</summary>
     public bool Takes(LogHead head) =>
-        Length == 0 || head.PartAt > 0 || head.Settings is null || Settings?.SequenceEqual(head.Settings) == true;
+        Length == 0
+        || head.PartAt > 0
+        || head.Settings is null
+        || Settings?.SequenceEqual(head.Settings) == true;
 
     /// <summary>Adds the wanted transactions of the next object. Throws <see cref="BackupDamagedException"/>.</summary>
     public void Add(string name, LogObject log)
     {
-        Settings = Length == 0 ? log.Head.Settings : Settings;
-        _origin = log.Events.Length == 0 ? _origin : Convert.ToHexString(log.Events.AsSpan(0, LogEvents.HeadLength(name, log)));
+        if (Length == 0)
+        {
+            Settings = log.Head.Settings;
+        }
+
+        if (log.Events.Length > 0)
+        {
+            _origin = Convert.ToHexString(log.Events.AsSpan(0, LogEvents.HeadLength(name, log)));
+        }
+
         if (log.Head.Part is { } part)
         {
             AddPart(name, log, part);
@@ -60,7 +71,9 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
         {
             if (here.Contains(one.Source, one.Number))
             {
-                Write(name, log, (int)one.Start, (int)(one.End - one.Start), BinlogGtids.SequenceIn(log.Events.AsSpan((int)one.Start)));
+                var start = (int)one.Start;
+                var sequence = BinlogGtids.SequenceIn(log.Events.AsSpan(start));
+                Write(name, log, start, (int)(one.End - one.Start), sequence);
             }
         }
 
@@ -77,7 +90,8 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
     private void AddPart(string name, LogObject log, string part)
     {
         // An interrupted attempt may have begun before the first object of the plan.
-        if (!Left.Contains(GtidSet.Parse(part)) || (_large is null && log.Head is { PartAt: > 0, Holds.IsEmpty: true }))
+        var lacksBeginning = _large is null && log.Head is { PartAt: > 0, Holds.IsEmpty: true };
+        if (!Left.Contains(GtidSet.Parse(part)) || lacksBeginning)
         {
             return;
         }
@@ -88,10 +102,12 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
         }
         else if (_large?.Gtid != part || Length - _large.Value.Start != log.Head.PartAt)
         {
-            throw new BackupDamagedException(name, $"continues {part}, but the part before it is missing");
+            var why = $"continues {part}, but the part before it is missing";
+            throw new BackupDamagedException(name, why);
         }
 
-        var (head, start) = (LogEvents.HeadLength(name, log), _large?.Start ?? Length);
+        var head = LogEvents.HeadLength(name, log);
+        var start = _large?.Start ?? Length;
         Write(name, log, head, log.Events.Length - head, 0);
         _large = log.Head.Holds.IsEmpty ? (part, start) : null;
         Left = Left.Minus(log.Head.Holds);
@@ -118,7 +134,8 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
         {
             // Each binary log counts its transactions anew. The format description event tells an applier with several workers that another
             // log begins. Without it, MySQL 8.4 stops with error 1755.
-            _file!.Write(log.Events.AsSpan(BinlogReader.Magic.Length, LogEvents.HeadLength(name, log) - BinlogReader.Magic.Length));
+            var end = LogEvents.HeadLength(name, log);
+            _file!.Write(log.Events.AsSpan(BinlogReader.Magic.Length..end));
         }
 
         if (isSeam)
@@ -126,7 +143,8 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
             // The applier still knows the highest number of the previous log, and would take each dependency on a lower one as met.
             var head = log.Events.AsSpan(0, LogEvents.HeadLength(name, log));
             var barrier = BinlogGtids.AsBarrier(events, PreviousGtids.HasChecksums(head))
-                ?? throw new BackupDamagedException(name, "has a transaction that does not begin with a GTID event");
+                ?? throw new BackupDamagedException(
+                    name, "has a transaction that does not begin with a GTID event");
             _file!.Write(barrier);
             events = events[barrier.Length..];
         }
@@ -159,7 +177,8 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
         {
             _file!.SetLength(_file.Length - (Length - start));
             _file.Position = _file.Length;
-            (Length, _large) = (start, null);
+            Length = start;
+            _large = null;
         }
     }
 }

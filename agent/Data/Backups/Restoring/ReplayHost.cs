@@ -10,7 +10,8 @@ namespace MySqlHa.Backups;
 /// <summary>
 /// The private server of a restore. It is started again whenever the log was written with other <see cref="DataSettings"/>.
 /// </summary>
-internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, MysqlAccount account) : IAsyncDisposable
+internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, MysqlAccount account)
+    : IAsyncDisposable
 {
     private const int LoginAttempts = 10;
 
@@ -19,11 +20,13 @@ internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, M
     /// <summary>How long the server may stand still before the replay fails. It may work for any time.</summary>
     public required TimeSpan Patience { get; init; }
 
-    public ServerAccess Access => new(PrivateMysqld.SocketOf(options), account.User, account.Password);
+    public ServerAccess Access =>
+        new(PrivateMysqld.SocketOf(options), account.User, account.Password);
 
     /// <summary>Returns a server without relay logs.</summary>
     /// <param name="settings">Null: those that it has.</param>
-    public async Task<ReplayServer> WithAsync(ImmutableSortedDictionary<string, string>? settings, CancellationToken cancellation)
+    public async Task<ReplayServer> WithAsync(
+        ImmutableSortedDictionary<string, string>? settings, CancellationToken cancellation)
     {
         if (_running is var (_, server, present))
         {
@@ -43,8 +46,10 @@ internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, M
             StartStatements = [.. BootstrapSql.RestoringAccount(account)],
         };
         var mysqld = await PrivateMysqld.StartAsync(own, replay, cancellation);
-        _running = (mysqld, new ReplayServer(Access, () => ProcessUsage.WorkOf(mysqld.Pid), Patience), settings);
-        await PrivateMysqld.WhileWorkingAsync(mysqld, LoadForeignKeysAsync(mysqld, cancellation), "opening the tables");
+        var started = new ReplayServer(Access, () => ProcessUsage.WorkOf(mysqld.Pid), Patience);
+        _running = (mysqld, started, settings);
+        var loading = LoadForeignKeysAsync(mysqld, cancellation);
+        await PrivateMysqld.WhileWorkingAsync(mysqld, loading, "opening the tables");
         return await WithAsync(null, cancellation);
     }
 
@@ -53,7 +58,8 @@ internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, M
         var exit = await PrivateMysqld.ShutDownAsync(_running!.Value.Mysqld, cancellation);
         if (exit.ExitCode != 0)
         {
-            throw new RestoreFailedException($"the restore's own mysqld did not shut down cleanly: {exit.Sentence}");
+            throw new RestoreFailedException(
+                $"the restore's own mysqld did not shut down cleanly: {exit.Sentence}");
         }
 
         await DisposeAsync();
@@ -76,7 +82,8 @@ internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, M
         for (var attempt = 1; ; attempt++)
         {
             var outcome = await ForeignKeys.LoadAsync(Access, cancellation);
-            var mayBeSlow = outcome is Outcome<ImmutableArray<string>>.Unknown && !mysqld.Exited.IsCompleted;
+            var isUnanswered = outcome is Outcome<ImmutableArray<string>>.Unknown;
+            var mayBeSlow = isUnanswered && !mysqld.Exited.IsCompleted;
             if (!mayBeSlow || attempt == LoginAttempts)
             {
                 _ = RestoreFailedException.Of(outcome);

@@ -21,27 +21,31 @@ public static class RestoreEstimate
 
     /// <summary>Throws <see cref="BackupStorageException"/> and <see cref="BackupDamagedException"/>.</summary>
     /// <param name="directory">Where the data would go; null: nothing is written, and a gp3 volume is assumed.</param>
-    public static async Task<TimeSpan> OfAsync(BackupVault vault, RestorePlan plan, string? directory, CancellationToken cancellation)
+    public static async Task<TimeSpan> OfAsync(
+        BackupVault vault, RestorePlan plan, string? directory, CancellationToken cancellation)
     {
         var (id, copy, _) = plan.Copy;
         var layout = CopyLayout.Of(copy, $"{vault.Cluster}/{ObjectNames.Manifest(id)}");
-        var (parts, count) = (new PartReader(vault, id, copy), Math.Min(Sample, layout.Parts));
+        var parts = new PartReader(vault, id, copy);
+        var count = Math.Min(Sample, layout.Parts);
+        var sampled = Enumerable.Range(0, count).Select(n => n * (layout.Parts / count));
         var clock = Stopwatch.StartNew();
-        await Parallel.ForEachAsync(
-            Enumerable.Range(0, count).Select(n => n * (layout.Parts / count)), cancellation,
-            async (number, ending) => await parts.ReadAsync(number, new byte[layout.LengthOf(number)], ending));
+        await Parallel.ForEachAsync(sampled, cancellation, async (number, ending) =>
+            await parts.ReadAsync(number, new byte[layout.LengthOf(number)], ending));
         var fetching = clock.Elapsed * layout.Parts / Math.Max(1, count);
 
         clock.Restart();
         _ = await vault.FindAsync([ObjectNames.Manifest(id)], cancellation);
-        var waiting = Math.Max(clock.Elapsed.TotalSeconds / ArchiveReader.Ahead, 1 / ObjectRate) * plan.LogObjects;
-        var fetchingLog = TimeSpan.FromSeconds(waiting) + (fetching * plan.LogBytes / Math.Max(1, plan.CopyBytes));
+        var perObject = Math.Max(clock.Elapsed.TotalSeconds / ArchiveReader.Ahead, 1 / ObjectRate);
+        var waiting = TimeSpan.FromSeconds(perObject * plan.LogObjects);
+        var fetchingLog = waiting + (fetching * plan.LogBytes / Math.Max(1, plan.CopyBytes));
         var diskRate = directory is null ? null : DiskSample.RateOf(directory, plan.CopyBytes);
         return Of(plan, fetching, fetchingLog, diskRate);
     }
 
     /// <summary>A new cluster of several nodes takes writes only after its first follower is cloned.</summary>
-    public static TimeSpan OfFirstClone(RestorePlan plan) => (StartAndEnd * 2) + TimeSpan.FromSeconds(plan.CopyBytes / UsualDiskRate);
+    public static TimeSpan OfFirstClone(RestorePlan plan) =>
+        (StartAndEnd * 2) + TimeSpan.FromSeconds(plan.CopyBytes / UsualDiskRate);
 
     /// <summary>Computes the estimate from the download times of the base copy and the log.</summary>
     /// <param name="diskRate">Bytes per second; null: unknown.</param>
@@ -49,6 +53,7 @@ public static class RestoreEstimate
     {
         var writing = plan.CopyBytes / (diskRate ?? UsualDiskRate);
         var replaying = Math.Max(plan.Replayed.Count / TransactionRate, plan.LogBytes / LogRate);
-        return StartAndEnd + log + TimeSpan.FromSeconds(Math.Max(copy.TotalSeconds, writing) + replaying);
+        var placing = Math.Max(copy.TotalSeconds, writing);
+        return StartAndEnd + log + TimeSpan.FromSeconds(placing + replaying);
     }
 }

@@ -18,8 +18,13 @@ internal sealed class RestoreFolder : IDisposable
     private readonly FileStream _lock;
     private bool _finished;
 
-    private RestoreFolder(string directory, bool isNew, FileOwner? owner, FileStream taken) =>
-        (_directory, _isNew, _owner, _lock) = (directory, isNew, owner, taken);
+    private RestoreFolder(string directory, bool isNew, FileOwner? owner, FileStream taken)
+    {
+        _directory = directory;
+        _isNew = isNew;
+        _owner = owner;
+        _lock = taken;
+    }
 
     public string Data => Path.Combine(Work, "data");
 
@@ -46,18 +51,17 @@ internal sealed class RestoreFolder : IDisposable
         try
         {
             var isNew = !Directory.Exists(directory);
-            // Usually root runs the restore, and the agent runs as another user. So the data gets the owner of the directory, or of the one
-            // above it if the directory is new or belongs to root, as a mounted volume does.
-            var owner = !Environment.IsPrivilegedProcess ? null
-                : FileOwner.Of(directory) is { User: not 0 } own ? own : FileOwner.Of(Nearest(Path.GetDirectoryName(directory) ?? "/"));
+            var owner = Environment.IsPrivilegedProcess ? OwnerFor(directory) : null;
             var work = Path.Combine(directory, WorkName);
             SecretFile.CreateDirectory(directory);
             SecretFile.CreateDirectory(work);
-            return new RestoreFolder(directory, isNew, owner, Lock(Path.Combine(work, "lock"), directory));
+            var taken = Lock(Path.Combine(work, "lock"), directory);
+            return new RestoreFolder(directory, isNew, owner, taken);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RestoreRefusedException($"'{directory}' cannot be written: {FileTrouble.Of(e)}");
+            var why = $"'{directory}' cannot be written: {FileTrouble.Of(e)}";
+            throw new RestoreRefusedException(why);
         }
     }
 
@@ -71,9 +75,10 @@ internal sealed class RestoreFolder : IDisposable
     /// <summary>Removes what an earlier restore left, except <see cref="Data"/>. The caller has ended its server.</summary>
     public void Clear()
     {
-        foreach (var entry in new DirectoryInfo(Work).EnumerateFileSystemInfos().Where(e => e.FullName != _lock.Name))
+        foreach (var entry in new DirectoryInfo(Work).EnumerateFileSystemInfos())
         {
-            if (entry is DirectoryInfo { LinkTarget: null } && entry.FullName == Data)
+            var isData = entry is DirectoryInfo { LinkTarget: null } && entry.FullName == Data;
+            if (isData || entry.FullName == _lock.Name)
             {
                 continue;
             }
@@ -93,7 +98,8 @@ internal sealed class RestoreFolder : IDisposable
     public void Finish()
     {
         _owner?.ApplyTo(_directory);
-        foreach (var entry in Directory.EnumerateFileSystemEntries(Data).OrderBy(e => Path.GetFileName(e) == LastFile).ToList())
+        var entries = Directory.GetFileSystemEntries(Data);
+        foreach (var entry in entries.OrderBy(one => Path.GetFileName(one) == LastFile))
         {
             if (Path.GetFileName(entry) == LastFile)
             {
@@ -129,10 +135,14 @@ internal sealed class RestoreFolder : IDisposable
     {
         try
         {
-            var why = File.Exists(directory) ? "a file" : HasOtherEntries(directory) ? "not empty" : null;
-            if (why is not null)
+            if (File.Exists(directory))
             {
-                throw new RestoreRefusedException($"'{directory}' is {why}, and is left as it is; name an empty directory, or a new one");
+                throw Occupied(directory, "a file");
+            }
+
+            if (HasOtherEntries(directory))
+            {
+                throw Occupied(directory, "not empty");
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -141,8 +151,22 @@ internal sealed class RestoreFolder : IDisposable
         }
     }
 
-    private static bool HasOtherEntries(string directory) => Directory.Exists(directory)
-        && Directory.EnumerateFileSystemEntries(directory).Any(entry => Path.GetFileName(entry) is not (WorkName or "lost+found"));
+    private static RestoreRefusedException Occupied(string directory, string why) =>
+        new($"'{directory}' is {why}, and is left as it is; name an empty directory, or a new one");
+
+    private static bool HasOtherEntries(string directory) =>
+        Directory.Exists(directory)
+        && Directory.EnumerateFileSystemEntries(directory)
+            .Any(entry => Path.GetFileName(entry) is not (WorkName or "lost+found"));
+
+    /// <summary>
+    /// Usually root runs the restore, and the agent runs as another user. So the data gets the owner of the directory, or of the one
+    /// above it if the directory is new or belongs to root, as a mounted volume does.
+    /// </summary>
+    private static FileOwner? OwnerFor(string directory) =>
+        FileOwner.Of(directory) is { User: not 0 } own
+            ? own
+            : FileOwner.Of(Nearest(Path.GetDirectoryName(directory) ?? "/"));
 
     /// <summary>Returns this folder, or the nearest one above it that exists.</summary>
     private static string Nearest(string directory)
@@ -163,7 +187,8 @@ internal sealed class RestoreFolder : IDisposable
         }
         catch (IOException e)
         {
-            throw new RestoreRefusedException($"another restore is running in '{directory}': {e.Message}");
+            var why = $"another restore is running in '{directory}': {e.Message}";
+            throw new RestoreRefusedException(why);
         }
     }
 }

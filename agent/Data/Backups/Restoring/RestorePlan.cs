@@ -10,7 +10,8 @@ namespace MySqlHa.Backups;
 /// <paramref name="Transactions"/> contains.
 /// </param>
 /// <param name="Transactions">Exactly the transactions that the restored data will contain.</param>
-public sealed record RestorePlan(StoredCopy Copy, ImmutableArray<ArchivedObject> Log, GtidSet Transactions)
+public sealed record RestorePlan(
+    StoredCopy Copy, ImmutableArray<ArchivedObject> Log, GtidSet Transactions)
 {
     /// <summary>Room for temporary files and InnoDB's own logs.</summary>
     private const long Reserve = 1L << 30;
@@ -40,7 +41,9 @@ public sealed record RestorePlan(StoredCopy Copy, ImmutableArray<ArchivedObject>
 
     /// <summary>The <see cref="Replication.DataSettings"/> at the restored moment.</summary>
     public ImmutableSortedDictionary<string, string> DataSettings =>
-        Log.LastOrDefault()?.Head.Settings ?? Copy.Copy.DataSettings ?? ImmutableSortedDictionary<string, string>.Empty;
+        Log.LastOrDefault()?.Head.Settings
+        ?? Copy.Copy.DataSettings
+        ?? ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>The free space with which a restore begins. How much the log lets the data grow is known only afterwards.</summary>
     public long NeededBytes => CopyBytes + Math.Min(LogBytes, 2 * LogReplay.BatchBytes) + Reserve;

@@ -10,7 +10,8 @@ namespace MySqlHa.Backups;
 /// </summary>
 /// <param name="archive">The existing backups.</param>
 /// <param name="read">Returns the transactions that end in an object, in its order.</param>
-internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<ImmutableArray<LoggedTransaction>>> read)
+internal sealed class RestorePlanner(
+    Archive archive, Func<ArchivedObject, Task<ImmutableArray<LoggedTransaction>>> read)
 {
     private readonly LogSets _sets = new(archive.Log);
     private readonly ArchiveFaults _faults = new(archive);
@@ -23,30 +24,31 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
         if (archive.Copies.IsEmpty)
         {
             throw new RestoreRefusedException(
-                $"there is no base copy, and without one nothing can be restored{_faults.Unusable(ObjectNames.Copies)}");
+                "there is no base copy, and without one nothing can be restored"
+                + _faults.Unusable(ObjectNames.Copies));
         }
 
         if (point is RestorePoint.AtCopy named)
         {
-            return Usable().FirstOrDefault(c => c.Id == named.Id) is { } found ? new RestorePlan(found, [], found.Copy.Transactions)
-                : throw new RestoreRefusedException(
-                    $"there is no usable base copy {named}{_faults.Broken()}{_faults.Unusable(ObjectNames.Copies)}"
-                    + CopyBefore(BaseCopies.TimeOf(named.Id)));
+            return PlanOf(named);
         }
 
         var place = point switch
         {
             RestorePoint.AtTime at => await PlaceOfAsync(at),
-            RestorePoint.AtTransaction one => await PlaceOfAsync(one) ?? throw await NotFoundAsync(one),
+            RestorePoint.AtTransaction one =>
+                await PlaceOfAsync(one) ?? throw await NotFoundAsync(one),
             RestorePoint.AtSet all => await PlaceOfAsync(all),
             _ => await LatestAsync(),
         };
         if (point is RestorePoint.AtTime { Time: var time } && IsBeforeLog(time, place))
         {
-            throw await RefusedAsync(
-                $"'{point}' cannot be restored: "
-                + (CopyBefore(time) is { Length: > 0 } older ? $"the archived log begins later{older}" : "no base copy is that old")
-                + _faults.Broken() + _faults.Unusable(""), 0);
+            var older = CopyBefore(time);
+            var why = older.Length > 0
+                ? $"the archived log begins later{older}"
+                : "no base copy is that old";
+            var faults = _faults.Broken() + _faults.Unusable("");
+            throw await RefusedAsync($"'{point}' cannot be restored: {why}{faults}", 0);
         }
 
         var copy = Choose(place.Set) ?? throw await RefusalAsync(point, place);
@@ -59,7 +61,7 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
             Last = place.Last,
             Next = place.Next,
             ArchiveEnds = Log.IsEmpty ? null : Log[^1].Head.Until,
-            Notes = [.. Notes(point, copy, numbered)],
+            Notes = [.. new PlanNotes(archive, _sets).Of(point, copy, numbered)],
         };
     }
 
@@ -69,7 +71,20 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
     /// <param name="Set">The cluster's transactions at the moment.</param>
     /// <param name="Last">The last transaction before the moment.</param>
     /// <param name="Next">The first transaction after the moment.</param>
-    private sealed record Place(int Index, GtidSet Set, LoggedTransaction? Last, LoggedTransaction? Next);
+    private sealed record Place(
+        int Index, GtidSet Set, LoggedTransaction? Last, LoggedTransaction? Next);
+
+    private RestorePlan PlanOf(RestorePoint.AtCopy named)
+    {
+        if (Usable().FirstOrDefault(copy => copy.Id == named.Id) is { } found)
+        {
+            return new RestorePlan(found, [], found.Copy.Transactions);
+        }
+
+        var advice = CopyBefore(BaseCopies.TimeOf(named.Id));
+        throw new RestoreRefusedException(
+            $"there is no usable base copy {named}{CopyFaults()}{advice}");
+    }
 
     /// <summary>
     /// The log does not record when the transactions before its first object were committed. Unless a base copy had them all by this time,
@@ -79,47 +94,61 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
         && (time < Log[0].Head.Until || !Log[0].Head.Lost.IsEmpty)
         && !WasCopied(_sets.Start(0), time);
 
-    private bool WasCopied(GtidSet set, DateTimeOffset by) => Usable().Any(c => c.Copy.Ended <= by && c.Copy.Transactions.Contains(set));
+    private bool WasCopied(GtidSet set, DateTimeOffset by) =>
+        Usable().Any(c => c.Copy.Ended <= by && c.Copy.Transactions.Contains(set));
 
-    private string CopyBefore(DateTimeOffset? time) => Usable().Where(c => c.Copy.Ended <= time).MaxBy(c => c.Copy.Ended) is { } copy
-        ? $". The last base copy before it can be restored (--to {copy.Id})"
-        : "";
+    private string CopyBefore(DateTimeOffset? time)
+    {
+        var last = Usable().Where(c => c.Copy.Ended <= time).MaxBy(c => c.Copy.Ended);
+        return last is null ? "" : $". The last base copy before it can be restored (--to {last.Id})";
+    }
 
     private async Task<Place> LatestAsync()
     {
         var end = Log.IsEmpty ? GtidSet.Empty : _sets.After(Log.Length - 1);
         // If the newest log objects are lost, a base copy may be newer than the rest of the log.
-        var newer = Usable().Where(c => c.Copy.Transactions.Contains(end) && !c.Copy.Transactions.Equals(end))
+        var newer = Usable()
+            .Where(c => c.Copy.Transactions.Contains(end) && !c.Copy.Transactions.Equals(end))
             .MaxBy(c => c.Copy.Transactions.Count);
         if (newer is not null)
         {
             return new Place(Log.Length, newer.Copy.Transactions, null, null);
         }
 
-        return _faults.AtEnd() is { } lost
-            ? throw await RefusedAsync($"the end of the archive cannot be used: {lost}", Log.Length)
-            : new Place(Log.Length, end, await LastBeforeAsync(Log.Length), null);
+        if (_faults.AtEnd() is { } lost)
+        {
+            throw await RefusedAsync($"the end of the archive cannot be used: {lost}", Log.Length);
+        }
+
+        return new Place(Log.Length, end, await LastBeforeAsync(Log.Length), null);
     }
 
     private async Task<Place> PlaceOfAsync(RestorePoint.AtTime at)
     {
         var index = FirstFrom(0, p => p.Latest > at.Time);
-        if (index == Log.Length && Log.LastOrDefault()?.Head.Until is var ends && !(ends >= at.Time))
+        var ends = Log.LastOrDefault()?.Head.Until;
+        var isArchived = index < Log.Length || ends >= at.Time;
+        if (!isArchived)
         {
-            throw await RefusedAsync(
-                $"{at} cannot be restored: the archive {(ends is { } end ? $"ends at {RestorePoint.TextOf(end)}" : "has no log")};"
-                + $" restore all of it with --to latest{_faults.Unusable(ObjectNames.Logs)}", index);
+            var extent = ends is { } end ? $"ends at {RestorePoint.TextOf(end)}" : "has no log";
+            var why = $"{at} cannot be restored: the archive {extent};"
+                + $" restore all of it with --to latest{_faults.Unusable(ObjectNames.Logs)}";
+            throw await RefusedAsync(why, index);
         }
 
         var inside = index < Log.Length ? await read(Log[index]) : [];
-        if (inside.TakeWhile(t => t.Committed <= at.Time).Count() is > 0 and var count)
+        var count = inside.TakeWhile(t => t.Committed <= at.Time).Count();
+        if (count > 0)
         {
-            return new Place(index, _sets.Within(index, inside[..count]), inside[count - 1], inside[count]);
+            var set = _sets.Within(index, inside[..count]);
+            return new Place(index, set, inside[count - 1], inside[count]);
         }
 
         // Transactions may be missing after the last one before the moment, and only a base copy can show that they belong to it.
-        var (last, next) = (await LastBeforeAsync(index), inside.FirstOrDefault());
-        for (var i = Math.Max(1, Log[..index].ToList().FindLastIndex(p => !p.Head.Holds.IsEmpty) + 1); i <= index; i++)
+        var last = await LastBeforeAsync(index);
+        var next = inside.FirstOrDefault();
+        var lastWithCommits = Log[..index].ToList().FindLastIndex(p => !p.Head.Holds.IsEmpty);
+        for (var i = Math.Max(1, lastWithCommits + 1); i <= index; i++)
         {
             if (Log[i - 1].Head.Until >= at.Time)
             {
@@ -137,13 +166,22 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
 
     private async Task<Place> PlaceOfAsync(RestorePoint.AtSet all)
     {
-        var (set, index) = (all.Transactions, Log.ToList().FindLastIndex(p => !p.Head.Holds.Common(all.Transactions).IsEmpty));
+        var set = all.Transactions;
+        var index = Log.ToList().FindLastIndex(p => !p.Head.Holds.Common(set).IsEmpty);
         var inside = index < 0 ? [] : await read(Log[index]);
         var count = inside.ToList().FindLastIndex(t => set.Contains(t.Source, t.Number)) + 1;
-        return all.IsTyped && index >= 0 && _sets.Within(index, inside[..count]).Minus(set) is { IsEmpty: false } skipped
-            ? throw await RefusedAsync($"the cluster never had exactly '{all}': the set lacks the earlier {Shortened(skipped)}", index + 1)
-            : new Place(
-                index + 1, set, inside.ElementAtOrDefault(count - 1), inside.ElementAtOrDefault(count) ?? await NextFromAsync(index + 1));
+        var skipped = all.IsTyped && index >= 0
+            ? _sets.Within(index, inside[..count]).Minus(set)
+            : GtidSet.Empty;
+        if (!skipped.IsEmpty)
+        {
+            var why = $"the cluster never had exactly '{all}':"
+                + $" the set lacks the earlier {Shortened(skipped)}";
+            throw await RefusedAsync(why, index + 1);
+        }
+
+        var next = inside.ElementAtOrDefault(count) ?? await NextFromAsync(index + 1);
+        return new Place(index + 1, set, inside.ElementAtOrDefault(count - 1), next);
     }
 
     /// <summary>Returns null if no object contains the transaction.</summary>
@@ -163,9 +201,9 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
         var inside = await read(Log[index]);
         var at = inside.TakeWhile(t => t.Source != one.Source || t.Number != one.Number).Count();
         var count = one.Before ? at : Math.Min(at + 1, inside.Length);
-        return new Place(
-            index, _sets.Within(index, inside[..count]), count > 0 ? inside[count - 1] : await LastBeforeAsync(index),
-            count < inside.Length ? inside[count] : await NextFromAsync(index + 1));
+        var last = count > 0 ? inside[count - 1] : await LastBeforeAsync(index);
+        var next = count < inside.Length ? inside[count] : await NextFromAsync(index + 1);
+        return new Place(index, _sets.Within(index, inside[..count]), last, next);
     }
 
     private async Task<RestoreRefusedException> NotFoundAsync(RestorePoint.AtTransaction one)
@@ -173,39 +211,42 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
         var gtid = GtidSet.Of(one.Source, one.Number);
         var known = FirstFrom(0, p => p.Head.Before.Contains(gtid));
         var copied = Usable().Any(c => c.Copy.Transactions.Contains(gtid));
-        return (known, copied) switch
+        var wasArchived = known > 0 && known < Log.Length;
+        var why = known switch
         {
-            (0, _) => await RefusedAsync(
-                $"the transaction {gtid} is older than the archived log, so the state right after it is unknown", 0),
-            _ when known < Log.Length =>
-                await RefusedAsync($"the transaction {gtid} was archived, but is in no object any more{Gaps()}", known, gtid),
-            (_, true) =>
-                await RefusedAsync($"the transaction {gtid} is in a base copy, but the archived log ends before it{Gaps()}", known),
-            _ => await RefusedAsync($"the transaction {gtid} is not in the archive{_faults.Unusable(ObjectNames.Logs)}", known),
+            0 => "is older than the archived log, so the state right after it is unknown",
+            _ when wasArchived => $"was archived, but is in no object any more{Gaps()}",
+            _ when copied => $"is in a base copy, but the archived log ends before it{Gaps()}",
+            _ => $"is not in the archive{_faults.Unusable(ObjectNames.Logs)}",
         };
+        return await RefusedAsync($"the transaction {gtid} {why}", known, wasArchived ? gtid : null);
     }
 
     private IEnumerable<StoredCopy> Usable() => archive.Copies.Where(c => c.MissingParts.IsEmpty);
 
     /// <summary>Returns the base copy with the least log to replay; null: none is suitable.</summary>
-    private StoredCopy? Choose(GtidSet wanted) =>
-        Usable().Where(c => wanted.Contains(c.Copy.Transactions) && _sets.Stored.Contains(wanted.Minus(c.Copy.Transactions)))
-            .OrderByDescending(c => c.Copy.Transactions.Count).ThenByDescending(c => c.Copy.Ended).FirstOrDefault();
+    private StoredCopy? Choose(GtidSet wanted) => Usable()
+        .Where(c => wanted.Contains(c.Copy.Transactions))
+        .Where(c => _sets.Stored.Contains(wanted.Minus(c.Copy.Transactions)))
+        .OrderByDescending(c => c.Copy.Transactions.Count)
+        .ThenByDescending(c => c.Copy.Ended)
+        .FirstOrDefault();
 
     private Task<RestoreRefusedException> RefusalAsync(RestorePoint point, Place place)
     {
         var missing = Usable().Where(c => place.Set.Contains(c.Copy.Transactions))
-            .Select(c => place.Set.Minus(c.Copy.Transactions).Minus(_sets.Stored)).MinBy(m => m.Count);
-        var why = missing is null ? $"no base copy is that old{_faults.Broken()}{_faults.Unusable(ObjectNames.Copies)}"
-            : Lacking(missing);
-        return RefusedAsync(
-            $"{(point is RestorePoint.Latest ? "the end of the archive" : $"'{point}'")} cannot be restored: {why}", place.Index, missing);
+            .Select(c => place.Set.Minus(c.Copy.Transactions).Minus(_sets.Stored))
+            .MinBy(m => m.Count);
+        var why = missing is null ? $"no base copy is that old{CopyFaults()}" : Lacking(missing);
+        var what = point is RestorePoint.Latest ? "the end of the archive" : $"'{point}'";
+        return RefusedAsync($"{what} cannot be restored: {why}", place.Index, missing);
     }
 
     /// <param name="sentence">The reason, without a full stop.</param>
     /// <param name="index">The index of the log object that contains the wanted moment, or that follows it.</param>
     /// <param name="missing">The missing transactions; null: the reason is another one.</param>
-    private async Task<RestoreRefusedException> RefusedAsync(string sentence, int index, GtidSet? missing = null)
+    private async Task<RestoreRefusedException> RefusedAsync(
+        string sentence, int index, GtidSet? missing = null)
     {
         var earlier = await EndOfAsync(Enumerable.Range(0, index).Reverse());
         var later = await EndOfAsync(Enumerable.Range(index, Log.Length - index));
@@ -214,8 +255,8 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
             (null, null) => "No other moment can be restored either",
             (null, _) or (_, null) when (earlier ?? later) is { } one =>
                 $"The nearest moment that can be restored is right after {one} (--to {one.Gtid})",
-            _ => $"The nearest moments that can be restored are right after {earlier} (--to {earlier!.Gtid}), and right after {later}"
-                + $" (--to {later!.Gtid})",
+            _ => $"The nearest moments that can be restored are right after {earlier}"
+                + $" (--to {earlier!.Gtid}), and right after {later} (--to {later!.Gtid})",
         };
         return new RestoreRefusedException($"{sentence}. {nearest}")
         {
@@ -228,13 +269,19 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
     /// <summary>Returns the last transaction of the first of these objects after which the data can be restored.</summary>
     private async Task<LoggedTransaction?> EndOfAsync(IEnumerable<int> indices)
     {
-        foreach (var index in indices.Where(i => !Log[i].Head.Holds.IsEmpty && Choose(_sets.After(i)) is not null))
+        var restorable = indices
+            .Where(i => !Log[i].Head.Holds.IsEmpty && Choose(_sets.After(i)) is not null);
+        foreach (var index in restorable)
         {
+            if ((await read(Log[index])).LastOrDefault() is not { } last)
+            {
+                continue;
+            }
+
             // A later leader may have archived this transaction again. A restore to its GTID uses the later object, so that has to work
             // too.
-            if ((await read(Log[index])).LastOrDefault() is { } last
-                && await PlaceOfAsync(new RestorePoint.AtTransaction(last.Source, last.Number, Before: false)) is { } place
-                && Choose(place.Set) is not null)
+            var point = new RestorePoint.AtTransaction(last.Source, last.Number, Before: false);
+            if (await PlaceOfAsync(point) is { } place && Choose(place.Set) is not null)
             {
                 return last;
             }
@@ -266,37 +313,11 @@ internal sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<
         return index;
     }
 
-    private IEnumerable<string> Notes(RestorePoint point, StoredCopy copy, List<NumberedRows> numberings)
-    {
-        foreach (var numbered in numberings)
-        {
-            yield return $"the log has an ALTER TABLE that numbers the rows of {numbered.Table} ({numbered.Transaction}). They may get"
-                + " other numbers than in the cluster; check that table, or restore a moment after a later base copy";
-        }
-
-        if (Log.IsEmpty)
-        {
-            yield return "there is no archived log: only what the base copy holds can be restored";
-        }
-        else if (point is RestorePoint.Latest && !_sets.After(Log.Length - 1).Contains(copy.Copy.Transactions))
-        {
-            yield return $"the archived log ends at {RestorePoint.TextOf(Log[^1].Head.Until)}, before this base copy:"
-                + " transactions after the copy are lost";
-        }
-
-        if (point is RestorePoint.AtTransaction one && _sets.Undone(Log.Length - 1).Contains(one.Source, one.Number))
-        {
-            yield return $"the cluster discarded {one.Source}:{one.Number} later, when a leader was appointed with --accept-data-loss";
-        }
-
-        foreach (var fault in _faults.All().Take(20))
-        {
-            yield return fault;
-        }
-    }
+    private string CopyFaults() => _faults.Broken() + _faults.Unusable(ObjectNames.Copies);
 
     private string Lacking(GtidSet missing) =>
-        $"{missing.Count} transactions are in no object of the archive: {Shortened(missing)}{Gaps()}{_faults.Broken()}";
+        $"{missing.Count} transactions are in no object of the archive: {Shortened(missing)}"
+        + $"{Gaps()}{_faults.Broken()}";
 
     private string Gaps() => _faults.Gaps(_sets.MissingNames());
 

@@ -6,7 +6,8 @@ namespace MySqlHa.Backups;
 /// <summary>The moment to which data is restored. All kinds are defined here.</summary>
 public abstract record RestorePoint
 {
-    public const string Allowed = "allowed: latest; a time with its offset, like 2026-03-01T14:00:05Z or 2026-03-01T14:00:05.25+01:00; "
+    public const string Allowed = "allowed: latest; "
+        + "a time with its offset, like 2026-03-01T14:00:05Z or 2026-03-01T14:00:05.25+01:00; "
         + "one transaction, like 3e11fa47-71ca-11e1-9e33-c80aa9429562:23; a GTID set; "
         + "or a base copy, like 20260301T020003Z-5b1d9a0e";
 
@@ -28,7 +29,8 @@ public abstract record RestorePoint
     /// <param name="Before">True: the transaction itself is left out.</param>
     public sealed record AtTransaction(string Source, long Number, bool Before) : RestorePoint
     {
-        public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{(Before ? "before " : "")}{Source}:{Number}");
+        public override string ToString() =>
+            FormattableString.Invariant($"{(Before ? "before " : "")}{Source}:{Number}");
     }
 
     /// <summary>Exactly these transactions, which a server of the cluster had at some moment.</summary>
@@ -54,35 +56,57 @@ public abstract record RestorePoint
     public static RestorePoint? Parse(string text, bool before, out string why)
     {
         var given = text.Trim().Trim('\'', '"');
-        why = "";
-        if (given.Equals("latest", StringComparison.OrdinalIgnoreCase))
+        var point = Read(given, before);
+        if (point is null)
         {
-            why = before ? "'latest' is not a transaction; name the transaction to stop before" : "";
-            return before ? null : new Latest();
+            var fault = TypedTime.LacksOffset(given)
+                ? "lacks its offset from UTC, or Z"
+                : "is not a restore point";
+            why = $"'{PlainText.OneLine(text)}' {fault}; {Allowed}";
+            return null;
         }
 
-        if (SetOf(given) is { IsEmpty: false } set)
+        if (before && point is not AtTransaction)
+        {
+            var fault = point switch
+            {
+                AtSet => "a GTID set is not a transaction",
+                AtCopy => "a base copy is not a transaction",
+                AtTime => "a time is not a transaction, and already excludes later ones",
+                _ => "'latest' is not a transaction",
+            };
+            why = $"{fault}; name the transaction to stop before";
+            return null;
+        }
+
+        why = "";
+        return point;
+    }
+
+    private static RestorePoint? Read(string text, bool before)
+    {
+        if (text.Equals("latest", StringComparison.OrdinalIgnoreCase))
+        {
+            return new Latest();
+        }
+
+        if (SetOf(text) is { IsEmpty: false } set)
         {
             var (source, number) = set.Each().First();
-            why = before && set.Count > 1 ? "a GTID set is not a transaction; name the transaction to stop before" : "";
-            return set.Count == 1 ? new AtTransaction(source, number, before) : before ? null : new AtSet(set) { IsTyped = true };
+            return set.Count == 1
+                ? new AtTransaction(source, number, before)
+                : new AtSet(set) { IsTyped = true };
         }
 
-        if (given.Split('-') is [_, { Length: 8 } random] && random.All(char.IsAsciiHexDigitLower) && BaseCopies.TimeOf(given) is not null)
+        var isCopyId = text.Split('-') is [_, { Length: 8 } random]
+            && random.All(char.IsAsciiHexDigitLower)
+            && BaseCopies.TimeOf(text) is not null;
+        if (isCopyId)
         {
-            why = before ? "a base copy is not a transaction; name the transaction to stop before" : "";
-            return before ? null : new AtCopy(given);
+            return new AtCopy(text);
         }
 
-        if (TypedTime.Parse(given, DateTimeOffset.UtcNow) is { } time)
-        {
-            why = before ? "a time is not a transaction, and already excludes later ones; name the transaction to stop before" : "";
-            return before ? null : new AtTime(time);
-        }
-
-        why = TypedTime.LacksOffset(given) ? $"'{PlainText.OneLine(text)}' lacks its offset from UTC, or Z; {Allowed}"
-            : $"'{PlainText.OneLine(text)}' is not a restore point; {Allowed}";
-        return null;
+        return TypedTime.Parse(text, DateTimeOffset.UtcNow) is { } time ? new AtTime(time) : null;
     }
 
     /// <summary>The client mysql prints the line breaks of a set as backslash and n.</summary>

@@ -42,7 +42,8 @@ public sealed record RestoreProgress(RestoreStep Step, long Done, long Total)
 }
 
 /// <summary>A restore failed after it had begun. The message is one sentence for the operator.</summary>
-public sealed class RestoreFailedException(string sentence, Exception? inner = null) : Exception(sentence, inner)
+public sealed class RestoreFailedException(string sentence, Exception? inner = null)
+    : Exception(sentence, inner)
 {
     /// <summary>Transactions that should have been restored, and were not.</summary>
     public GtidSet Missing { get; init; } = GtidSet.Empty;
@@ -57,9 +58,13 @@ public sealed class RestoreFailedException(string sentence, Exception? inner = n
     {
         Outcome<T>.Done done => done.Value,
         Outcome<T>.Refused refused => throw new RestoreFailedException(refused.Refusal.Sentence),
-        Outcome<T>.Failed failed => throw new RestoreFailedException($"MySQL refused a step of the restore: {failed.Sentence}"),
-        Outcome<T>.Unknown unknown =>
-            throw new RestoreFailedException($"the restore's own mysqld does not answer: {unknown.Sentence}") { IsPassing = true },
+        Outcome<T>.Failed failed => throw new RestoreFailedException(
+            $"MySQL refused a step of the restore: {failed.Sentence}"),
+        Outcome<T>.Unknown unknown => throw new RestoreFailedException(
+            $"the restore's own mysqld does not answer: {unknown.Sentence}")
+        {
+            IsPassing = true,
+        },
         _ => throw new InvalidOperationException(outcome.GetType().Name),
     };
 }

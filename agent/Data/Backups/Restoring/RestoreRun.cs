@@ -26,7 +26,8 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// </summary>
     private static readonly string[] FileSettings =
     [
-        "lower_case_table_names", "innodb_page_size", "innodb_data_file_path", "innodb_undo_tablespaces", "innodb_checksum_algorithm",
+        "lower_case_table_names", "innodb_page_size", "innodb_data_file_path",
+        "innodb_undo_tablespaces", "innodb_checksum_algorithm",
         "character_set_server", "collation_server",
     ];
 
@@ -58,7 +59,8 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// Kills the server of an earlier restore into this directory that still runs although its restore has ended. Its data is no longer
     /// needed.
     /// </summary>
-    public static void EndEarlier(string directory) => PrivateMysqld.KillEarlier(RestoreFolder.RunOf(directory));
+    public static void EndEarlier(string directory) =>
+        PrivateMysqld.KillEarlier(RestoreFolder.RunOf(directory));
 
     /// <summary>Call this before anything is read. Throws <see cref="RestoreRefusedException"/> if the directory is not empty.</summary>
     public static void RequireEmpty(string directory) => RestoreFolder.RequireEmpty(directory);
@@ -68,7 +70,8 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// and <see cref="RestoreFailedException"/>, <see cref="BackupDamagedException"/> or <see cref="BackupStorageException"/> later. Then
     /// the directory is as it was before, unless the fault may pass: see <see cref="CanResume"/>.
     /// </summary>
-    public Task<ImmutableArray<string>> RunAsync(RestorePlan plan, IProgress<RestoreProgress> progress, CancellationToken cancellation) =>
+    public Task<ImmutableArray<string>> RunAsync(
+        RestorePlan plan, IProgress<RestoreProgress> progress, CancellationToken cancellation) =>
         RunAsync(plan, null, progress, cancellation);
 
     /// <summary>Restores the data for a temporary server, and deletes the data at the end.</summary>
@@ -77,11 +80,17 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <param name="progress">Receives the progress.</param>
     /// <param name="cancellation">Ends the restore.</param>
     public Task VisitAsync(
-        RestorePlan plan, Func<ServerAccess, Task> visit, IProgress<RestoreProgress> progress, CancellationToken cancellation) =>
+        RestorePlan plan,
+        Func<ServerAccess, Task> visit,
+        IProgress<RestoreProgress> progress,
+        CancellationToken cancellation) =>
         RunAsync(plan, visit, progress, cancellation);
 
     private async Task<ImmutableArray<string>> RunAsync(
-        RestorePlan plan, Func<ServerAccess, Task>? visit, IProgress<RestoreProgress> progress, CancellationToken cancellation)
+        RestorePlan plan,
+        Func<ServerAccess, Task>? visit,
+        IProgress<RestoreProgress> progress,
+        CancellationToken cancellation)
     {
         try
         {
@@ -94,10 +103,14 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     }
 
     private async Task<ImmutableArray<string>> MakeAsync(
-        RestorePlan plan, Func<ServerAccess, Task>? visit, IProgress<RestoreProgress> progress, CancellationToken cancellation)
+        RestorePlan plan,
+        Func<ServerAccess, Task>? visit,
+        IProgress<RestoreProgress> progress,
+        CancellationToken cancellation)
     {
         var settings = SettingsOf(plan.Copy.Copy);
-        var advice = RequireVersion(plan, (await MysqldBinary.InspectAsync(mysqld, cancellation)).Version);
+        var binary = await MysqldBinary.InspectAsync(mysqld, cancellation);
+        var advice = RequireVersion(plan, binary.Version);
         using var folder = RestoreFolder.Take(directory);
         var options = new MysqldOptions
         {
@@ -117,8 +130,8 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         {
             folder.IsKept = fetched > 0;
             throw new RestoreRefusedException(
-                $"'{directory}' has {folder.Free / MiB} MiB free, and the restore needs {needed / MiB} MiB: "
-                + "free some space, or use another disk");
+                $"'{directory}' has {folder.Free / MiB} MiB free, and the restore needs"
+                + $" {needed / MiB} MiB: free some space, or use another disk");
         }
 
         ImmutableArray<string> notes;
@@ -127,7 +140,8 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             await FetchAsync(plan, folder, progress, cancellation);
             notes = await ServeAsync(plan, folder, options, advice, visit, progress, cancellation);
         }
-        catch (Exception e) when (MayPass(e) && visit is null && !cancellation.IsCancellationRequested)
+        catch (Exception e)
+            when (MayPass(e) && visit is null && !cancellation.IsCancellationRequested)
         {
             folder.IsKept = true;
             throw;
@@ -136,24 +150,36 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         if (visit is null)
         {
             DataDirectory.ForgetServerUuid(folder.Data);
-            notes = ForStandby is null ? notes.AddRange(RestoredSettings.Write(folder.Data, plan)) : notes;
+            if (ForStandby is null)
+            {
+                notes = notes.AddRange(RestoredSettings.Write(folder.Data, plan));
+            }
+
             folder.Finish();
         }
 
         return notes;
     }
 
-    private static bool MayPass(Exception e) => e is BackupStorageException
-        or RestoreFailedException { IsPassing: true } or SupervisionException { Error: SupervisionError.Stalled };
+    private static bool MayPass(Exception e) =>
+        e is BackupStorageException
+            or RestoreFailedException { IsPassing: true }
+            or SupervisionException { Error: SupervisionError.Stalled };
 
     private async Task FetchAsync(
-        RestorePlan plan, RestoreFolder folder, IProgress<RestoreProgress> progress, CancellationToken cancellation)
+        RestorePlan plan,
+        RestoreFolder folder,
+        IProgress<RestoreProgress> progress,
+        CancellationToken cancellation)
     {
         try
         {
-            var steps = new InlineProgress(p => progress.Report(new RestoreProgress(RestoreStep.Fetch, p.Done, p.Total)));
+            var steps = new InlineProgress(
+                p => progress.Report(new RestoreProgress(RestoreStep.Fetch, p.Done, p.Total)));
             var pace = Pace.Of(Rate, Strain);
-            await CopyWriter.RestoreAsync(archive.Vault, plan.Copy.Id, plan.Copy.Copy, folder.Data, pace, steps, cancellation);
+            var (id, copy, _) = plan.Copy;
+            await CopyWriter.RestoreAsync(
+                archive.Vault, id, copy, folder.Data, pace, steps, cancellation);
         }
         catch (CopyException e)
         {
@@ -163,11 +189,17 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
 
     /// <summary>Starts a private server on the copy, lets it apply the log, and shuts it down.</summary>
     private async Task<ImmutableArray<string>> ServeAsync(
-        RestorePlan plan, RestoreFolder folder, MysqldOptions options, string advice, Func<ServerAccess, Task>? visit,
-        IProgress<RestoreProgress> progress, CancellationToken cancellation)
+        RestorePlan plan,
+        RestoreFolder folder,
+        MysqldOptions options,
+        string advice,
+        Func<ServerAccess, Task>? visit,
+        IProgress<RestoreProgress> progress,
+        CancellationToken cancellation)
     {
-        var pool =
-            PoolFor(MachineMemory.Available() ?? 0, plan.CopyBytes + plan.LogBytes, besideProduction: InBackground || visit is not null);
+        var besideProduction = InBackground || visit is not null;
+        var data = plan.CopyBytes + plan.LogBytes;
+        var pool = PoolFor(MachineMemory.Available() ?? 0, data, besideProduction);
 
         // With more data than cache, workers mostly wait for pages, so there are more of them than cores.
         var workers = InBackground ? 4 : Math.Clamp(Environment.ProcessorCount, 8, 16);
@@ -176,13 +208,20 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             LowPriority = InBackground,
         };
         SecretFile.CreateDirectory(folder.Relay);
-        var (log, isVisited) = (MysqldErrorLog.FromNow(options.ErrorLog), false);
-        await using var host = new ReplayHost(options, replay, MakeAccount()) { Patience = Patience };
+        var log = MysqldErrorLog.FromNow(options.ErrorLog);
+        var isVisited = false;
+        var account = MakeAccount();
+        await using var host = new ReplayHost(options, replay, account) { Patience = Patience };
         try
         {
-            var server = await host.WithAsync(plan.Copy.Copy.DataSettings, cancellation);
-            await RequireAsync(server, plan.Copy.Copy.Transactions, $"the base copy {plan.Copy.Id}", cancellation);
-            await new LogReplay(archive, host, folder, progress, BatchLength) { Strain = Strain }.RunAsync(plan, cancellation);
+            var (id, copy, _) = plan.Copy;
+            var server = await host.WithAsync(copy.DataSettings, cancellation);
+            await RequireAsync(server, copy.Transactions, $"the base copy {id}", cancellation);
+            var logReplay = new LogReplay(archive, host, folder, progress, BatchLength)
+            {
+                Strain = Strain,
+            };
+            await logReplay.RunAsync(plan, cancellation);
             server = await host.WithAsync(null, cancellation);
             await RequireAsync(server, plan.Transactions, "the restored data", cancellation);
             if (visit is not null)
@@ -193,14 +232,17 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             }
 
             progress.Report(new RestoreProgress(RestoreStep.Finish, 0, 0));
-            var settling = ForStandby is { } own ? server.SettleForStandbyAsync(own, cancellation) : server.SettleAsync(cancellation);
+            var settling = ForStandby is { } own
+                ? server.SettleForStandbyAsync(own, cancellation)
+                : server.SettleAsync(cancellation);
             var notes = RestoreFailedException.Of(await settling);
             await host.ShutDownAsync(cancellation);
             return notes;
         }
-        catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is { Count: > 0 } errors)
+        catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is [_, ..] errors)
         {
-            throw new RestoreFailedException($"{e.Message}. MySQL's log says: {string.Join(" | ", errors)}{advice}", e)
+            var why = $"{e.Message}. MySQL's log says: {string.Join(" | ", errors)}{advice}";
+            throw new RestoreFailedException(why, e)
             {
                 Missing = e.Missing,
                 IsPassing = e.IsPassing,
@@ -209,25 +251,34 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     }
 
     /// <summary>The size of the buffer pool: a share of the available memory, and no more than the data can fill.</summary>
-    internal static long PoolFor(long available, long data, bool besideProduction) =>
-        Math.Max(64 * MiB, Math.Min(available / (besideProduction ? 8 : 2), 2 * data) is var size && size > 1024 * MiB
-            ? size / (1024 * MiB) * 1024 * MiB // mysqld would round it up
-            : size / (128 * MiB) * 128 * MiB);
+    internal static long PoolFor(long available, long data, bool besideProduction)
+    {
+        var share = available / (besideProduction ? 8 : 2);
+        var size = Math.Min(share, 2 * data);
+
+        // mysqld would round it up.
+        var unit = size > 1024 * MiB ? 1024 * MiB : 128 * MiB;
+        return Math.Max(64 * MiB, size / unit * unit);
+    }
 
     /// <summary>The restored data may have validate_password, so the password has characters of every kind.</summary>
     internal static MysqlAccount MakeAccount() => new(
-        $"mysqlha_restore_{RandomNumberGenerator.GetHexString(8, lowercase: true)}", $"{RandomNumberGenerator.GetHexString(40)}-aZ0");
+        $"mysqlha_restore_{RandomNumberGenerator.GetHexString(8, lowercase: true)}",
+        $"{RandomNumberGenerator.GetHexString(40)}-aZ0");
 
     /// <summary>Verifies after a step that the server has exactly the wanted transactions.</summary>
-    private static async Task RequireAsync(ReplayServer server, Model.GtidSet wanted, string what, CancellationToken cancellation)
+    private static async Task RequireAsync(
+        ReplayServer server, Model.GtidSet wanted, string what, CancellationToken cancellation)
     {
         var held = RestoreFailedException.Of(await server.ExecutedAsync(cancellation));
         if (!held.Equals(wanted))
         {
-            var (missing, surplus) = (wanted.Minus(held), held.Minus(wanted));
+            var missing = wanted.Minus(held);
+            var surplus = held.Minus(wanted);
             var why = (missing.IsEmpty ? "" : $"; missing: {RestorePlanner.Shortened(missing)}")
                 + (surplus.IsEmpty ? "" : $"; not expected: {RestorePlanner.Shortened(surplus)}");
-            throw new RestoreFailedException($"{what} does not hold the expected transactions{why}") { Missing = missing };
+            var sentence = $"{what} does not hold the expected transactions{why}";
+            throw new RestoreFailedException(sentence) { Missing = missing };
         }
     }
 
@@ -238,8 +289,8 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             if (!FileSettings.Contains(key) || value.AsSpan().ContainsAny("/\\\r\n\0"))
             {
                 throw new RestoreRefusedException(
-                    $"the base copy asks for the setting {Model.Quoted.Of($"{key} = {value}")}, which this version does not know;"
-                    + " use the version of mysqlha that wrote it");
+                    $"the base copy asks for the setting {Model.Quoted.Of($"{key} = {value}")}, which"
+                    + " this version does not know; use the version of mysqlha that wrote it");
             }
         }
 
@@ -249,19 +300,26 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <summary>Returns what to advise if the replay fails; empty: the server is of the same series.</summary>
     private string RequireVersion(RestorePlan plan, Version server)
     {
-        var newest = plan.Log.Select(o => o.Head.Server).Append(plan.Copy.Copy.Server).Select(MysqlVersions.Of).Max() ?? new Version(0, 0);
+        var writers = plan.Log.Select(one => one.Head.Server).Append(plan.Copy.Copy.Server);
+        var newest = writers.Select(MysqlVersions.Of).Max() ?? new Version(0, 0);
         if (MysqlVersions.CompareSeries($"{newest}", $"{server}") > 0)
         {
             throw new RestoreRefusedException(
-                $"the backup is of MySQL {newest}, and '{mysqld}' is {server}: a server cannot use the data of a newer one; "
-                + "use a newer mysqld")
+                $"the backup is of MySQL {newest}, and '{mysqld}' is {server}:"
+                + " a server cannot use the data of a newer one; use a newer mysqld")
             {
                 NeedsNewerServer = true,
             };
         }
 
-        return newest.ToString(2) is var series && series == server.ToString(2) ? ""
-            : $". MySQL {server} may refuse statements of {series}: restore with MySQL {series} (--mysqld), and upgrade afterwards";
+        var series = newest.ToString(2);
+        if (series == server.ToString(2))
+        {
+            return "";
+        }
+
+        return $". MySQL {server} may refuse statements of {series}:"
+            + $" restore with MySQL {series} (--mysqld), and upgrade afterwards";
     }
 
     /// <summary>Reports at once, on the caller's thread, so that reports stay in order.</summary>

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace MySqlHa.Backups;
 
 /// <summary>
@@ -9,23 +11,25 @@ public static class RestoreSearch
     /// Throws <see cref="RestoreRefusedException"/>, <see cref="BackupStorageException"/>, and <see cref="BackupDamagedException"/> if an
     /// object was damaged or deleted meanwhile.
     /// </summary>
-    public static async Task<RestorePlan> PlanAsync(this ArchiveReader reader, RestorePoint point, CancellationToken cancellation)
+    public static async Task<RestorePlan> PlanAsync(
+        this ArchiveReader reader, RestorePoint point, CancellationToken cancellation)
     {
         while (true)
         {
-            var planner = new RestorePlanner(
-                await reader.KnownAsync(cancellation),
-                piece => piece.Unread is null ? reader.TransactionsAsync(piece.Name, cancellation) : throw new UnreadException(piece));
+            var planner = new RestorePlanner(await reader.KnownAsync(cancellation), ReadAsync);
             try
             {
                 var (plans, refusal) = await PlansAsync(planner, point);
-                var unclear =
-                    plans.SelectMany(p => p.Log.Where(o => o.Unread == 0 || (o.Unread > 0 && !p.Replayed.Contains(o.Head.Holds))));
-                if (unclear.FirstOrDefault() is { } run)
+                if (plans.SelectMany(UnclearRuns).FirstOrDefault() is { } run)
                 {
                     await reader.Log.SplitAsync(run, cancellation);
+                    continue;
                 }
-                else if (!await reader.ExamineAsync(plans.Select(p => p.Copy), plans.SelectMany(p => p.Log), cancellation))
+
+                var copies = plans.Select(plan => plan.Copy);
+                var log = plans.SelectMany(plan => plan.Log);
+                var knowsMore = await reader.ExamineAsync(copies, log, cancellation);
+                if (!knowsMore)
                 {
                     return refusal is null ? Completed(reader, plans[0]) : throw refusal;
                 }
@@ -35,6 +39,11 @@ public static class RestoreSearch
                 await reader.Log.SplitAsync(e.Run, cancellation);
             }
         }
+
+        Task<ImmutableArray<LoggedTransaction>> ReadAsync(ArchivedObject piece) =>
+            piece.Unread is null
+                ? reader.TransactionsAsync(piece.Name, cancellation)
+                : throw new UnreadException(piece);
     }
 
     /// <summary>
@@ -42,7 +51,10 @@ public static class RestoreSearch
     /// </summary>
     /// <param name="restore">Is called with each plan, and leaves nothing behind if it fails.</param>
     public static async Task<T> RestoreAsync<T>(
-        this ArchiveReader reader, RestorePoint point, Func<RestorePlan, Task<T>> restore, CancellationToken cancellation)
+        this ArchiveReader reader,
+        RestorePoint point,
+        Func<RestorePlan, Task<T>> restore,
+        CancellationToken cancellation)
     {
         while (true)
         {
@@ -52,7 +64,8 @@ public static class RestoreSearch
             }
             catch (BackupDamagedException e)
             {
-                if (!await reader.ReadAsync([reader.Vault.Relative(e.Name)], cancellation))
+                var knowsMore = await reader.ReadAsync([reader.Vault.Relative(e.Name)], cancellation);
+                if (!knowsMore)
                 {
                     throw;
                 }
@@ -60,11 +73,19 @@ public static class RestoreSearch
         }
     }
 
-    private static RestorePlan Completed(ArchiveReader reader, RestorePlan plan) => plan with
+    /// <summary>Runs whose end is not known, or of which the plan replays only a part.</summary>
+    private static IEnumerable<ArchivedObject> UnclearRuns(RestorePlan plan) => plan.Log
+        .Where(o => o.Unread == 0 || (o.Unread > 0 && !plan.Replayed.Contains(o.Head.Holds)));
+
+    private static RestorePlan Completed(ArchiveReader reader, RestorePlan plan)
     {
-        Log = [.. plan.Log.Select(reader.WithLength)],
-        Notes = reader.HasExamined([plan.Copy], plan.Log) ? plan.Notes : plan.Notes.Add(ArchiveSurvey.Partly),
-    };
+        var isExamined = reader.HasExamined([plan.Copy], plan.Log);
+        return plan with
+        {
+            Log = [.. plan.Log.Select(reader.WithLength)],
+            Notes = isExamined ? plan.Notes : plan.Notes.Add(ArchiveSurvey.Partly),
+        };
+    }
 
     /// <summary>Returns the plan for the moment, or the plans for the moments that its refusal advises.</summary>
     private static async Task<(List<RestorePlan> Plans, RestoreRefusedException? Refusal)> PlansAsync(
@@ -79,7 +100,8 @@ public static class RestoreSearch
             var plans = new List<RestorePlan>();
             foreach (var near in new[] { e.Earlier, e.Later }.OfType<LoggedTransaction>())
             {
-                plans.Add(await planner.PlanAsync(new RestorePoint.AtTransaction(near.Source, near.Number, Before: false)));
+                var advised = new RestorePoint.AtTransaction(near.Source, near.Number, Before: false);
+                plans.Add(await planner.PlanAsync(advised));
             }
 
             return (plans, e);

@@ -6,11 +6,13 @@ namespace MySqlHa.Backups;
 /// <summary>Reads times as people type them, and as MySQL and other programs print them. The time zone is never guessed.</summary>
 public static partial class TypedTime
 {
-    public const string Allowed = "a time with its offset, like '2026-03-01 14:20 UTC' or 2026-03-01T15:20:05+01:00; now; or '10m ago'";
+    public const string Allowed = "a time with its offset, like '2026-03-01 14:20 UTC'"
+        + " or 2026-03-01T15:20:05+01:00; now; or '10m ago'";
 
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
 
-    public static bool LacksOffset(string text) => Parse($"{text}Z", DateTimeOffset.UtcNow) is not null;
+    public static bool LacksOffset(string text) =>
+        Parse($"{text}Z", DateTimeOffset.UtcNow) is not null;
 
     /// <summary>Null: the text is no time.</summary>
     public static DateTimeOffset? Parse(string text, DateTimeOffset now)
@@ -18,8 +20,15 @@ public static partial class TypedTime
         text = text.Trim().Trim('\'', '"');
         if (Relative().Match(text) is { Success: true, Groups: var ago })
         {
-            var unit = ago["unit"].Value.ToUpperInvariant() switch { ['S', ..] => 1, ['M', ..] => 60, ['H', ..] => 3600, _ => 86400L };
-            return now.AddSeconds(-unit * int.Parse($"0{ago["count"]}", CultureInfo.InvariantCulture));
+            var unit = ago["unit"].Value.ToUpperInvariant() switch
+            {
+                ['S', ..] => 1,
+                ['M', ..] => 60,
+                ['H', ..] => 3600,
+                _ => 86400L,
+            };
+            var count = int.Parse($"0{ago["count"]}", CultureInfo.InvariantCulture);
+            return now.AddSeconds(-unit * count);
         }
 
         if (Absolute().Match(text) is not { Success: true, Groups: var part })
@@ -27,11 +36,13 @@ public static partial class TypedTime
             return null;
         }
 
-        var full = $"{part["day"]} {part["minute"]}:{Two("second")}.{part["fraction"].Value.PadRight(7, '0')[..7]}"
-            + $"{part["sign"].Value.PadLeft(1, '+')}{Two("hours")}:{Two("minutes")}";
-        return DateTimeOffset.TryParseExact(
-            full, "yyyy-MM-dd H:mm:ss.fffffffzzz", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
-            ? time : null;
+        var fraction = part["fraction"].Value.PadRight(7, '0')[..7];
+        var offset = $"{part["sign"].Value.PadLeft(1, '+')}{Two("hours")}:{Two("minutes")}";
+        var full = $"{part["day"]} {part["minute"]}:{Two("second")}.{fraction}{offset}";
+        const string Format = "yyyy-MM-dd H:mm:ss.fffffffzzz";
+        var isTime = DateTimeOffset.TryParseExact(
+            full, Format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time);
+        return isTime ? time : null;
 
         string Two(string name) => part[name].Value.PadLeft(2, '0');
     }

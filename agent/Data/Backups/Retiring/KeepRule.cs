@@ -10,11 +10,24 @@ public readonly record struct KeepRule(int Weeks, int Months)
     /// <param name="now">The present time.</param>
     public IEnumerable<string> Of(IEnumerable<string> copies, DateTimeOffset now)
     {
-        // The first day of the calendar was a Monday.
-        return Firsts(Weeks, at => DateOnly.FromDateTime(at).DayNumber / 7).Union(Firsts(Months, at => (at.Year * 12) + at.Month));
+        return Firsts(Weeks, WeekOf).Union(Firsts(Months, MonthOf));
 
-        IEnumerable<string> Firsts(int count, Func<DateTime, int> period) => copies
-            .GroupBy(id => period(BaseCopies.TimeOf(id)?.UtcDateTime ?? default))
-            .Where(all => count > 0 && all.Key >= period(now.UtcDateTime) - count).Select(all => all.First());
+        IEnumerable<string> Firsts(int count, Func<DateTime, int> periodOf)
+        {
+            if (count <= 0)
+            {
+                return [];
+            }
+
+            var oldest = periodOf(now.UtcDateTime) - count;
+            return copies.GroupBy(id => periodOf(BaseCopies.TimeOf(id)?.UtcDateTime ?? default))
+                .Where(period => period.Key >= oldest)
+                .Select(period => period.First());
+        }
     }
+
+    /// <summary>The first day of the calendar was a Monday.</summary>
+    private static int WeekOf(DateTime time) => DateOnly.FromDateTime(time).DayNumber / 7;
+
+    private static int MonthOf(DateTime time) => (time.Year * 12) + time.Month;
 }

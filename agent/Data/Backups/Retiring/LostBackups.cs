@@ -8,7 +8,8 @@ public sealed class LostBackups
     private readonly BackupVault _vault;
     private readonly List<StoredObject> _expired;
 
-    private LostBackups(BackupVault vault, List<StoredObject> expired, IReadOnlyList<string> keptCopies)
+    private LostBackups(
+        BackupVault vault, List<StoredObject> expired, IReadOnlyList<string> keptCopies)
     {
         _vault = vault;
         _expired = expired;
@@ -23,21 +24,27 @@ public sealed class LostBackups
     public IReadOnlyList<string> KeptCopies { get; }
 
     /// <summary>Throws <see cref="RestoreRefusedException"/> while a moment of the cluster is within the retention time.</summary>
-    public static async Task<LostBackups> FindAsync(BackupVault vault, TimeSpan keep, KeepRule rule, CancellationToken cancellation)
+    public static async Task<LostBackups> FindAsync(
+        BackupVault vault, TimeSpan keep, KeepRule rule, CancellationToken cancellation)
     {
-        var all = await vault.ListAsync("", "", cancellation).Where(stored => !IsShared(stored.Name)).ToListAsync(cancellation);
-        var moments = all.FindAll(stored => IsIn(stored, ObjectNames.Logs) || IsIn(stored, ObjectNames.Copies));
+        var all = await vault.ListAsync("", "", cancellation)
+            .Where(stored => !IsShared(stored))
+            .ToListAsync(cancellation);
+        var moments = all.FindAll(IsMoment);
         await RequireKeyAsync(vault, moments, cancellation);
         var now = await StorageTimeAsync(vault, cancellation);
-        var expiry = moments.Max(stored => (DateTimeOffset?)stored.Written) + keep + Retirement.RestoreGrace;
+        var lastWritten = moments.Max(stored => (DateTimeOffset?)stored.Written);
+        var expiry = lastWritten + keep + Retirement.RestoreGrace;
         if (expiry > now)
         {
             throw new RestoreRefusedException(
-                $"{StandbyView.NameOf(vault.Cluster)} has moments within the retention time, and may still run;"
-                + $" if it stays lost, repeat the command after {RestorePoint.TextOf(expiry.Value)}");
+                $"{StandbyView.NameOf(vault.Cluster)} has moments within the retention time,"
+                + " and may still run; if it stays lost,"
+                + $" repeat the command after {RestorePoint.TextOf(expiry.Value)}");
         }
 
-        var kept = rule.Of(await BaseCopies.IdsAsync(vault, cancellation), now - Retirement.RestoreGrace).ToList();
+        var copies = await BaseCopies.IdsAsync(vault, cancellation);
+        var kept = rule.Of(copies, now - Retirement.RestoreGrace).ToList();
         _ = all.RemoveAll(stored => kept.Exists(id => IsIn(stored, $"{ObjectNames.Copies}{id}/")));
         return new LostBackups(vault, all, kept);
     }
@@ -52,20 +59,26 @@ public sealed class LostBackups
     }
 
     /// <summary>The turns say which cluster may write, and the notes where the turns are.</summary>
-    private static bool IsShared(string name) =>
-        name.StartsWith(ObjectNames.Turns, StringComparison.Ordinal) || name.StartsWith(ObjectNames.Notes, StringComparison.Ordinal);
+    private static bool IsShared(StoredObject stored) =>
+        IsIn(stored, ObjectNames.Turns) || IsIn(stored, ObjectNames.Notes);
 
-    private static bool IsIn(StoredObject stored, string folder) => stored.Name.StartsWith(folder, StringComparison.Ordinal);
+    private static bool IsMoment(StoredObject stored) =>
+        IsIn(stored, ObjectNames.Logs) || IsIn(stored, ObjectNames.Copies);
 
-    private static bool IsManifest(StoredObject stored) => stored.Name.EndsWith("/manifest", StringComparison.Ordinal);
+    private static bool IsIn(StoredObject stored, string folder) =>
+        stored.Name.StartsWith(folder, StringComparison.Ordinal);
+
+    private static bool IsManifest(StoredObject stored) =>
+        stored.Name.EndsWith("/manifest", StringComparison.Ordinal);
 
     /// <summary>Another team's cluster may share the place. Its objects cannot be opened with this key.</summary>
-    private static async Task RequireKeyAsync(BackupVault vault, List<StoredObject> moments, CancellationToken cancellation)
+    private static async Task RequireKeyAsync(
+        BackupVault vault, List<StoredObject> moments, CancellationToken cancellation)
     {
         const int Tries = 5;
         foreach (var stored in moments.OrderByDescending(one => one.Written).Take(Tries))
         {
-            if (await BackupDamagedException.OrNullAsync(vault.ReadAsync(stored.Name, cancellation)) is not null)
+            if (await vault.ReadIntactAsync(stored.Name, cancellation) is not null)
             {
                 return;
             }
@@ -73,17 +86,25 @@ public sealed class LostBackups
 
         if (moments.Count > 0)
         {
-            throw new RestoreRefusedException($"the key does not open the backups in {vault.Place}; pass that cluster's key with --key");
+            throw new RestoreRefusedException(
+                $"the key does not open the backups in {vault.Place};"
+                + " pass that cluster's key with --key");
         }
     }
 
     /// <summary>This machine's clock may be ahead.</summary>
-    private static async Task<DateTimeOffset> StorageTimeAsync(BackupVault vault, CancellationToken cancellation)
+    private static async Task<DateTimeOffset> StorageTimeAsync(
+        BackupVault vault, CancellationToken cancellation)
     {
         var probe = $"probe-{Guid.NewGuid():N}";
         await vault.WriteAsync(probe, default, cancellation);
         var found = await vault.FindAsync([probe], cancellation);
         await vault.DeleteAsync(probe, cancellation);
-        return found is [var stored] ? stored.Written : throw new RestoreRefusedException($"{vault.Place} has lost an object; try again");
+        if (found is not [var stored])
+        {
+            throw new RestoreRefusedException($"{vault.Place} has lost an object; try again");
+        }
+
+        return stored.Written;
     }
 }

@@ -18,46 +18,101 @@ internal static class Retirement
     /// <param name="now">The time by this node's clock. It may be ahead, so if the newest log object is older, its time counts.</param>
     /// <param name="cancellation">After a cancellation the next call continues.</param>
     public static async Task<(int Copies, int Logs)> RunAsync(
-        ArchiveReader reader, TimeSpan keep, KeepRule rule, DateTimeOffset now, CancellationToken cancellation)
+        ArchiveReader reader,
+        TimeSpan keep,
+        KeepRule rule,
+        DateTimeOffset now,
+        CancellationToken cancellation)
     {
-        var (vault, survey) = (reader.Vault, await ArchiveSurvey.TakeAsync(reader, null, cancellation));
-        if (survey.Archive is { Log: [.., var last], Copies: [.., var newest] })
-        {
-            if (await vault.FindAsync([last.Name], cancellation) is not [var logged]
-                || await vault.FindAsync([ObjectNames.Manifest(newest.Id)], cancellation) is not [var copied])
-            {
-                return (0, 0);
-            }
-
-            // If nothing was archived since, the storage's clock shows for how long.
-            var ends = last.Head.Until + (copied.Written > logged.Written ? copied.Written - logged.Written : TimeSpan.Zero);
-            now = ends < now ? ends : now;
-        }
-
-        if (survey.Usable.FindLast(c => c.Copy.Ended <= now - keep - RestoreGrace) is not { } first)
+        var vault = reader.Vault;
+        var survey = await ArchiveSurvey.TakeAsync(reader, null, cancellation);
+        if (await ConfirmedTimeAsync(vault, survey.Archive, now, cancellation) is not { } time)
         {
             return (0, 0);
         }
 
-        // A copy that cannot be read here may only need an earlier key, so the rule keeps it, and a usable one beside it.
-        var retired = reader.Copies.Ids.TakeWhile(id => id != first.Id).Where(id => BaseCopies.TimeOf(id) is not null)
-            .Except(rule.Of(reader.Copies.Ids, now - RestoreGrace)).Except(
-                rule.Of(survey.Usable.Select(c => c.Id), now - RestoreGrace)).ToList();
-        foreach (var id in retired)
+        // Nothing is deleted until a usable copy is older than every moment that has to stay.
+        var oldestMoment = time - keep - RestoreGrace;
+        if (survey.Usable.FindLast(stored => stored.Copy.Ended <= oldestMoment) is not { } first)
+        {
+            return (0, 0);
+        }
+
+        var expired = ExpiredCopies(reader.Copies.Ids, survey, first, rule, time - RestoreGrace);
+        foreach (var id in expired)
         {
             await CopyManifests.DeleteAsync(vault, id, cancellation);
         }
 
-        var needed = FirstNeeded((await reader.SplitAsync(FirstNeeded, cancellation)).Log)?.Name;
-        var older = vault.ListAsync(ObjectNames.Logs, "", cancellation).TakeWhile(o => string.CompareOrdinal(o.Name, needed) < 0);
-        return (retired.Count, await vault.DeleteAsync(older, cancellation));
-
-        // The last object is always kept, because it says where the archive ends.
-        ArchivedObject? FirstNeeded(ImmutableArray<ArchivedObject> log) =>
-            log.ElementAtOrDefault(log.SkipLast(1).ToList().FindLastIndex(IsCopied) + 1);
-
-        // An object with a part of a transaction belongs to that transaction. A run may end with such parts.
-        bool IsCopied(ArchivedObject one) =>
-            one.Unread is null && first.Copy.Transactions.Contains(one.Head.After.Union(GtidSet.Parse(one.Head.Part ?? "")));
+        var logs = await DeleteLogBeforeAsync(reader, first.Copy, cancellation);
+        return (expired.Count, logs);
     }
+
+    /// <summary>
+    /// The earlier of this node's time and the archive's end. Null: the newest log object or copy has disappeared since the survey.
+    /// </summary>
+    private static async Task<DateTimeOffset?> ConfirmedTimeAsync(
+        BackupVault vault, Archive archive, DateTimeOffset now, CancellationToken cancellation)
+    {
+        if (archive is not { Log: [.., var last], Copies: [.., var newest] })
+        {
+            return now;
+        }
+
+        if (await vault.FindAsync([last.Name], cancellation) is not [var logged])
+        {
+            return null;
+        }
+
+        var manifest = ObjectNames.Manifest(newest.Id);
+        if (await vault.FindAsync([manifest], cancellation) is not [var copied])
+        {
+            return null;
+        }
+
+        // If nothing was archived since, the storage's clock shows for how long.
+        var silence = copied.Written - logged.Written;
+        var ends = silence > TimeSpan.Zero ? last.Head.Until + silence : last.Head.Until;
+        return ends < now ? ends : now;
+    }
+
+    /// <param name="ids">Of all copies, also of incomplete and damaged ones; oldest first.</param>
+    /// <param name="first">The oldest copy that the retention time needs.</param>
+    private static List<string> ExpiredCopies(
+        IReadOnlyList<string> ids,
+        ArchiveSurvey survey,
+        StoredCopy first,
+        KeepRule rule,
+        DateTimeOffset time)
+    {
+        var older = ids.TakeWhile(id => id != first.Id).Where(id => BaseCopies.TimeOf(id) is not null);
+
+        // A copy that cannot be read here may only need an earlier key, so the rule keeps it, and a usable one beside it.
+        var keptOfAll = rule.Of(ids, time);
+        var keptOfUsable = rule.Of(survey.Usable.Select(stored => stored.Id), time);
+        return [.. older.Except(keptOfAll).Except(keptOfUsable)];
+    }
+
+    /// <summary>Deletes the log objects that no restore from this copy reads, and returns their number.</summary>
+    private static async Task<int> DeleteLogBeforeAsync(
+        ArchiveReader reader, BaseCopy copy, CancellationToken cancellation)
+    {
+        var archive = await reader.SplitAsync(log => FirstNeeded(log, copy), cancellation);
+        var needed = FirstNeeded(archive.Log, copy)?.Name;
+        var older = reader.Vault.ListAsync(ObjectNames.Logs, "", cancellation)
+            .TakeWhile(stored => string.CompareOrdinal(stored.Name, needed) < 0);
+        return await reader.Vault.DeleteAsync(older, cancellation);
+    }
+
+    /// <summary>The last object is always needed, because it says where the archive ends.</summary>
+    private static ArchivedObject? FirstNeeded(ImmutableArray<ArchivedObject> log, BaseCopy copy)
+    {
+        var lastCopied = log.SkipLast(1).ToList().FindLastIndex(one => IsCopied(one, copy));
+        return log.ElementAtOrDefault(lastCopied + 1);
+    }
+
+    /// <summary>An object with a part of a transaction belongs to that transaction. A run may end with such parts.</summary>
+    private static bool IsCopied(ArchivedObject one, BaseCopy copy) =>
+        one.Unread is null
+        && copy.Transactions.Contains(one.Head.After.Union(GtidSet.Parse(one.Head.Part ?? "")));
 }

@@ -13,18 +13,29 @@ internal static class StoredObjects
     /// <param name="onAws">The prices of other storages are not known.</param>
     /// <param name="now">Daily writes are estimated from the 24 hours before this time.</param>
     /// <param name="cancellation">Ends the counting.</param>
-    public static async Task<StoredStatus> CountAsync(BackupVault vault, bool onAws, DateTimeOffset now, CancellationToken cancellation)
+    public static async Task<StoredStatus> CountAsync(
+        BackupVault vault, bool onAws, DateTimeOffset now, CancellationToken cancellation)
     {
-        var (bytes, objects, daily) = (0L, 0L, 0L);
+        var bytes = 0L;
+        var objects = 0L;
+        var daily = 0L;
         await foreach (var found in vault.ListAsync("", "", cancellation))
         {
-            (bytes, objects) = (bytes + found.Length, objects + 1);
-            daily += now - found.Written <= TimeSpan.FromDays(1) ? 1 : 0;
+            bytes += found.Length;
+            objects++;
+            if (now - found.Written <= TimeSpan.FromDays(1))
+            {
+                daily++;
+            }
         }
 
         var old = await vault.OldVersionBytesAsync(cancellation);
         var cents = MonthlyCents(bytes + (old ?? 0), daily);
-        return new StoredStatus(now, bytes, objects) { OldVersionBytes = old, MonthlyCents = onAws ? cents : null };
+        return new StoredStatus(now, bytes, objects)
+        {
+            OldVersionBytes = old,
+            MonthlyCents = onAws ? cents : null,
+        };
     }
 
     internal static long MonthlyCents(long bytes, long dailyWrites) =>

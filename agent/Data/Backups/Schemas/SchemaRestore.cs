@@ -25,7 +25,8 @@ public sealed record SchemaOrder(string Schema, ImmutableArray<string> Tables, s
 /// <param name="order">What to restore.</param>
 /// <param name="cluster">The leader.</param>
 /// <param name="progress">Receives how much was copied.</param>
-public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProgress<RestoreProgress> progress)
+public sealed class SchemaRestore(
+    SchemaOrder order, ServerAccess cluster, IProgress<RestoreProgress> progress)
 {
     /// <summary>The maximum number of names in a message.</summary>
     private const int Limit = 20;
@@ -41,7 +42,8 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
         await using var leader = new TableReader(cluster, cancellation);
         if ((await leader.ColumnAsync(Statements.Schemas)).Contains(order.As))
         {
-            throw new RestoreRefusedException($"the cluster has a schema {Quoted.Of(order.As)} already; name another one with --as");
+            throw new RestoreRefusedException(
+                $"the cluster has a schema {Quoted.Of(order.As)} already; name another one with --as");
         }
     }
 
@@ -58,21 +60,26 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
         var objects = await ObjectsAsync(backup);
         await RequireNoAddedKeysAsync(backup, leader, objects);
         List<string> different;
-        _ = await leader.RunAsync($"{DefinitionWriter.Session}, wait_timeout = 31536000; CREATE SCHEMA {Sql.Name(order.As)}");
+
+        // This fails if the schema exists, so only a schema that this restore has created is ever dropped.
+        var create = $"CREATE SCHEMA {Sql.Name(order.As)}";
+        _ = await leader.RunAsync($"{DefinitionWriter.Session}, wait_timeout = 31536000; {create}");
         try
         {
             var originals = await backup.DefinitionsAsync(objects);
             var triggers = new RestoredTriggers(order);
             await triggers.FindAsync(backup);
             await leader.CreateAllAsync(originals.ConvertAll(Detach));
-            different = await CopyRowsAsync(backup, leader, originals.FindAll(original => original.What.Kind == "table"));
+            var tables = originals.FindAll(original => original.What.Kind == "table");
+            different = await CopyRowsAsync(backup, leader, tables);
             await leader.CreateAllAsync(triggers.Restored.Select(Detach));
             Notes.AddRange(triggers.Notes());
         }
         catch (RefusedException e)
         {
             await DropAsync(e);
-            throw new RestoreFailedException($"{e.Message}, or restore only tables with --table", e);
+            var why = $"{e.Message}, or restore only tables with --table";
+            throw new RestoreFailedException(why, e);
         }
         catch (Exception e) when (e is IOException or DbException or OperationCanceledException)
         {
@@ -80,25 +87,36 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
             throw;
         }
 
-        return different.Count == 0 ? objects.Count(what => what.Kind == "table") : throw new RestoreFailedException(
-            $"the schema {Quoted.Of(order.As)} was restored, but these tables differ from the backup: {Listed(different)}. "
-                + "Compare the rows before you use them")
+        if (different.Count > 0)
         {
-            LeftSomething = true,
-        };
+            var why = $"the schema {Quoted.Of(order.As)} was restored, but these tables differ from"
+                + $" the backup: {Listed(different)}. Compare the rows before you use them";
+            throw new RestoreFailedException(why) { LeftSomething = true };
+        }
+
+        return objects.Count(what => what.Kind == "table");
     }
 
     /// <summary>An application's account cannot switch this setting off for its session.</summary>
-    private async Task RequireNoAddedKeysAsync(TableReader backup, TableReader leader, List<SchemaObject> objects)
+    private async Task RequireNoAddedKeysAsync(
+        TableReader backup, TableReader leader, List<SchemaObject> objects)
     {
         const string Setting = "sql_generate_invisible_primary_key";
         var keyed = await backup.ColumnAsync("SELECT TABLE_NAME FROM information_schema.STATISTICS"
             + $" WHERE TABLE_SCHEMA = {Sql.Quoted(order.Schema)} AND INDEX_NAME = 'PRIMARY'");
-        var keyless = objects.Where(what => what.Kind == "table").Select(table => table.Name).Except(keyed).ToList();
-        if (keyless.Count > 0 && (await leader.RowAsync($"SELECT @@{Setting} AS adds")).Flag("adds"))
+        var tables = objects.Where(what => what.Kind == "table").Select(table => table.Name);
+        var keyless = tables.Except(keyed).ToList();
+        if (keyless.Count == 0)
+        {
+            return;
+        }
+
+        var setting = await leader.RowAsync($"SELECT @@{Setting} AS adds");
+        if (setting.Flag("adds"))
         {
             throw new RestoreFailedException(
-                $"the cluster would add a primary key to {Listed(keyless)}; run 'mysqlha config set {Setting}=OFF' first");
+                $"the cluster would add a primary key to {Listed(keyless)};"
+                + $" run 'mysqlha config set {Setting}=OFF' first");
         }
     }
 
@@ -114,14 +132,17 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
         var table = new ShownTable(original.Create);
         if (table.IndexesByZone)
         {
-            Notes.Add($"warning: an index of {Quoted.Of(name.Name)} depends on the time zone, and was computed in UTC; create it again");
+            Notes.Add($"warning: an index of {Quoted.Of(name.Name)} depends on the time zone,"
+                + " and was computed in UTC; create it again");
         }
 
         var leftOut = order.KeepsForeignKeys ? [] : table.RemoveOutsideKeys();
         foreach (var key in leftOut)
         {
-            Notes.Add($"warning: a foreign key of {Quoted.Of(name.Name)} to a live schema was left out. After moving the table back, run:");
-            Notes.Add(PlainText.OneLine($"ALTER TABLE {Sql.Name(original.What.FullName())} ADD {key};"));
+            Notes.Add($"warning: a foreign key of {Quoted.Of(name.Name)} to a live schema was left out."
+                + " After moving the table back, run:");
+            var live = Sql.Name(original.What.FullName());
+            Notes.Add(PlainText.OneLine($"ALTER TABLE {live} ADD {key};"));
         }
 
         table.RemoveStorage();
@@ -129,18 +150,25 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
     }
 
     /// <summary>Returns the tables whose rows differ afterwards.</summary>
-    private async Task<List<string>> CopyRowsAsync(TableReader backup, TableReader leader, List<Definition> tables)
+    private async Task<List<string>> CopyRowsAsync(
+        TableReader backup, TableReader leader, List<Definition> tables)
     {
-        var sizes = (await backup.RunAsync("SELECT TABLE_NAME, IFNULL(DATA_LENGTH, 0) AS bytes, IFNULL(AVG_ROW_LENGTH, 0) AS width"
-            + $" FROM information_schema.TABLES WHERE TABLE_SCHEMA = {Sql.Quoted(order.Schema)}")).ToDictionary(row => row.First);
+        var listed = await backup.RunAsync(
+            "SELECT TABLE_NAME, IFNULL(DATA_LENGTH, 0) AS bytes, IFNULL(AVG_ROW_LENGTH, 0) AS width"
+            + $" FROM information_schema.TABLES WHERE TABLE_SCHEMA = {Sql.Quoted(order.Schema)}");
+        var sizes = listed.ToDictionary(row => row.First);
         var total = Math.Max(1, tables.Sum(table => sizes[table.What.Name].Number("bytes")));
-        var (different, done, gate) = (new ConcurrentBag<string>(), 0L, new Lock());
-        await CopySessions.EachAsync(backup, leader, tables.ToAsyncEnumerable(), async (table, from, to) =>
+        var different = new ConcurrentBag<string>();
+        var done = 0L;
+        var gate = new Lock();
+        var queue = tables.ToAsyncEnumerable();
+        await CopySessions.EachAsync(backup, leader, queue, async (table, from, to) =>
         {
             var name = table.What.FullName();
             var copier = new TableCopier(from, to, (await from.ShapeAsync(name))!)
             {
-                To = name with { Schema = order.As }, Report = rows => Report(rows * sizes[name.Name].Number("width")),
+                To = name with { Schema = order.As },
+                Report = rows => Report(rows * sizes[name.Name].Number("width")),
             };
             try
             {
@@ -167,18 +195,20 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
     private async Task<List<SchemaObject>> ObjectsAsync(TableReader backup)
     {
         var all = await backup.UseAsync(c => Catalog.ObjectsAsync(c, null, null));
-        var tables = all.Where(what => what.Kind is "table" or "view").ToLookup(what => what.Schema, what => what.Name);
+        var tables = all.Where(what => what.Kind is "table" or "view")
+            .ToLookup(what => what.Schema, what => what.Name);
         if (!tables.Contains(order.Schema))
         {
             throw new RestoreFailedException(
-                $"there was no table in a schema {Quoted.Of(order.Schema)} at that moment; there were: "
-                    + Listed(tables.Select(schema => schema.Key)));
+                $"there was no table in a schema {Quoted.Of(order.Schema)} at that moment;"
+                + $" there were: {Listed(tables.Select(schema => schema.Key))}");
         }
 
         if (order.Tables.Except(tables[order.Schema]).FirstOrDefault() is { } missing)
         {
             throw new RestoreFailedException(
-                $"{Quoted.Of(order.Schema)} had no table {Quoted.Of(missing)} at that moment; it had: {Listed(tables[order.Schema])}");
+                $"{Quoted.Of(order.Schema)} had no table {Quoted.Of(missing)} at that moment;"
+                + $" it had: {Listed(tables[order.Schema])}");
         }
 
         return [.. all.Where(what => what.Schema == order.Schema && IsWanted(what))];
@@ -202,17 +232,21 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
         }
         catch (Exception e) when (e is DbException or OperationCanceledException)
         {
-            throw new RestoreFailedException(
-                $"{why.Message}. The schema {Quoted.Of(order.As)} is incomplete, and could not be dropped: drop it", why)
-            {
-                LeftSomething = true,
-            };
+            var sentence = $"{why.Message}. The schema {Quoted.Of(order.As)} is incomplete,"
+                + " and could not be dropped: drop it";
+            throw new RestoreFailedException(sentence, why) { LeftSomething = true };
         }
     }
 
     private static string Listed(IEnumerable<string> names)
     {
         var all = names.Order(StringComparer.Ordinal).ToList();
-        return all.Count == 0 ? "none" : string.Join(", ", all.Take(Limit).Select(Quoted.Of)) + (all.Count > Limit ? " and more" : "");
+        if (all.Count == 0)
+        {
+            return "none";
+        }
+
+        var named = string.Join(", ", all.Take(Limit).Select(Quoted.Of));
+        return all.Count > Limit ? $"{named} and more" : named;
     }
 }

@@ -28,18 +28,23 @@ public static class BackupKeyFile
     {
         try
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, Shared);
             // The command line also runs on Windows, which has no file modes.
-            var mode = OperatingSystem.IsWindows() ? OwnerOnly : File.GetUnixFileMode(file.SafeFileHandle);
+            var mode = OperatingSystem.IsWindows()
+                ? OwnerOnly
+                : File.GetUnixFileMode(file.SafeFileHandle);
             if ((mode & ~(OwnerOnly | UnixFileMode.UserExecute)) != 0)
             {
                 var octal = Convert.ToString((int)mode, 8).PadLeft(4, '0');
-                throw new BackupKeyException($"backup key {path} is open to other users (mode {octal}): chmod 600 {path}");
+                throw new BackupKeyException(
+                    $"backup key {path} is open to other users (mode {octal}): chmod 600 {path}");
             }
 
             if (file.CanSeek && file.Length > Longest)
             {
-                throw new BackupKeyException($"backup key {path} has {file.Length} bytes; allowed: {Longest}");
+                throw new BackupKeyException(
+                    $"backup key {path} has {file.Length} bytes; allowed: {Longest}");
             }
 
             using var reader = new StreamReader(file, Encoding.UTF8);
@@ -55,7 +60,8 @@ public static class BackupKeyFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new BackupKeyException($"backup key {path} cannot be read: {FileTrouble.Of(e)}", e);
+            throw new BackupKeyException(
+                $"backup key {path} cannot be read: {FileTrouble.Of(e)}", e);
         }
     }
 
@@ -67,7 +73,8 @@ public static class BackupKeyFile
     {
         if (Path.Exists(path))
         {
-            throw new BackupKeyException($"{path} exists; a backup key is never written over another file");
+            throw new BackupKeyException(
+                $"{path} exists; a backup key is never written over another file");
         }
 
         var created = false;
@@ -98,7 +105,8 @@ public static class BackupKeyFile
                 File.Delete(path);
             }
 
-            throw new BackupKeyException($"backup key {path} cannot be written: {FileTrouble.Of(e)}", e);
+            throw new BackupKeyException(
+                $"backup key {path} cannot be written: {FileTrouble.Of(e)}", e);
         }
     }
 }

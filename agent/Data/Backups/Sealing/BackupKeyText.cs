@@ -13,11 +13,11 @@ public static partial class BackupKeyText
     /// <summary>The beginning of each key's line.</summary>
     public const string Format = "MYSQLHA-BACKUP-KEY-";
 
-    private const string Version = "1";
+    private const string Start = $"{Format}1";
 
     /// <summary>Returns the keys as text, with their secrets.</summary>
     public static string Of(BackupKeys keys) =>
-        string.Concat(keys.All.Select(k => $"{Format}{Version} {k.Id} {Convert.ToBase64String(k.Secret)}\n"));
+        string.Concat(keys.All.Select(LineOf));
 
     /// <summary>Throws <see cref="FormatException"/> with a message that quotes nothing of the text, because it may be secret.</summary>
     public static BackupKeys Parse(string text)
@@ -37,33 +37,46 @@ public static partial class BackupKeyText
             }
         }
 
-        return keys.Count > 0 ? new BackupKeys(keys.ToImmutable())
-            : throw new FormatException($"the file has no key; a key line begins with '{Format}{Version}'");
+        if (keys.Count == 0)
+        {
+            throw new FormatException($"the file has no key; a key line begins with '{Start}'");
+        }
+
+        return new BackupKeys(keys.ToImmutable());
     }
+
+    private static string LineOf(BackupKey key) =>
+        $"{Start} {key.Id} {Convert.ToBase64String(key.Secret)}\n";
 
     private static BackupKey ParseLine(string line, int number)
     {
         var words = Spaces().Split(line);
         if (!words[0].StartsWith(Format, StringComparison.Ordinal))
         {
-            throw new FormatException($"line {number} is not a backup key: a key line begins with '{Format}{Version}'");
+            throw new FormatException(
+                $"line {number} is not a backup key: a key line begins with '{Start}'");
         }
 
-        if (words[0] != Format + Version)
+        if (words[0] != Start)
         {
-            throw new FormatException($"line {number} has a key of another format; this program reads '{Format}{Version}'");
+            throw new FormatException(
+                $"line {number} has a key of another format; this program reads '{Start}'");
         }
 
         if (words.Length != 3)
         {
-            throw new FormatException($"line {number} has {words.Length} words instead of 3: format, id and key");
+            throw new FormatException(
+                $"line {number} has {words.Length} words instead of 3: format, id and key");
         }
 
         var secret = new byte[BackupKey.Length + 3];
-        if (!Convert.TryFromBase64String(words[2], secret, out var length) || length != BackupKey.Length
-            || new BackupKey(secret.AsSpan(0, length)) is not { } key || !key.Id.Equals(words[1], StringComparison.OrdinalIgnoreCase))
+        var isSecret = Convert.TryFromBase64String(words[2], secret, out var length)
+            && length == BackupKey.Length;
+        var key = isSecret ? new BackupKey(secret.AsSpan(0, length)) : null;
+        if (key is null || !key.Id.Equals(words[1], StringComparison.OrdinalIgnoreCase))
         {
-            throw new FormatException($"the key in line {number} is damaged: it does not belong to the id before it");
+            throw new FormatException(
+                $"the key in line {number} is damaged: it does not belong to the id before it");
         }
 
         return key;

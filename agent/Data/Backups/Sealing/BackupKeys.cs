@@ -5,7 +5,8 @@ namespace MySqlHa.Backups;
 /// <summary>The first key encrypts new objects. All keys can decrypt existing ones.</summary>
 public sealed class BackupKeys(ImmutableArray<BackupKey> keys)
 {
-    public ImmutableArray<BackupKey> All { get; } = keys.IsDefaultOrEmpty ? throw new ArgumentException("no key") : keys;
+    public ImmutableArray<BackupKey> All { get; } =
+        keys.IsDefaultOrEmpty ? throw new ArgumentException("no key") : keys;
 
     public BackupKey First => All[0];
 

@@ -11,7 +11,8 @@ public static class KeptKey
     private const int QuestionLength = 32;
 
     /// <summary>Returns the encrypted challenge and its full name; null: it has been answered.</summary>
-    public static async Task<(string Name, byte[] Sealed)?> QuestionAsync(BackupVault vault, string key, CancellationToken cancellation)
+    public static async Task<(string Name, byte[] Sealed)?> QuestionAsync(
+        BackupVault vault, string key, CancellationToken cancellation)
     {
         if (await ReadAsync(vault, Kept(key), cancellation) is not null)
         {
@@ -22,7 +23,8 @@ public static class KeptKey
         {
             try
             {
-                await vault.WriteAsync(Question(key), RandomNumberGenerator.GetBytes(QuestionLength), cancellation);
+                var question = RandomNumberGenerator.GetBytes(QuestionLength);
+                await vault.WriteAsync(Question(key), question, cancellation);
             }
             catch (BackupConflictException)
             {
@@ -39,23 +41,30 @@ public static class KeptKey
 
     /// <summary>Returns false if the answer is wrong. The first right answer is recorded.</summary>
     public static async Task<bool> ConfirmAsync(
-        BackupVault vault, string key, string answer, DateTimeOffset now, CancellationToken cancellation)
+        BackupVault vault,
+        string key,
+        string answer,
+        DateTimeOffset now,
+        CancellationToken cancellation)
     {
-        if (await ReadAsync(vault, Question(key), cancellation) is not { } question || AnswerTo(question) != answer)
+        var question = await ReadAsync(vault, Question(key), cancellation);
+        if (question is null || AnswerTo(question) != answer)
         {
             return false;
         }
 
         if (await ReadAsync(vault, Kept(key), cancellation) is null)
         {
-            await vault.WriteAsync(Kept(key), BitConverter.GetBytes(now.ToUnixTimeSeconds()), cancellation);
+            var time = BitConverter.GetBytes(now.ToUnixTimeSeconds());
+            await vault.WriteAsync(Kept(key), time, cancellation);
         }
 
         return true;
     }
 
     /// <summary>Deletes a damaged object, so that the question is asked again.</summary>
-    private static async Task<byte[]?> ReadAsync(BackupVault vault, string name, CancellationToken cancellation)
+    private static async Task<byte[]?> ReadAsync(
+        BackupVault vault, string name, CancellationToken cancellation)
     {
         try
         {
@@ -68,7 +77,8 @@ public static class KeptKey
         }
     }
 
-    private static string AnswerTo(ReadOnlySpan<byte> question) => Convert.ToHexStringLower(SHA256.HashData(question));
+    private static string AnswerTo(ReadOnlySpan<byte> question) =>
+        Convert.ToHexStringLower(SHA256.HashData(question));
 
     private static string Question(string key) => $"key/{key}/question";
 

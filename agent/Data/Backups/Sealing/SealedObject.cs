@@ -23,22 +23,31 @@ internal static class SealedObject
         Seal(keys.First, name, content, RandomNumberGenerator.GetBytes(SaltLength));
 
     /// <summary>The length of an object with this many bytes of content.</summary>
-    public static int LengthOf(int content) => HeadLength + content + (ChunksOf(content) * TagLength);
+    public static int LengthOf(int content) =>
+        HeadLength + content + (ChunksOf(content) * TagLength);
 
     /// <summary>Writes the object to <paramref name="all"/>, which has its <see cref="LengthOf">length</see>.</summary>
-    public static void Seal(BackupKeys keys, string name, ReadOnlySpan<byte> content, Span<byte> all) =>
+    public static void Seal(
+        BackupKeys keys, string name, ReadOnlySpan<byte> content, Span<byte> all) =>
         Seal(keys.First, name, content, RandomNumberGenerator.GetBytes(SaltLength), all);
 
-    internal static byte[] Seal(BackupKey key, string name, ReadOnlySpan<byte> content, ReadOnlySpan<byte> salt)
+    internal static byte[] Seal(
+        BackupKey key, string name, ReadOnlySpan<byte> content, ReadOnlySpan<byte> salt)
     {
         var all = new byte[LengthOf(content.Length)];
         Seal(key, name, content, salt, all);
         return all;
     }
 
-    private static int ChunksOf(int content) => Math.Max(1, (content + ChunkLength - 1) / ChunkLength);
+    private static int ChunksOf(int content) =>
+        Math.Max(1, (content + ChunkLength - 1) / ChunkLength);
 
-    private static void Seal(BackupKey key, string name, ReadOnlySpan<byte> content, ReadOnlySpan<byte> salt, Span<byte> all)
+    private static void Seal(
+        BackupKey key,
+        string name,
+        ReadOnlySpan<byte> content,
+        ReadOnlySpan<byte> salt,
+        Span<byte> all)
     {
         var chunks = ChunksOf(content.Length);
         Magic.CopyTo(all);
@@ -75,8 +84,8 @@ internal static class SealedObject
         var id = all.Slice(Magic.Length, BackupKey.IdLength);
         var key = keys.Find(id) ?? throw new BackupDamagedException(
             name,
-            $"is sealed with the backup key {Convert.ToHexStringLower(id)}, which is not in the key file; "
-                + $"the file has {string.Join(", ", keys.All.Select(k => k.Id))}");
+            $"is sealed with the backup key {Convert.ToHexStringLower(id)}, which is not in the"
+            + $" key file; the file has {string.Join(", ", keys.All.Select(k => k.Id))}");
         var salt = all.Slice(Magic.Length + BackupKey.IdLength, SaltLength);
         var bound = AssociatedData(all, name);
         var left = all[HeadLength..];
@@ -90,15 +99,17 @@ internal static class SealedObject
             {
                 var length = Math.Min(left.Length, ChunkLength + TagLength) - TagLength;
                 WriteNonce(nonce, i, last: i == chunks - 1);
-                cipher.Decrypt(nonce, left[..length], left.Slice(length, TagLength), left[..length], bound);
-                left[..length].CopyTo(all[opened..]);
+                var chunk = left[..length];
+                cipher.Decrypt(nonce, chunk, left.Slice(length, TagLength), chunk, bound);
+                chunk.CopyTo(all[opened..]);
                 left = left[(length + TagLength)..];
                 opened += length;
             }
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
-            throw new BackupDamagedException(name, "failed its integrity check: damaged, truncated, forged or renamed");
+            throw new BackupDamagedException(
+                name, "failed its integrity check: damaged, truncated, forged or renamed");
         }
 
         return opened;
@@ -112,7 +123,8 @@ internal static class SealedObject
     }
 
     /// <summary>Returns the associated data of each chunk: the head and the object's name.</summary>
-    private static byte[] AssociatedData(ReadOnlySpan<byte> all, string name) => [.. all[..HeadLength], .. Encoding.UTF8.GetBytes(name)];
+    private static byte[] AssociatedData(ReadOnlySpan<byte> all, string name) =>
+        [.. all[..HeadLength], .. Encoding.UTF8.GetBytes(name)];
 
     private static void WriteNonce(Span<byte> nonce, int chunk, bool last)
     {

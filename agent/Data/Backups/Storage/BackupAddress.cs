@@ -11,7 +11,11 @@ public sealed partial record BackupAddress
     private const string S3 = "s3://";
     private const int LongestPrefix = 500;
 
-    private BackupAddress(string? bucket, string path) => (Bucket, Path) = (bucket, path);
+    private BackupAddress(string? bucket, string path)
+    {
+        Bucket = bucket;
+        Path = path;
+    }
 
     /// <summary>The bucket's name; null: this is the address of a folder.</summary>
     public string? Bucket { get; }
@@ -25,7 +29,8 @@ public sealed partial record BackupAddress
     public bool IsBucket => Bucket is not null;
 
     /// <summary>Whether the text is the address of a bucket, valid or not. Otherwise it is a path.</summary>
-    public static bool MeansBucket(string text) => text.StartsWith(S3, StringComparison.OrdinalIgnoreCase);
+    public static bool MeansBucket(string text) =>
+        text.StartsWith(S3, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// Throws <see cref="FormatException"/> with a message that continues a sentence after the text: "is a relative path".
@@ -37,31 +42,52 @@ public sealed partial record BackupAddress
             return ParseBucket(text[S3.Length..]);
         }
 
-        return text switch
+        if (text.Length == 0)
         {
-            "" => throw new FormatException("is empty"),
-            _ when text.Contains("://", StringComparison.Ordinal) => throw new FormatException("has an unsupported scheme"),
-            _ when text.Any(char.IsControl) => throw new FormatException("contains control characters"),
-            _ when !System.IO.Path.IsPathFullyQualified(text) => throw new FormatException("is a relative path"),
-            _ when System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(text)) is var path
-                && path != System.IO.Path.GetPathRoot(path) => new BackupAddress(null, path),
-            _ => throw new FormatException("is the root directory"),
-        };
+            throw new FormatException("is empty");
+        }
+
+        if (text.Contains("://", StringComparison.Ordinal))
+        {
+            throw new FormatException("has an unsupported scheme");
+        }
+
+        if (text.Any(char.IsControl))
+        {
+            throw new FormatException("contains control characters");
+        }
+
+        if (!System.IO.Path.IsPathFullyQualified(text))
+        {
+            throw new FormatException("is a relative path");
+        }
+
+        var path = System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(text));
+        if (path == System.IO.Path.GetPathRoot(path))
+        {
+            throw new FormatException("is the root directory");
+        }
+
+        return new BackupAddress(null, path);
     }
 
     /// <summary>Returns the storage without connecting to it. If there is a problem, the first call reports it.</summary>
     public IBackupStorage Open(S3Options? s3 = null) =>
         IsBucket ? new S3Storage(Bucket, Path, s3 ?? new S3Options()) : new FolderStorage(Path);
 
-    public override string ToString() => !IsBucket ? Path : Path.Length == 0 ? S3 + Bucket : $"{S3}{Bucket}/{Path}";
+    public override string ToString() =>
+        !IsBucket ? Path : Path.Length == 0 ? S3 + Bucket : $"{S3}{Bucket}/{Path}";
 
     private static BackupAddress ParseBucket(string text)
     {
-        var (bucket, prefix) = text.Split('/', 2) is [var b, var p] ? (b, p.TrimEnd('/')) : (text, "");
+        var parts = text.Split('/', 2);
+        var bucket = parts[0];
+        var prefix = parts.Length == 2 ? parts[1].TrimEnd('/') : "";
         if (!BucketName().IsMatch(bucket) || bucket.Contains("..", StringComparison.Ordinal))
         {
             throw new FormatException(
-                "has an invalid bucket name: use 3 to 63 lower-case letters, digits, '-' and '.', a letter or digit first and last");
+                "has an invalid bucket name: use 3 to 63 lower-case letters, digits, '-' and '.',"
+                + " a letter or digit first and last");
         }
 
         if (prefix.Length > LongestPrefix)
@@ -69,9 +95,15 @@ public sealed partial record BackupAddress
             throw new FormatException($"has a prefix of {prefix.Length} characters; at most {LongestPrefix} are possible");
         }
 
-        return prefix.Length == 0 || (PrefixText().IsMatch(prefix) && !prefix.Split('/').Any(part => part is "" or "." or ".."))
-            ? new BackupAddress(bucket, prefix)
-            : throw new FormatException("has a prefix with characters other than letters, digits, '-', '.', '_' and single slashes");
+        var hasOddPart = prefix.Split('/').Any(part => part is "" or "." or "..");
+        if (prefix.Length > 0 && (!PrefixText().IsMatch(prefix) || hasOddPart))
+        {
+            throw new FormatException(
+                "has a prefix with characters other than letters, digits, '-', '.', '_'"
+                + " and single slashes");
+        }
+
+        return new BackupAddress(bucket, prefix);
     }
 
     [GeneratedRegex(@"\A[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z")]

@@ -19,7 +19,8 @@ public enum StorageProblem
 }
 
 /// <summary>The message is one sentence for the operator. It names the place and what to do, and contains no secrets.</summary>
-public sealed class BackupStorageException(StorageProblem problem, string sentence, Exception? inner = null) : Exception(sentence, inner)
+public sealed class BackupStorageException(
+    StorageProblem problem, string sentence, Exception? inner = null) : Exception(sentence, inner)
 {
     public StorageProblem Problem { get; } = problem;
 

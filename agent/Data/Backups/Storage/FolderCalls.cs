@@ -17,7 +17,8 @@ internal sealed class FolderCalls(string folder)
     /// <summary>How long a call may take. Large objects get more time.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    public async Task<T> RunAsync<T>(string what, long length, Func<T> call, CancellationToken cancellation)
+    public async Task<T> RunAsync<T>(
+        string what, long length, Func<T> call, CancellationToken cancellation)
     {
         if (Volatile.Read(ref _hanging) >= MaxHanging)
         {
@@ -32,8 +33,9 @@ internal sealed class FolderCalls(string folder)
         }
         catch (TimeoutException)
         {
-            throw Fail(StorageProblem.Unavailable, what, string.Create(
-                CultureInfo.InvariantCulture, $"the file system did not answer within {timeout.TotalSeconds:0.#} s"));
+            var why = FormattableString.Invariant(
+                $"the file system did not answer within {timeout.TotalSeconds:0.#} s");
+            throw Fail(StorageProblem.Unavailable, what, why);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -46,23 +48,30 @@ internal sealed class FolderCalls(string folder)
             {
                 _ = Interlocked.Increment(ref _hanging);
                 _ = running.ContinueWith(
-                    ended => (ended.Exception, Interlocked.Decrement(ref _hanging)), CancellationToken.None,
-                    TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+                    ended => (ended.Exception, Interlocked.Decrement(ref _hanging)),
+                    CancellationToken.None,
+                    TaskContinuationOptions.ExecuteSynchronously,
+                    TaskScheduler.Default);
             }
         }
     }
 
-    private BackupStorageException Fail(StorageProblem problem, string what, string why) => new(problem, $"{folder}: cannot {what}: {why}");
+    private BackupStorageException Fail(StorageProblem problem, string what, string why) =>
+        new(problem, $"{folder}: cannot {what}: {why}");
 
     private (StorageProblem Problem, string Why) Why(Exception e)
     {
         const int NoSpace = 28, ReadOnly = 30, Quota = 122, DiskFull = unchecked((int)0x80070070);
         return e switch
         {
-            _ when !Directory.Exists(folder) => (StorageProblem.Missing, "there is no such folder; create it, or mount its disk"),
-            { HResult: NoSpace or Quota or DiskFull } => (StorageProblem.Full, "no space is left; free some, or enlarge the disk"),
-            { HResult: ReadOnly } => (StorageProblem.Denied, "the file system is read-only; mount it read-write"),
-            UnauthorizedAccessException => (StorageProblem.Denied, $"this user has no access: {FileTrouble.Of(e)}"),
+            _ when !Directory.Exists(folder) =>
+                (StorageProblem.Missing, "there is no such folder; create it, or mount its disk"),
+            { HResult: NoSpace or Quota or DiskFull } =>
+                (StorageProblem.Full, "no space is left; free some, or enlarge the disk"),
+            { HResult: ReadOnly } =>
+                (StorageProblem.Denied, "the file system is read-only; mount it read-write"),
+            UnauthorizedAccessException =>
+                (StorageProblem.Denied, $"this user has no access: {FileTrouble.Of(e)}"),
             _ => (StorageProblem.Unavailable, FileTrouble.Of(e)),
         };
     }

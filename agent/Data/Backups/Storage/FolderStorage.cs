@@ -28,33 +28,55 @@ internal sealed class FolderStorage(string folder) : IBackupStorage
 
     public string Place => _folder;
 
-    public Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
+    public Task<bool> PutAsync(
+        string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
     {
         var path = PathOf(name);
-        return _calls.RunAsync($"write '{name}'", content.Length, () => Put(path, content, cancellation), cancellation);
+        bool Write() => Put(path, content, cancellation);
+        return _calls.RunAsync($"write '{name}'", content.Length, Write, cancellation);
     }
 
     public async Task<byte[]?> GetAsync(string name, CancellationToken cancellation)
     {
-        var (path, what) = (PathOf(name), $"read '{name}'");
+        var path = PathOf(name);
+        var what = $"read '{name}'";
         var length = await _calls.RunAsync(what, 0, () => Find(name)?.Length, cancellation);
-        return length is null ? null
-            : length > StoredObject.Longest
-                ? throw new BackupDamagedException(name, $"has {length} bytes: too large for a backup object")
-            : await _calls.RunAsync(what, length.Value, () => Find(name) is null ? null : File.ReadAllBytes(path), cancellation);
+        if (length is null)
+        {
+            return null;
+        }
+
+        if (length > StoredObject.Longest)
+        {
+            var why = $"has {length} bytes: too large for a backup object";
+            throw new BackupDamagedException(name, why);
+        }
+
+        byte[]? Read() => Find(name) is null ? null : File.ReadAllBytes(path);
+        return await _calls.RunAsync(what, length.Value, Read, cancellation);
     }
 
-    public IAsyncEnumerable<StoredObject> ListAsync(string prefix, string after, CancellationToken cancellation) =>
+    public IAsyncEnumerable<StoredObject> ListAsync(
+        string prefix, string after, CancellationToken cancellation) =>
         WalkAsync("", prefix, after, cancellation);
 
-    public Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation) =>
-        _calls.RunAsync<IReadOnlyList<string>>(
-        Listing, 0,
-        () => [.. Entries(prefix, prefix, "").Where(IsFolder).Order(StringComparer.Ordinal).Select(name => name[prefix.Length..^1])],
-        cancellation);
+    public Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation)
+    {
+        return _calls.RunAsync(Listing, 0, List, cancellation);
 
-    public Task<IReadOnlyList<StoredObject>> FindAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
-        _calls.RunAsync<IReadOnlyList<StoredObject>>(Listing, 0, () => [.. names.Select(Find).OfType<StoredObject>()], cancellation);
+        IReadOnlyList<string> List()
+        {
+            var folders = Entries(prefix, prefix, "").Where(IsFolder).Order(StringComparer.Ordinal);
+            return [.. folders.Select(name => name[prefix.Length..^1])];
+        }
+    }
+
+    public Task<IReadOnlyList<StoredObject>> FindAsync(
+        IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        IReadOnlyList<StoredObject> FindAll() => [.. names.Select(Find).OfType<StoredObject>()];
+        return _calls.RunAsync(Listing, 0, FindAll, cancellation);
+    }
 
     public Task DeleteAsync(string name, CancellationToken cancellation)
     {
@@ -75,10 +97,16 @@ internal sealed class FolderStorage(string folder) : IBackupStorage
 
     private static bool IsFolder(string name) => name.EndsWith('/');
 
-    private StoredObject? Find(string name) =>
-        new FileInfo(PathOf(name)) is { Exists: true } file ? new StoredObject(name, file.Length, file.LastWriteTimeUtc)
-        : Directory.Exists(_folder) ? null
-        : throw new DirectoryNotFoundException();
+    private StoredObject? Find(string name)
+    {
+        var file = new FileInfo(PathOf(name));
+        if (file.Exists)
+        {
+            return new StoredObject(name, file.Length, file.LastWriteTimeUtc);
+        }
+
+        return Directory.Exists(_folder) ? null : throw new DirectoryNotFoundException();
+    }
 
     private bool Put(string path, ReadOnlyMemory<byte> content, CancellationToken cancellation)
     {
@@ -95,7 +123,10 @@ internal sealed class FolderStorage(string folder) : IBackupStorage
         {
             using (var file = new FileStream(temporary, new FileStreamOptions
             {
-                Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly, BufferSize = 0,
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = OwnerOnly,
+                BufferSize = 0,
             }))
             {
                 file.Write(content.Span);
@@ -125,7 +156,8 @@ internal sealed class FolderStorage(string folder) : IBackupStorage
                 SyncIfExists(own);
                 return isOurs;
             }
-            catch (IOException e) when ((IsGone(e) || e.HResult == Exists) && attempt < MaxRaces && File.Exists(temporary))
+            catch (IOException e)
+                when ((IsGone(e) || e.HResult == Exists) && attempt < MaxRaces && File.Exists(temporary))
             {
                 // The last object in the folder was just deleted, and the folder with it.
             }
@@ -156,7 +188,8 @@ internal sealed class FolderStorage(string folder) : IBackupStorage
         MakeFolder(path);
         if (!_isTidy)
         {
-            foreach (var left in new DirectoryInfo(path).GetFiles().Where(f => DateTime.UtcNow - f.LastWriteTimeUtc > LongestWrite))
+            var files = new DirectoryInfo(path).GetFiles();
+            foreach (var left in files.Where(f => DateTime.UtcNow - f.LastWriteTimeUtc > LongestWrite))
             {
                 left.Delete();
             }
@@ -204,11 +237,16 @@ internal sealed class FolderStorage(string folder) : IBackupStorage
 
     /// <summary>Lists objects in the order of their full names: 'a.b' comes before everything in the folder 'a'.</summary>
     private async IAsyncEnumerable<StoredObject> WalkAsync(
-        string within, string prefix, string after, [EnumeratorCancellation] CancellationToken cancellation)
+        string within,
+        string prefix,
+        string after,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         // Most callers need only the first few of many names, so names are sorted and files are examined only as far as needed.
-        var entries = await _calls.RunAsync(Listing, 0, () => Entries(within, prefix, after), cancellation);
-        var names = new PriorityQueue<string, string>(entries.Select(name => (name, name)), StringComparer.Ordinal);
+        var entries =
+            await _calls.RunAsync(Listing, 0, () => Entries(within, prefix, after), cancellation);
+        var byName = entries.Select(name => (name, name));
+        var names = new PriorityQueue<string, string>(byName, StringComparer.Ordinal);
         while (names.Count > 0)
         {
             var files = new List<string>();
@@ -232,7 +270,8 @@ internal sealed class FolderStorage(string folder) : IBackupStorage
         try
         {
             var all = new FileSystemEnumerable<string>(
-                Path.Combine(_folder, within), (ref entry) => string.Concat(within, entry.FileName, entry.IsDirectory ? "/" : ""),
+                Path.Combine(_folder, within),
+                (ref entry) => string.Concat(within, entry.FileName, entry.IsDirectory ? "/" : ""),
                 new EnumerationOptions { AttributesToSkip = 0, IgnoreInaccessible = false });
             return [.. all.Where(IsWanted)];
         }
@@ -241,11 +280,17 @@ internal sealed class FolderStorage(string folder) : IBackupStorage
             return [];
         }
 
-        // Unfinished files, 'lost+found', '.nfs…' and the like are no objects.
-        bool IsWanted(string name) => (name.StartsWith(prefix, StringComparison.Ordinal) || Holds(name, prefix))
-            && (string.CompareOrdinal(name, after) > 0 || Holds(name, after)) && ObjectPath.IsPart(name[within.Length..].TrimEnd('/'));
+        bool IsWanted(string name)
+        {
+            var hasPrefix = name.StartsWith(prefix, StringComparison.Ordinal) || Holds(name, prefix);
+            var isLater = string.CompareOrdinal(name, after) > 0 || Holds(name, after);
 
-        static bool Holds(string name, string other) => IsFolder(name) && other.StartsWith(name, StringComparison.Ordinal);
+            // Unfinished files, 'lost+found', '.nfs…' and the like are no objects.
+            return hasPrefix && isLater && ObjectPath.IsPart(name[within.Length..].TrimEnd('/'));
+        }
+
+        static bool Holds(string name, string other) =>
+            IsFolder(name) && other.StartsWith(name, StringComparison.Ordinal);
     }
 
     private string PathOf(string name) =>

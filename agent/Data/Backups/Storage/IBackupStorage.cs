@@ -26,16 +26,19 @@ public interface IBackupStorage : IAsyncDisposable
     /// <param name="prefix">Empty: all.</param>
     /// <param name="after">Lists only names after this one; empty: all.</param>
     /// <param name="cancellation">Ends the listing.</param>
-    IAsyncEnumerable<StoredObject> ListAsync(string prefix, string after, CancellationToken cancellation);
+    IAsyncEnumerable<StoredObject> ListAsync(
+        string prefix, string after, CancellationToken cancellation);
 
     /// <summary>Returns the names of the folders directly below a prefix that is empty or ends with a slash, in order.</summary>
     Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation);
 
     /// <summary>Returns those that exist of up to 1,000 names, which follow each other in one folder. This takes one request.</summary>
-    Task<IReadOnlyList<StoredObject>> FindAsync(IReadOnlyList<string> names, CancellationToken cancellation);
+    Task<IReadOnlyList<StoredObject>> FindAsync(
+        IReadOnlyList<string> names, CancellationToken cancellation);
 
     /// <summary>Returns the size of the deleted objects that a versioned bucket still keeps; null: unknown.</summary>
-    Task<long?> OldVersionBytesAsync(string prefix, CancellationToken cancellation) => Task.FromResult<long?>(0);
+    Task<long?> OldVersionBytesAsync(string prefix, CancellationToken cancellation) =>
+        Task.FromResult<long?>(0);
 
     /// <summary>Deletes an object if it exists.</summary>
     Task DeleteAsync(string name, CancellationToken cancellation);

@@ -8,7 +8,8 @@ namespace MySqlHa.Backups;
 /// <param name="Credentials">
 /// A credentials file in the format of AWS' tools, with a profile 'default'; null: the credentials that these tools find.
 /// </param>
-public sealed record S3Options(Uri? Endpoint = null, string? Region = null, string? Credentials = null)
+public sealed record S3Options(
+    Uri? Endpoint = null, string? Region = null, string? Credentials = null)
 {
     /// <summary>How long a call may wait for a response, including all its attempts. Large objects get more time.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);

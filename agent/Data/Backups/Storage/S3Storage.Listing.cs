@@ -8,26 +8,39 @@ namespace MySqlHa.Backups;
 internal sealed partial class S3Storage
 {
     /// <summary>Searches need only the first name after another one, so their first page has no more.</summary>
-    public IAsyncEnumerable<StoredObject> ListAsync(string prefix, string after, CancellationToken cancellation) =>
-        PagesAsync(prefix, after, after.Length > 0 ? 1 : null, null, cancellation).SelectMany(ObjectsOf)
-            .Where(found => string.CompareOrdinal(found.Name, after) > 0); // not every service supports StartAfter
+    public IAsyncEnumerable<StoredObject> ListAsync(
+        string prefix, string after, CancellationToken cancellation)
+    {
+        int? firstPage = after.Length > 0 ? 1 : null;
+        var listed = PagesAsync(prefix, after, firstPage, null, cancellation).SelectMany(ObjectsOf);
 
-    public async Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation) =>
+        // Not every service supports StartAfter.
+        return listed.Where(found => string.CompareOrdinal(found.Name, after) > 0);
+    }
+
+    public async Task<IReadOnlyList<string>> FoldersAsync(
+        string prefix, CancellationToken cancellation) =>
         await PagesAsync(prefix, "", null, "/", cancellation)
-            .SelectMany(page => (page.CommonPrefixes ?? []).Concat(page.S3Objects?.Select(o => o.Key) ?? []))
-            .Select(key => key[(_prefix.Length + prefix.Length)..].Split('/')).Where(parts => parts is [{ Length: > 0 }, _, ..])
-            .Select(parts => parts[0]).Distinct().ToListAsync(cancellation);
+            .SelectMany(KeysOf)
+            .Select(key => key[(_prefix.Length + prefix.Length)..].Split('/'))
+            .Where(parts => parts is [{ Length: > 0 }, _, ..])
+            .Select(parts => parts[0])
+            .Distinct()
+            .ToListAsync(cancellation);
 
-    public async Task<IReadOnlyList<StoredObject>> FindAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    public async Task<IReadOnlyList<StoredObject>> FindAsync(
+        IReadOnlyList<string> names, CancellationToken cancellation)
     {
         if (names is [var only])
         {
             return await FindAsync(only, cancellation) is { } one ? [one] : [];
         }
 
-        var (first, found) = (names[0], new List<StoredObject>());
+        var first = names[0];
+        var found = new List<StoredObject>();
         var before = first[^1] == '0' ? first[..^1] : first[..^1] + (char)(first[^1] - 1);
-        await foreach (var page in PagesAsync(first[..(first.LastIndexOf('/') + 1)], before, names.Count, null, cancellation))
+        var folder = first[..(first.LastIndexOf('/') + 1)];
+        await foreach (var page in PagesAsync(folder, before, names.Count, null, cancellation))
         {
             found.AddRange(ObjectsOf(page));
             if (found is [.., var last] && string.CompareOrdinal(last.Name, names[^1]) >= 0)
@@ -41,16 +54,20 @@ internal sealed partial class S3Storage
 
     public async Task<long?> OldVersionBytesAsync(string prefix, CancellationToken cancellation)
     {
-        var (request, bytes) = (new ListVersionsRequest { BucketName = bucket, Prefix = _prefix + prefix }, 0L);
+        var request = new ListVersionsRequest { BucketName = bucket, Prefix = _prefix + prefix };
+        var bytes = 0L;
         try
         {
             do
             {
-                var page =
-                    await CallAsync("list versions", 0, (client, limit) => client.ListVersionsAsync(request, limit.Token), cancellation);
+                var page = await CallAsync(
+                    "list versions",
+                    0,
+                    (client, limit) => client.ListVersionsAsync(request, limit.Token),
+                    cancellation);
                 bytes += page.Versions?.Where(v => v.IsLatest == false).Sum(v => v.Size) ?? 0;
-                (request.KeyMarker, request.VersionIdMarker) =
-                    (page.IsTruncated == true ? page.NextKeyMarker : null, page.NextVersionIdMarker);
+                request.KeyMarker = page.IsTruncated == true ? page.NextKeyMarker : null;
+                request.VersionIdMarker = page.NextVersionIdMarker;
             }
             while (request.KeyMarker is not null);
             return bytes;
@@ -61,10 +78,15 @@ internal sealed partial class S3Storage
         }
     }
 
-    private static DateTimeOffset TimeOf(DateTime? written) => written?.ToUniversalTime() ?? DateTimeOffset.UnixEpoch;
+    private static DateTimeOffset TimeOf(DateTime? written) =>
+        written?.ToUniversalTime() ?? DateTimeOffset.UnixEpoch;
+
+    private static IEnumerable<string> KeysOf(ListObjectsV2Response page) =>
+        (page.CommonPrefixes ?? []).Concat(page.S3Objects?.Select(one => one.Key) ?? []);
 
     private IEnumerable<StoredObject> ObjectsOf(ListObjectsV2Response page) =>
-        page.S3Objects?.Select(o => new StoredObject(o.Key[_prefix.Length..], o.Size ?? 0, TimeOf(o.LastModified))) ?? [];
+        from one in page.S3Objects ?? []
+        select new StoredObject(one.Key[_prefix.Length..], one.Size ?? 0, TimeOf(one.LastModified));
 
     private Task<StoredObject?> FindAsync(string name, CancellationToken cancellation) =>
         CallAsync($"read '{name}'", 0, async (client, limit) =>
@@ -81,7 +103,11 @@ internal sealed partial class S3Storage
     }, cancellation);
 
     private async IAsyncEnumerable<ListObjectsV2Response> PagesAsync(
-        string prefix, string after, int? firstPage, string? delimiter, [EnumeratorCancellation] CancellationToken cancellation)
+        string prefix,
+        string after,
+        int? firstPage,
+        string? delimiter,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         string? next = null;
         do
@@ -96,7 +122,10 @@ internal sealed partial class S3Storage
                 MaxKeys = next is null ? firstPage : null,
             };
             var page = await CallAsync(
-                "list its objects", 0, (client, limit) => client.ListObjectsV2Async(request, limit.Token), cancellation);
+                "list its objects",
+                0,
+                (client, limit) => client.ListObjectsV2Async(request, limit.Token),
+                cancellation);
             yield return page;
             next = page.IsTruncated == true ? page.NextContinuationToken : null;
         }

@@ -16,7 +16,8 @@ namespace MySqlHa.Backups;
 /// Stores backups in a bucket of AWS, or of another service with the S3 protocol. The SDK retries calls that fail at once. This class adds
 /// timeouts, retries after a timeout, and messages for the operator. Only this class uses the SDK.
 /// </summary>
-internal sealed partial class S3Storage(string bucket, string prefix, S3Options options) : IBackupStorage
+internal sealed partial class S3Storage(string bucket, string prefix, S3Options options)
+    : IBackupStorage
 {
     /// <summary>The number of attempts if a call hangs or its connection breaks. Another connection may work.</summary>
     private const int Attempts = 3;
@@ -48,18 +49,19 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
 
     public bool IgnoresConditions => _knowsConditions is false;
 
-    public async Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
+    public async Task<bool> PutAsync(
+        string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
     {
         if (_knowsConditions is not true && await FindAsync(name, cancellation) is not null)
         {
             return false;
         }
 
-        var put = await SendAsync(name, content, conditional: _knowsConditions is not false, cancellation);
+        var put = await SendAsync(name, content, conditional: !IgnoresConditions, cancellation);
         if (put == Put.ChecksumRefused)
         {
             _takesChecksums = false; // the signature still covers the content
-            put = await SendAsync(name, content, conditional: _knowsConditions is not false, cancellation);
+            put = await SendAsync(name, content, conditional: !IgnoresConditions, cancellation);
         }
 
         if (put == Put.ConditionRefused)
@@ -70,35 +72,22 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
         else if (put == Put.Written && _knowsConditions is null)
         {
             // Some services accept the condition and ignore it. Writing the same bytes again shows whether this one does, and does no harm.
-            _knowsConditions = await SendAsync(name, content, conditional: true, cancellation) == Put.Exists;
+            var again = await SendAsync(name, content, conditional: true, cancellation);
+            _knowsConditions = again == Put.Exists;
         }
 
         return put == Put.Written;
     }
 
-    public Task<byte[]?> GetAsync(string name, CancellationToken cancellation) => CallAsync($"read '{name}'", 0, async (client, limit) =>
-    {
-        try
-        {
-            using var answer = await client.GetObjectAsync(new GetObjectRequest { BucketName = bucket, Key = _prefix + name }, limit.Token);
-            if (answer.ContentLength > StoredObject.Longest)
-            {
-                throw new BackupDamagedException(name, $"has {answer.ContentLength} bytes: too large for a backup object");
-            }
+    public Task<byte[]?> GetAsync(string name, CancellationToken cancellation) =>
+        CallAsync($"read '{name}'", 0, (client, limit) => ReadAsync(client, name, limit), cancellation);
 
-            limit.CancelAfter(TimeoutFor(answer.ContentLength));
-            var content = new byte[answer.ContentLength];
-            await answer.ResponseStream.ReadExactlyAsync(content, limit.Token);
-            return content;
-        }
-        catch (AmazonS3Exception e) when (e is { StatusCode: HttpStatusCode.NotFound, ErrorCode: not "NoSuchBucket" })
+    public Task DeleteAsync(string name, CancellationToken cancellation) =>
+        CallAsync($"delete '{name}'", 0, async (client, limit) =>
         {
-            return null;
-        }
-    }, cancellation);
-
-    public Task DeleteAsync(string name, CancellationToken cancellation) => CallAsync($"delete '{name}'", 0, async (client, limit) =>
-        await client.DeleteObjectAsync(new DeleteObjectRequest { BucketName = bucket, Key = _prefix + name }, limit.Token), cancellation);
+            var request = new DeleteObjectRequest { BucketName = bucket, Key = _prefix + name };
+            return await client.DeleteObjectAsync(request, limit.Token);
+        }, cancellation);
 
     public ValueTask DisposeAsync()
     {
@@ -106,17 +95,43 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
         return ValueTask.CompletedTask;
     }
 
+    private async Task<byte[]?> ReadAsync(
+        AmazonS3Client client, string name, CancellationTokenSource limit)
+    {
+        try
+        {
+            var request = new GetObjectRequest { BucketName = bucket, Key = _prefix + name };
+            using var answer = await client.GetObjectAsync(request, limit.Token);
+            if (answer.ContentLength > StoredObject.Longest)
+            {
+                var why = $"has {answer.ContentLength} bytes: too large for a backup object";
+                throw new BackupDamagedException(name, why);
+            }
+
+            limit.CancelAfter(TimeoutFor(answer.ContentLength));
+            var content = new byte[answer.ContentLength];
+            await answer.ResponseStream.ReadExactlyAsync(content, limit.Token);
+            return content;
+        }
+        catch (AmazonS3Exception e)
+            when (e is { StatusCode: HttpStatusCode.NotFound, ErrorCode: not "NoSuchBucket" })
+        {
+            return null;
+        }
+    }
+
     /// <summary>
     /// Sends the content as one signed body, because R2 and Ceph refuse the chunks that the SDK makes by default. If the response to an
     /// attempt was lost, the next attempt finds the object that the first one wrote.
     /// </summary>
-    private Task<Put> SendAsync(string name, ReadOnlyMemory<byte> content, bool conditional, CancellationToken cancellation)
+    private Task<Put> SendAsync(
+        string name, ReadOnlyMemory<byte> content, bool conditional, CancellationToken cancellation)
     {
         var bytes = MemoryMarshal.TryGetArray(content, out var part) ? part : content.ToArray();
-        var checksum = _takesChecksums ? Convert.ToBase64String(SHA256.HashData(content.Span)) : null;
+        var checksum = _takesChecksums ? ChecksumOf(content.Span) : null;
         return CallAsync($"write '{name}'", content.Length, async (client, limit) =>
         {
-            using var body = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false);
+            using var body = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, false);
             try
             {
                 _ = await client.PutObjectAsync(new PutObjectRequest
@@ -132,16 +147,17 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
                 }, limit.Token);
                 return Put.Written;
             }
-            catch (AmazonS3Exception e) when (conditional && e.StatusCode == HttpStatusCode.PreconditionFailed)
+            catch (AmazonS3Exception e)
+                when (conditional && e.StatusCode == HttpStatusCode.PreconditionFailed)
             {
                 return Put.Exists;
             }
-            catch (AmazonS3Exception e) when (checksum is not null && RefusesHeader(e, "x-amz-checksum"))
+            catch (AmazonS3Exception e)
+                when (checksum is not null && RefusesHeader(e, "x-amz-checksum"))
             {
                 return Put.ChecksumRefused;
             }
-            catch (AmazonS3Exception e)
-                when (conditional && (e.StatusCode == HttpStatusCode.NotImplemented || RefusesHeader(e, "If-None-Match")))
+            catch (AmazonS3Exception e) when (conditional && RefusesCondition(e))
             {
                 return Put.ConditionRefused;
             }
@@ -149,7 +165,10 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
     }
 
     private async Task<T> CallAsync<T>(
-        string what, long length, Func<AmazonS3Client, CancellationTokenSource, Task<T>> call, CancellationToken cancellation)
+        string what,
+        long length,
+        Func<AmazonS3Client, CancellationTokenSource, Task<T>> call,
+        CancellationToken cancellation)
     {
         var wasDenied = false;
         for (var attempt = 1; ; attempt++)
@@ -159,14 +178,18 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
             try
             {
                 // While the SDK looks for credentials it may block, and ignore the cancellation token.
-                return await Task.Run(() => call(_client ??= Connect(), limit), limit.Token).WaitAsync(limit.Token);
+                var calling = Task.Run(() => call(_client ??= Connect(), limit), limit.Token);
+                return await calling.WaitAsync(limit.Token);
             }
-            catch (Exception e) when (!cancellation.IsCancellationRequested && e is not (BackupStorageException or BackupDamagedException))
+            catch (Exception e) when (!cancellation.IsCancellationRequested
+                && e is not (BackupStorageException or BackupDamagedException))
             {
-                if (!wasDenied && e is AmazonS3Exception s3 && Classify(s3).Problem == StorageProblem.Denied)
+                var isDenied = e is AmazonS3Exception s3 && Classify(s3).Problem == StorageProblem.Denied;
+                if (isDenied && !wasDenied)
                 {
                     // Credentials may be valid for an hour only, and a copy may take longer. The next attempt reads them again.
-                    (wasDenied, _client) = (true, null);
+                    wasDenied = true;
+                    _client = null;
                 }
                 else if (attempt >= Attempts || !IsTransient(e))
                 {
@@ -179,7 +202,8 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
     }
 
     /// <summary>The timeout of one attempt.</summary>
-    private TimeSpan TimeoutFor(long length) => (options.Timeout / Attempts) + TimeSpan.FromSeconds((double)length / SlowestRate);
+    private TimeSpan TimeoutFor(long length) =>
+        (options.Timeout / Attempts) + TimeSpan.FromSeconds((double)length / SlowestRate);
 
     private AmazonS3Client Connect()
     {
@@ -202,10 +226,13 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
             config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
         }
 
-        return options.Credentials is { } file ? new AmazonS3Client(CredentialsOf(file), config) : new AmazonS3Client(config);
+        return options.Credentials is { } file
+            ? new AmazonS3Client(CredentialsOf(file), config)
+            : new AmazonS3Client(config);
     }
 
-    private BackupStorageException Refused(string why) => new(StorageProblem.Denied, $"{Place} cannot be used: {why}");
+    private BackupStorageException Refused(string why) =>
+        new(StorageProblem.Denied, $"{Place} cannot be used: {why}");
 
     private AWSCredentials CredentialsOf(string path)
     {
@@ -228,8 +255,15 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
         }
     }
 
+    private static string ChecksumOf(ReadOnlySpan<byte> content) =>
+        Convert.ToBase64String(SHA256.HashData(content));
+
+    private static bool RefusesCondition(AmazonS3Exception e) =>
+        e.StatusCode == HttpStatusCode.NotImplemented || RefusesHeader(e, "If-None-Match");
+
     private static bool RefusesHeader(AmazonS3Exception e, string header) =>
-        e is { StatusCode: HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented, ErrorCode: not "XAmzContentChecksumMismatch" }
+        e.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented
+        && e.ErrorCode != "XAmzContentChecksumMismatch"
         && e.Message.Contains(header, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether another attempt may succeed. The SDK has already retried other errors.</summary>
@@ -242,19 +276,24 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
 
     private BackupStorageException ToException(string what, Exception e)
     {
+        const StorageProblem Unavailable = StorageProblem.Unavailable;
+        var seconds = options.Timeout.TotalSeconds;
         var (problem, why) = e switch
         {
             AmazonS3Exception s3 => Classify(s3),
             OperationCanceledException => (
-                StorageProblem.Unavailable,
-                string.Create(CultureInfo.InvariantCulture, $"the service did not answer within {options.Timeout.TotalSeconds:0.#} s")),
+                Unavailable,
+                FormattableString.Invariant($"the service did not answer within {seconds:0.#} s")),
             _ when Cause<SocketException>(e) is { } socket =>
-                (StorageProblem.Unavailable, $"the service cannot be reached ({socket.SocketErrorCode})"),
-            IOException or HttpRequestException => (StorageProblem.Unavailable, "the connection broke"),
-            AmazonClientException when Cause<HttpRequestException>(e) is not null => (StorageProblem.Unavailable, "the connection broke"),
+                (Unavailable, $"the service cannot be reached ({socket.SocketErrorCode})"),
+            IOException or HttpRequestException => (Unavailable, "the connection broke"),
+            AmazonClientException when Cause<HttpRequestException>(e) is not null =>
+                (Unavailable, "the connection broke"),
             AmazonClientException => (
-                StorageProblem.Denied, "there are no credentials, or no region: name them in 'backup: credentials:' and 'backup: region:'"),
-            _ => (StorageProblem.Unavailable, $"the program failed ({e.GetType().Name})"),
+                StorageProblem.Denied,
+                "there are no credentials, or no region:"
+                + " name them in 'backup: credentials:' and 'backup: region:'"),
+            _ => (Unavailable, $"the program failed ({e.GetType().Name})"),
         };
         if (problem == StorageProblem.Denied)
         {
@@ -262,30 +301,40 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
             _client = null;
         }
 
+        var status = (int?)(e as AmazonS3Exception)?.StatusCode;
         return new BackupStorageException(problem, $"{Place}: cannot {what}: {why}")
         {
-            IsThrottled = e is AmazonS3Exception { StatusCode: var status } && (int)status is 429 or 500 or 502 or 503 or 504,
+            IsThrottled = status is 429 or 500 or 502 or 503 or 504,
         };
     }
 
     private (StorageProblem Problem, string Why) Classify(AmazonS3Exception e)
     {
-        var code = e.ErrorCode is { Length: > 0 } given ? PlainText.OneLine(given) : $"HTTP {(int)e.StatusCode}";
+        var code = string.IsNullOrEmpty(e.ErrorCode)
+            ? $"HTTP {(int)e.StatusCode}"
+            : PlainText.OneLine(e.ErrorCode);
+        var said = e.Message[..Math.Min(e.Message.Length, 200)];
         return (e.StatusCode, code) switch
         {
             (_, "NoSuchBucket") => (StorageProblem.Missing, $"there is no bucket '{bucket}'"),
-            (HttpStatusCode.InsufficientStorage, _) or (_, "QuotaExceeded" or "XMinioStorageFull" or "XMinioAdminBucketQuotaExceeded") =>
+            (HttpStatusCode.InsufficientStorage, _)
+                or (_, "QuotaExceeded" or "XMinioStorageFull" or "XMinioAdminBucketQuotaExceeded") =>
                 (StorageProblem.Full, $"no space is left ({code})"),
-            (_, "RequestTimeTooSkewed") => (StorageProblem.Denied, "this machine's clock is wrong by more than 15 minutes: correct it"),
-            (HttpStatusCode.Moved, _) or (_, "AuthorizationHeaderMalformed") =>
-                (StorageProblem.Denied, $"the bucket is in another region ({code}): name it in 'backup: region:'"),
-            (HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized, _) or (_, "ExpiredToken" or "InvalidToken") =>
+            (_, "RequestTimeTooSkewed") => (
+                StorageProblem.Denied,
+                "this machine's clock is wrong by more than 15 minutes: correct it"),
+            (HttpStatusCode.Moved, _) or (_, "AuthorizationHeaderMalformed") => (
+                StorageProblem.Denied,
+                $"the bucket is in another region ({code}): name it in 'backup: region:'"),
+            (HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized, _)
+                or (_, "ExpiredToken" or "InvalidToken") =>
                 (StorageProblem.Denied, $"the credentials do not allow it ({code})"),
             (HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented, _) =>
-                (StorageProblem.Unavailable, $"the service answered {code}: {Quoted.Of(e.Message[..Math.Min(e.Message.Length, 200)])}"),
+                (StorageProblem.Unavailable, $"the service answered {code}: {Quoted.Of(said)}"),
             _ => (StorageProblem.Unavailable, $"the service answered {code}"),
         };
     }
 
-    private static T? Cause<T>(Exception? e) where T : Exception => e is null or T ? (T?)e : Cause<T>(e.InnerException);
+    private static T? Cause<T>(Exception? e) where T : Exception =>
+        e is null or T ? (T?)e : Cause<T>(e.InnerException);
 }

@@ -15,26 +15,45 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
 
     /// <summary>Returns the transactions that were committed between two times, both included, in the order of the log.</summary>
     public async IAsyncEnumerable<(LoggedTransaction Transaction, TransactionContent Content)> BetweenAsync(
-        DateTimeOffset from, DateTimeOffset to, [EnumeratorCancellation] CancellationToken cancellation)
+        DateTimeOffset from,
+        DateTimeOffset to,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
-        bool Touches(ArchivedObject one) => one.Latest >= from && (one.Head.First ?? one.Head.Until) <= to;
-        _ = await reader.SplitAsync(
-            log => log.FirstOrDefault(o => o.Unread is not null && Touches(o) && (o.Unread == 0 || o.Head.Until < from || o.Latest > to)),
-            cancellation);
-        var (archive, wanted, objects) = await NeededAsync(log => SetOf(log.Where(Touches)), cancellation);
+        bool Touches(ArchivedObject one) =>
+            one.Latest >= from && (one.Head.First ?? one.Head.Until) <= to;
+        bool IsRunAtEdge(ArchivedObject one) => one.Unread is not null
+            && Touches(one)
+            && (one.Unread == 0 || one.Head.Until < from || one.Latest > to);
+
+        _ = await reader.SplitAsync(log => log.FirstOrDefault(IsRunAtEdge), cancellation);
+        var (archive, wanted, objects) =
+            await NeededAsync(log => SetOf(log.Where(Touches)), cancellation);
         foreach (var (index, text) in new LogSets(archive.Log).Gaps())
         {
-            Warn(archive.Log[index - 1].Head.Until <= to && archive.Log[index].Head.Until >= from, text);
+            if (archive.Log[index - 1].Head.Until <= to && archive.Log[index].Head.Until >= from)
+            {
+                warn(text);
+            }
         }
 
         if (archive.Log is not [{ Head: var first }, ..])
         {
-            throw new RestoreRefusedException($"there is no archived log{new ArchiveFaults(archive).Unusable(ObjectNames.Logs)}");
+            var faults = new ArchiveFaults(archive).Unusable(ObjectNames.Logs);
+            throw new RestoreRefusedException($"there is no archived log{faults}");
+        }
+
+        var begins = first.First ?? first.Until;
+        if (from < begins)
+        {
+            warn($"The archived log begins at {RestorePoint.TextOf(begins)}");
         }
 
         var ends = archive.Log[^1].Head.Until;
-        Warn(from < (first.First ?? first.Until), $"The archived log begins at {RestorePoint.TextOf(first.First ?? first.Until)}");
-        Warn(to > ends, $"The archived log is complete up to {RestorePoint.TextOf(ends)}");
+        if (to > ends)
+        {
+            warn($"The archived log is complete up to {RestorePoint.TextOf(ends)}");
+        }
+
         await foreach (var found in ReadAsync(objects, wanted, 0, cancellation))
         {
             if (found.Transaction.Committed >= from && found.Transaction.Committed <= to)
@@ -48,12 +67,15 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
     public async Task<(LoggedTransaction Transaction, TransactionContent Content, GtidSet Known)?> OneAsync(
         GtidSet gtid, long rowBytes, CancellationToken cancellation)
     {
-        _ = await reader.SplitAsync(
-            log => new LogSets(log).Needed(gtid).FirstOrDefault(o => o.Unread is not null && !o.Head.Holds.IsEmpty), cancellation);
+        ArchivedObject? RunWithIt(ImmutableArray<ArchivedObject> log) => new LogSets(log).Needed(gtid)
+            .FirstOrDefault(one => one.Unread is not null && !one.Head.Holds.IsEmpty);
+
+        _ = await reader.SplitAsync(RunWithIt, cancellation);
         var (_, _, objects) = await NeededAsync(_ => gtid, cancellation);
         await foreach (var (one, content) in ReadAsync(objects, gtid, rowBytes, cancellation))
         {
-            var earlier = (await reader.TransactionsAsync(objects[^1].Name, cancellation)).TakeWhile(t => t != one);
+            var inside = await reader.TransactionsAsync(objects[^1].Name, cancellation);
+            var earlier = inside.TakeWhile(transaction => transaction != one);
             return (one, content, new LogSets([objects[^1]]).Within(0, [.. earlier, one]));
         }
 
@@ -66,12 +88,18 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
     {
         for (var step = 0; ; step++)
         {
-            var log = (await reader.SplitAsync(all => all.FirstOrDefault(o => o.Unread == 0 && Has(o)), cancellation)).Log;
-            var doubts = log.Select((o, index) => (Object: o, From: FreeFrom(o, log.ElementAtOrDefault(index + 1))))
-                .Where(pair => Has(pair.Object) && !(pair.From <= pair.Object.Head.Number)).ToList();
-            var hints =
-                doubts.Where(d => d is { From: not null, Object.Unread: > 0 }).Select(d => (d.Object.Head.Epoch, d.From!.Value - 1));
-            if (step < MaxSteps && await reader.Log.ReadAsync(hints, cancellation))
+            var known = await reader.SplitAsync(
+                all => all.FirstOrDefault(o => o.Unread == 0 && Has(o)), cancellation);
+            var log = known.Log;
+            var doubts = log
+                .Select((o, index) => (Object: o, From: FreeFrom(o, log.ElementAtOrDefault(index + 1))))
+                .Where(pair => Has(pair.Object) && !(pair.From <= pair.Object.Head.Number))
+                .ToList();
+            var hints = doubts
+                .Where(doubt => doubt is { From: not null, Object.Unread: > 0 })
+                .Select(doubt => (doubt.Object.Head.Epoch, doubt.From!.Value - 1));
+            var knowsMore = step < MaxSteps && await reader.Log.ReadAsync(hints, cancellation);
+            if (knowsMore)
             {
                 continue;
             }
@@ -79,40 +107,42 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
             var wanted = SetOf(doubts.Select(d => d.Object)).Common(among);
             var (archive, _, objects) = await NeededAsync(_ => wanted, cancellation);
             var lacking = among.Minus(new LogSets(archive.Log).Stored);
-            Warn(!lacking.IsEmpty, $"The log lacks {RestorePlanner.Shortened(lacking)}");
-            return await ReadAsync(objects, wanted, 0, cancellation)
-                .SelectMany(found => found.Content.Statements.Select(statement => (found.Transaction, statement))).ToListAsync(
-                    cancellation);
+            if (!lacking.IsEmpty)
+            {
+                warn($"The log lacks {RestorePlanner.Shortened(lacking)}");
+            }
+
+            var statements =
+                from found in ReadAsync(objects, wanted, 0, cancellation)
+                from statement in found.Content.Statements
+                select (found.Transaction, statement);
+            return await statements.ToListAsync(cancellation);
         }
 
         bool Has(ArchivedObject one) => !one.Head.Holds.Common(among).IsEmpty;
 
         // The statement of a large transaction is in its first part, which is before a later part or a run that continues it.
-        static long? FreeFrom(ArchivedObject one, ArchivedObject? next) =>
-            one.Head.PartAt == 0 && next is { Unread: null } && next.Head.Epoch == one.Head.Epoch ? next.Head.NoDdlFrom : null;
+        static long? FreeFrom(ArchivedObject one, ArchivedObject? next)
+        {
+            var successor = next is { Unread: null } ? next.Head : null;
+            var isSameEpoch = successor?.Epoch == one.Head.Epoch;
+            return one.Head.PartAt == 0 && isSameEpoch ? successor!.NoDdlFrom : null;
+        }
     }
 
     private static GtidSet SetOf(IEnumerable<ArchivedObject> objects) =>
         objects.Aggregate(GtidSet.Empty, (set, o) => set.Union(o.Head.Holds));
 
-    private static TransactionContent Add(TransactionContent content, string name, ReadOnlySpan<byte> events)
+    private static void Add(TransactionContent content, string name, ReadOnlySpan<byte> events)
     {
         try
         {
             content.Add(events);
-            return content;
         }
         catch (InvalidDataException e)
         {
-            throw new BackupDamagedException(name, $"has rows that this version cannot read: {e.Message}");
-        }
-    }
-
-    private void Warn(bool applies, string sentence)
-    {
-        if (applies)
-        {
-            warn(sentence);
+            var why = $"has rows that this version cannot read: {e.Message}";
+            throw new BackupDamagedException(name, why);
         }
     }
 
@@ -131,31 +161,56 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
     }
 
     private async IAsyncEnumerable<(LoggedTransaction Transaction, TransactionContent Content)> ReadAsync(
-        ImmutableArray<ArchivedObject> objects, GtidSet wanted, long rowBytes, [EnumeratorCancellation] CancellationToken cancellation)
+        ImmutableArray<ArchivedObject> objects,
+        GtidSet wanted,
+        long rowBytes,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         TransactionContent? large = null;
         await foreach (var (name, log, damage) in reader.FetchAsync(objects, cancellation))
         {
             if (log is not { Events.Length: > 0, Head: var head })
             {
-                Warn(damage is not null, damage?.Message ?? "");
+                if (damage is not null)
+                {
+                    warn(damage.Message);
+                }
+
                 large = null;
                 continue;
             }
 
-            var (start, ended) = (LogEvents.HeadLength(name, log), LogEvents.TransactionsOf(name, log));
-            TransactionContent Begin() => new(PreviousGtids.HasChecksums(log.Events.AsSpan(0, start)), rowBytes);
-            large = head.Part is null || !wanted.Contains(GtidSet.Parse(head.Part)) ? null : head.PartAt == 0 ? Begin() : large;
-            if (large is not null && Add(large, name, log.Events.AsSpan(start)) is var content && ended is [var whole])
+            var start = LogEvents.HeadLength(name, log);
+            var ended = LogEvents.TransactionsOf(name, log);
+            TransactionContent Begin() =>
+                new(PreviousGtids.HasChecksums(log.Events.AsSpan(0, start)), rowBytes);
+
+            if (head.Part is null || !wanted.Contains(GtidSet.Parse(head.Part)))
             {
-                yield return (whole, content);
+                large = null;
+            }
+            else if (head.PartAt == 0)
+            {
+                large = Begin();
             }
 
-            foreach (var (one, place) in ended.Zip(head.Part is null ? LogEvents.Of(name, log) : []))
+            if (large is not null)
+            {
+                Add(large, name, log.Events.AsSpan(start));
+                if (ended is [var whole])
+                {
+                    yield return (whole, large);
+                }
+            }
+
+            var places = head.Part is null ? LogEvents.Of(name, log) : [];
+            foreach (var (one, place) in ended.Zip(places))
             {
                 if (wanted.Contains(one.Source, one.Number))
                 {
-                    yield return (one, Add(Begin(), name, log.Events.AsSpan((int)place.Start..(int)place.End)));
+                    var content = Begin();
+                    Add(content, name, log.Events.AsSpan((int)place.Start..(int)place.End));
+                    yield return (one, content);
                 }
             }
 

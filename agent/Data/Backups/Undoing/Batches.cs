@@ -6,15 +6,18 @@ internal static class Batches
     public const int Length = 1 << 18;
 
     /// <summary>Groups pieces of SQL for requests. A long piece is alone.</summary>
-    public static IEnumerable<List<T>> Of<T>(IEnumerable<T> all, Func<T, int> lengthOf, int maxCount)
+    public static IEnumerable<List<T>> Of<T>(
+        IEnumerable<T> all, Func<T, int> lengthOf, int maxCount)
     {
-        var (batch, length) = (new List<T>(), 0);
+        var batch = new List<T>();
+        var length = 0;
         foreach (var one in all)
         {
             if (batch.Count == maxCount || (batch.Count > 0 && length + lengthOf(one) > Length))
             {
                 yield return batch;
-                (batch, length) = ([], 0);
+                batch = [];
+                length = 0;
             }
 
             batch.Add(one);

@@ -15,7 +15,8 @@ namespace MySqlHa.Backups;
 public sealed class Undo
 {
     /// <summary>The statements need these settings.</summary>
-    public const string Settings = $"SET NAMES utf8mb4, SESSION time_zone = '+00:00', SESSION sql_mode = '{TableReader.SqlMode}'";
+    public const string Settings = "SET NAMES utf8mb4, SESSION time_zone = '+00:00',"
+        + $" SESSION sql_mode = '{TableReader.SqlMode}'";
 
     /// <summary>For how many half seconds the archive may lack the leader's transactions.</summary>
     private const int Patience = 40;
@@ -28,8 +29,15 @@ public sealed class Undo
     private readonly Dictionary<TableName, UndoTable> _tables = [];
     private GtidSet _checked;
 
-    private Undo(BackupVault vault, DbConnection leader, (LoggedTransaction, TransactionContent, GtidSet) found) =>
-        (_vault, _leader, (Transaction, Content, _checked)) = (vault, leader, found);
+    private Undo(
+        BackupVault vault,
+        DbConnection leader,
+        (LoggedTransaction, TransactionContent, GtidSet) found)
+    {
+        _vault = vault;
+        _leader = leader;
+        (Transaction, Content, _checked) = found;
+    }
 
     public LoggedTransaction Transaction { get; }
 
@@ -42,16 +50,20 @@ public sealed class Undo
     public List<RowChange> Rows { get; private set; } = [];
 
     /// <summary>Tables in which nothing shows whether the deleted rows are back already.</summary>
-    public IEnumerable<TableName> WithoutKey =>
-        _tables.Values.Where(t => !t.HasKey && Content.Counts[t.Name].Deleted > 0).Select(t => t.Name);
+    public IEnumerable<TableName> WithoutKey => _tables.Values
+        .Where(table => !table.HasKey && Content.Counts[table.Name].Deleted > 0)
+        .Select(table => table.Name);
 
     /// <summary>Tables whose generated columns may get other values. Only <see cref="ApplyAsync"/> checks them.</summary>
-    public IEnumerable<TableName> ComputedByZone => _tables.Values.Where(t => t.Shown.StoresByZone).Select(t => t.Name);
+    public IEnumerable<TableName> ComputedByZone =>
+        _tables.Values.Where(t => t.Shown.StoresByZone).Select(t => t.Name);
 
-    private bool MayHaveCascaded => Content.MayHaveCascaded && Content.Counts.Values.Any(rows => rows.Deleted + rows.Changed > 0);
+    private bool MayHaveCascaded =>
+        Content.MayHaveCascaded && Content.Counts.Values.Any(rows => rows.Deleted + rows.Changed > 0);
 
     /// <summary>Writes nothing. Throws <see cref="NotReversibleException"/> and <see cref="RestoreRefusedException"/>.</summary>
-    public static async Task<Undo> PrepareAsync(BackupVault vault, DbConnection leader, GtidSet gtid, CancellationToken cancellation)
+    public static async Task<Undo> PrepareAsync(
+        BackupVault vault, DbConnection leader, GtidSet gtid, CancellationToken cancellation)
     {
         try
         {
@@ -81,46 +93,65 @@ public sealed class Undo
 
     /// <summary>A server that stops leading refuses writes, and ends its clients' sessions.</summary>
     private static bool HasLostLeader(DbException e) =>
-        IsReadOnly(e) || (!MysqlSession.IsServersAnswer(e) && MysqlDriver.ErrorNumber(e) != SchemaDenied);
+        IsReadOnly(e)
+        || (!MysqlSession.IsServersAnswer(e) && MysqlDriver.ErrorNumber(e) != SchemaDenied);
 
     private static RestoreFailedException LostLeader(DbException e)
     {
         var what = IsReadOnly(e) ? "the server is read-only" : "the connection to the leader ended";
-        return new RestoreFailedException(
-            $"{what}, as after a change of leader ({Quoted.Of(e.Message)}); check 'mysqlha status', and run the command again", e);
+        var why = $"{what}, as after a change of leader ({Quoted.Of(e.Message)});"
+            + " check 'mysqlha status', and run the command again";
+        return new RestoreFailedException(why, e);
     }
 
-    private static async Task<Undo> FindRowsAsync(BackupVault vault, DbConnection leader, GtidSet gtid, CancellationToken cancellation)
+    private static async Task<Undo> FindRowsAsync(
+        BackupVault vault, DbConnection leader, GtidSet gtid, CancellationToken cancellation)
     {
-        await leader.ExecuteAsync($"{TableReader.Settings}, transaction_isolation = 'REPEATABLE-READ'; {Settings}");
+        await leader.ExecuteAsync(
+            $"{TableReader.Settings}, transaction_isolation = 'REPEATABLE-READ'; {Settings}");
         var (reader, executed) = await CatchUpAsync(vault, leader, cancellation);
+        if (!executed.Contains(gtid))
+        {
+            throw NotFound(gtid, "cluster");
+        }
+
         var rowBytes = Math.Min(1L << 30, MachineMemory.Available() / 4 ?? long.MaxValue);
-        var found = executed.Contains(gtid) ? await new ArchivedTransactions(reader, _ => { }).OneAsync(gtid, rowBytes, cancellation)
-            : null;
-        var undo = new Undo(vault, leader, found ?? throw new RestoreRefusedException(
-            $"the transaction {gtid} is not in the {(executed.Contains(gtid) ? "archived log" : "cluster")}; "
-            + "list the transactions with 'mysqlha backup find'"));
+        var archived = new ArchivedTransactions(reader, _ => { });
+        var found = await archived.OneAsync(gtid, rowBytes, cancellation)
+            ?? throw NotFound(gtid, "archived log");
+        var undo = new Undo(vault, leader, found);
         UndoObstacles.Check(undo.Content);
         await undo.RequireUnalteredAsync(reader, executed, cancellation);
-        foreach (var logged in undo.Content.Rows!.Select(row => row.Table).DistinctBy(table => table.Name))
+        var loggedTables = undo.Content.Rows!.Select(row => row.Table).DistinctBy(one => one.Name);
+        foreach (var logged in loggedTables)
         {
-            var table = undo._tables[logged.Name] = await UndoTable.ReadAsync(leader, logged)
-                ?? throw undo.Refusal($"{logged.Name} has other columns now, or this account cannot see them");
+            var table = await UndoTable.ReadAsync(leader, logged) ?? throw undo.Refusal(
+                $"{logged.Name} has other columns now, or this account cannot see them");
+            undo._tables[logged.Name] = table;
             await UndoObstacles.CheckAsync(leader, table, undo.Content);
         }
 
         try
         {
-            (undo.Changed, undo.Rows) = await ChangedRows.FindAsync(leader, undo._tables, undo.Content.Rows!);
+            (undo.Changed, undo.Rows) =
+                await ChangedRows.FindAsync(leader, undo._tables, undo.Content.Rows!);
             var limit = (await leader.RowAsync("SELECT @@max_allowed_packet AS n")).Number("n");
-            return undo.Statements().All(s => Encoding.UTF8.GetByteCount(s.Sql) < limit) ? undo
-                : throw undo.Refusal("the statement for one of its rows is longer than max_allowed_packet");
+            if (undo.Statements().Any(statement => Encoding.UTF8.GetByteCount(statement.Sql) >= limit))
+            {
+                throw undo.Refusal("the statement for one of its rows is longer than max_allowed_packet");
+            }
+
+            return undo;
         }
         catch (InvalidDataException e)
         {
             throw undo.Refusal(e.Message);
         }
     }
+
+    private static RestoreRefusedException NotFound(GtidSet gtid, string place) => new(
+        $"the transaction {gtid} is not in the {place};"
+        + " list the transactions with 'mysqlha backup find'");
 
     /// <summary>Returns the statements, and how many rows each has to meet. None of them overwrites a row that has changed.</summary>
     public IEnumerable<(string Sql, int Rows)> Statements()
@@ -130,9 +161,13 @@ public sealed class Undo
         {
             var (logged, before, after) = Rows[at];
             var table = _tables[logged.Name];
-            if (after is { } now)
+            if (before is { } old && after is { } updated)
             {
-                writer.Change(cells => before is { } old ? table.Update(old, now, cells) : table.Delete(now));
+                writer.Change(cells => table.Update(old, updated, cells));
+            }
+            else if (after is { } inserted)
+            {
+                writer.Change(_ => table.Delete(inserted));
             }
             else
             {
@@ -154,8 +189,8 @@ public sealed class Undo
     private async Task WriteAsync(CancellationToken cancellation)
     {
         // From here on no table can be altered.
-        await _leader.ExecuteAsync(
-            string.Concat(_tables.Keys.Select(t => $"; SELECT 1 FROM {Sql.Name(t)} LIMIT 0").Prepend("START TRANSACTION")));
+        var locks = _tables.Keys.Select(table => $"; SELECT 1 FROM {Sql.Name(table)} LIMIT 0");
+        await _leader.ExecuteAsync(string.Concat(locks.Prepend("START TRANSACTION")));
         var (reader, executed) = await CatchUpAsync(_vault, _leader, cancellation);
         await RequireUnalteredAsync(reader, executed, cancellation);
         foreach (var table in _tables.Values)
@@ -166,18 +201,24 @@ public sealed class Undo
         foreach (var batch in Batches.Of(Statements(), s => s.Sql.Length, 500))
         {
             cancellation.ThrowIfCancellationRequested();
-            if (await _leader.CountAsync(string.Join(";\n", batch.Select(s => s.Sql))) != batch.Sum(s => s.Rows))
+            var sql = string.Join(";\n", batch.Select(statement => statement.Sql));
+            var met = await _leader.CountAsync(sql);
+            if (met != batch.Sum(statement => statement.Rows))
             {
                 throw new RestoreRefusedException(
-                    "a row changed while the undo ran, or newer rows refer to it by a cascade; run the command again to see which");
+                    "a row changed while the undo ran, or newer rows refer to it by a cascade;"
+                    + " run the command again to see which");
             }
         }
 
-        var reversed = Enumerable.Reverse(Rows).Select(row => new RowChange(row.Table, row.After, row.Before)).ToList();
+        var reversed = Enumerable.Reverse(Rows)
+            .Select(row => new RowChange(row.Table, row.After, row.Before))
+            .ToList();
         var (wrong, _) = await ChangedRows.FindAsync(_leader, _tables, reversed, withGenerated: true);
         if (wrong.Count > 0)
         {
-            throw Refusal($"{wrong[0]} would get other values than it had, as when a generated column depends on the time zone");
+            throw Refusal($"{wrong[0]} would get other values than it had,"
+                + " as when a generated column depends on the time zone");
         }
     }
 
@@ -189,19 +230,18 @@ public sealed class Undo
         }
         catch (DbException e) when (!IsReadOnly(e))
         {
-            throw new RestoreFailedException(
-                $"the outcome of the commit is unknown, as after a change of leader ({e.Message}); look for it with 'mysqlha backup find'",
-                e)
-            {
-                LeftSomething = true,
-            };
+            var why = $"the outcome of the commit is unknown, as after a change of leader ({e.Message});"
+                + " look for it with 'mysqlha backup find'";
+            throw new RestoreFailedException(why, e) { LeftSomething = true };
         }
     }
 
     /// <summary>Waits until the archive has all that the leader has executed now.</summary>
-    private static async Task<(ArchiveReader, GtidSet)> CatchUpAsync(BackupVault vault, DbConnection leader, CancellationToken cancellation)
+    private static async Task<(ArchiveReader, GtidSet)> CatchUpAsync(
+        BackupVault vault, DbConnection leader, CancellationToken cancellation)
     {
-        var executed = (await leader.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
+        var row = await leader.RowAsync("SELECT @@global.gtid_executed AS executed");
+        var executed = row.Gtids("executed");
         for (var attempt = 1; ; attempt++)
         {
             var reader = new ArchiveReader(vault);
@@ -211,31 +251,44 @@ public sealed class Undo
                 return (reader, executed);
             }
 
-            await (attempt < Patience && !archive.Log.IsEmpty ? Task.Delay(500, cancellation) : throw new RestoreRefusedException(
-                $"the archive in {vault.Place} lacks the cluster's newest transactions; check 'mysqlha status'"
-                + new ArchiveFaults(archive).Unusable(ObjectNames.Logs)));
+            if (attempt >= Patience || archive.Log.IsEmpty)
+            {
+                var faults = new ArchiveFaults(archive).Unusable(ObjectNames.Logs);
+                throw new RestoreRefusedException(
+                    $"the archive in {vault.Place} lacks the cluster's newest transactions;"
+                    + $" check 'mysqlha status'{faults}");
+            }
+
+            await Task.Delay(500, cancellation);
         }
     }
 
     private NotReversibleException Refusal(string why) => new(why, Content.Counts.Keys);
 
-    private async Task RequireUnalteredAsync(ArchiveReader reader, GtidSet executed, CancellationToken cancellation)
+    private async Task RequireUnalteredAsync(
+        ArchiveReader reader, GtidSet executed, CancellationToken cancellation)
     {
-        var later = new ArchivedTransactions(reader, gap => throw Refusal($"it is unknown whether its tables were altered since. {gap}"));
+        var later = new ArchivedTransactions(
+            reader, gap => throw Refusal($"it is unknown whether its tables were altered since. {gap}"));
         var created = new HashSet<TableName>();
-        foreach (var (by, statement) in await later.DdlAsync(executed.Minus(_checked), cancellation))
+        var statements = await later.DdlAsync(executed.Minus(_checked), cancellation);
+        foreach (var (by, statement) in statements)
         {
             if (Content.Counts.Keys.FirstOrDefault(table => statement.Alters(table)) is { } altered)
             {
-                throw Refusal($"{altered} was altered since, by {by.Gtid}: {Quoted.Of(statement.Shown(100))}");
+                var shown = Quoted.Of(statement.Shown(100));
+                throw Refusal($"{altered} was altered since, by {by.Gtid}: {shown}");
             }
 
-            var mayDropCascade = statement.DropsSchema || statement.Ddl is { DropsConstraint: true } or { Verb: "DROP TABLE" };
+            var dropsConstraint = statement.Ddl is { DropsConstraint: true };
+            var dropsTable = statement.DropsSchema || statement.Ddl is { Verb: "DROP TABLE" };
+            var mayDropCascade = dropsConstraint || dropsTable;
             var isNew = statement.Ddl is { } ddl && ddl.Tables.All(created.Contains);
             if (mayDropCascade && !isNew && MayHaveCascaded)
             {
-                var what = statement.Ddl is { DropsConstraint: true } ? "has lost a constraint" : "was dropped";
-                throw Refusal($"{statement.Target} {what} since, by {by.Gtid}, so a cascade to its rows cannot be ruled out");
+                var what = dropsConstraint ? "has lost a constraint" : "was dropped";
+                throw Refusal($"{statement.Target} {what} since, by {by.Gtid},"
+                    + " so a cascade to its rows cannot be ruled out");
             }
 
             if (statement.Ddl is { Verb: "CREATE TABLE" } && !statement.Tokens.Has("EXISTS"))

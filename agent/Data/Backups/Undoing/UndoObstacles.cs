@@ -7,7 +7,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Backups;
 
 /// <summary>The transaction cannot be reversed exactly. The message says why.</summary>
-public sealed class NotReversibleException(string why, IEnumerable<TableName> tables) : Exception(why)
+public sealed class NotReversibleException(string why, IEnumerable<TableName> tables)
+    : Exception(why)
 {
     /// <summary>The tables to restore instead. An empty name stands for the whole schema.</summary>
     public IReadOnlyList<TableName> Tables { get; } = [.. tables.Distinct()];
@@ -27,22 +28,38 @@ internal static class UndoObstacles
                 $"it is DDL, whose rows are in no log: {Quoted.Of(statement.Shown(100))}", [target]);
         }
 
-        var why = content.IsXa ? "it is a part of an XA transaction"
-            : content.IsPartial ? "the log has only partial images of its rows (binlog_row_image, binlog_row_value_options)"
-            : content.Rows is null ? "its rows are too large for the memory of this command"
-            : content.Counts.Keys.FirstOrDefault(table => !UserSchemas.Include(table.Schema)) is { } own
-                ? $"it changed the system's table {own}"
-            : null;
-        if (why is not null)
+        if (content.IsXa)
         {
-            throw new NotReversibleException(why, content.Counts.Keys);
+            throw Refusal("it is a part of an XA transaction");
         }
+
+        if (content.IsPartial)
+        {
+            throw Refusal("the log has only partial images of its rows"
+                + " (binlog_row_image, binlog_row_value_options)");
+        }
+
+        if (content.Rows is null)
+        {
+            throw Refusal("its rows are too large for the memory of this command");
+        }
+
+        var tables = content.Counts.Keys;
+        if (tables.FirstOrDefault(table => !UserSchemas.Include(table.Schema)) is { } own)
+        {
+            throw Refusal($"it changed the system's table {own}");
+        }
+
+        NotReversibleException Refusal(string why) => new(why, content.Counts.Keys);
     }
 
     /// <summary>Throws <see cref="NotReversibleException"/> for triggers and cascades, of the transaction or of its reversal.</summary>
-    public static async Task CheckAsync(DbConnection leader, UndoTable table, TransactionContent content)
+    public static async Task CheckAsync(
+        DbConnection leader, UndoTable table, TransactionContent content)
     {
-        var (schema, name, counts) = (Sql.Quoted(table.Name.Schema), Sql.Quoted(table.Name.Name), content.Counts[table.Name]);
+        var schema = Sql.Quoted(table.Name.Schema);
+        var name = Sql.Quoted(table.Name.Name);
+        var counts = content.Counts[table.Name];
         var answers = await leader.QueryAllAsync(
             $"""
             SELECT TRIGGER_NAME, EVENT_MANIPULATION FROM information_schema.TRIGGERS
@@ -52,16 +69,16 @@ internal static class UndoObstacles
                   JOIN information_schema.KEY_COLUMN_USAGE k USING (CONSTRAINT_SCHEMA, CONSTRAINT_NAME)
                 WHERE k.REFERENCED_TABLE_SCHEMA = {schema} AND k.REFERENCED_TABLE_NAME = {name}
             """);
-        var deletes = counts.Inserted + counts.Deleted > 0;
-        if (answers[0].FirstOrDefault(r => r["EVENT_MANIPULATION"] == "UPDATE" ? counts.Changed > 0 : deletes) is { } trigger)
+        if (answers[0].FirstOrDefault(Fires) is { } trigger)
         {
-            throw new NotReversibleException(
-                $"{table.Name} has the trigger {Quoted.Of(trigger.Text("TRIGGER_NAME"))}", content.Counts.Keys);
+            var why = $"{table.Name} has the trigger {Quoted.Of(trigger.Text("TRIGGER_NAME"))}";
+            throw new NotReversibleException(why, content.Counts.Keys);
         }
 
         if (table.Shown.IndexesByZone)
         {
-            throw new NotReversibleException($"an index of {table.Name} depends on the time zone of its writers", content.Counts.Keys);
+            var why = $"an index of {table.Name} depends on the time zone of its writers";
+            throw new NotReversibleException(why, content.Counts.Keys);
         }
 
         table.Cascades =
@@ -69,36 +86,48 @@ internal static class UndoObstacles
             .. from row in answers[1]
                where Acts(row["DELETE_RULE"])
                group row by (Child: UserSchemas.TableOf(row), Name: row["CONSTRAINT_NAME"]) into key
-               select new UndoTable.Cascade(
-                   key.Key.Child, key.ToDictionary(r => table.IndexOf(r.Text("REFERENCED_COLUMN_NAME")), r => r.Text("COLUMN_NAME"))),
+               let columns = key.ToDictionary(
+                   r => table.IndexOf(r.Text("REFERENCED_COLUMN_NAME")), r => r.Text("COLUMN_NAME"))
+               select new UndoTable.Cascade(key.Key.Child, columns),
         ];
         await RequireNoNewChildrenAsync(leader, table, content);
-        var children = answers[1].Where(
-            r => (counts.Deleted > 0 && Acts(r["DELETE_RULE"])) || (Acts(r["UPDATE_RULE"]) && Changes(r.Text("REFERENCED_COLUMN_NAME"))))
+        var children = answers[1].Where(HasCascaded)
             .Select(r => new TableName(r.Text("TABLE_SCHEMA"), r.Text("TABLE_NAME"))).ToList();
         if (children.Count > 0)
         {
             throw new NotReversibleException(
-                $"a foreign key cascades from {table.Name} to {children[0]}, and the log lacks those rows",
-                    content.Counts.Keys.Concat(children));
+                $"a foreign key cascades from {table.Name} to {children[0]},"
+                + " and the log lacks those rows",
+                content.Counts.Keys.Concat(children));
         }
 
         static bool Acts(string? rule) => rule is "CASCADE" or "SET NULL";
 
+        bool Fires(Row trigger) => trigger["EVENT_MANIPULATION"] == "UPDATE"
+            ? counts.Changed > 0
+            : counts.Inserted + counts.Deleted > 0;
+
+        bool HasCascaded(Row key) => (counts.Deleted > 0 && Acts(key["DELETE_RULE"]))
+            || (Acts(key["UPDATE_RULE"]) && Changes(key.Text("REFERENCED_COLUMN_NAME")));
+
         bool Changes(string column) => content.Rows!.Exists(row => row.Table.Name == table.Name
-            && row is { Before: { } before, After: { } after } && table.Changed(before, after).Contains(table.IndexOf(column)));
+            && row is { Before: { } before, After: { } after }
+            && table.Changed(before, after).Contains(table.IndexOf(column)));
     }
 
     /// <summary>The rows that the transaction itself gave to its new parents are reversed before these.</summary>
-    private static async Task RequireNoNewChildrenAsync(DbConnection leader, UndoTable table, TransactionContent content)
+    private static async Task RequireNoNewChildrenAsync(
+        DbConnection leader, UndoTable table, TransactionContent content)
     {
-        var inserted = content.Rows!.Where(row => row.Table.Name == table.Name && row.Before is null);
+        var inserted = content.Rows!.Where(r => r.Table.Name == table.Name && r.Before is null);
         foreach (var key in table.Cascades)
         {
             var children = 0L;
-            foreach (var conditions in inserted.Select(row => $"({table.ChildrenOf(row.After!.Value, key)})").Chunk(500))
+            var conditions = inserted.Select(row => $"({table.ChildrenOf(row.After!.Value, key)})");
+            foreach (var chunk in conditions.Chunk(500))
             {
-                var query = $"SELECT COUNT(*) AS n FROM {Sql.Name(key.Child)} WHERE {string.Join(" OR ", conditions)}";
+                var any = string.Join(" OR ", chunk);
+                var query = $"SELECT COUNT(*) AS n FROM {Sql.Name(key.Child)} WHERE {any}";
                 children += (await leader.RowAsync(query)).Number("n");
             }
 
@@ -106,7 +135,8 @@ internal static class UndoObstacles
             if (children > own.Inserted + own.Changed)
             {
                 throw new NotReversibleException(
-                    $"a foreign key cascades from {table.Name} to {key.Child}, which has newer rows", [.. content.Counts.Keys, key.Child]);
+                    $"a foreign key cascades from {table.Name} to {key.Child}, which has newer rows",
+                    [.. content.Counts.Keys, key.Child]);
             }
         }
     }

@@ -20,16 +20,25 @@ internal sealed class UndoTable
 
     private UndoTable(LoggedTable logged, ImmutableArray<Row> columns, ImmutableArray<Row> indexed)
     {
-        (Name, _logged) = (logged.Name, logged.Columns);
-        _columns =
-            [.. columns.Select(r => (Catalog.ColumnOf(r), r.Text("EXTRA").Contains("on update", StringComparison.OrdinalIgnoreCase)))];
+        Name = logged.Name;
+        _logged = logged.Columns;
+        _columns = [.. columns.Select(row => (Catalog.ColumnOf(row), SetsItself(row)))];
         Written = [.. _columns.Index().Where(c => !c.Item.Column.IsGenerated).Select(c => c.Index)];
-        Stored = [.. columns.Index().Where(c => !c.Item.Text("EXTRA").Contains("VIRTUAL", StringComparison.Ordinal)).Select(c => c.Index)];
-        var unique = indexed.GroupBy(r => r.Text("INDEX_NAME"))
-            .Select(parts =>
-                (Columns: parts.Select(p => IndexOf(p.Text("COLUMN_NAME"))).ToList(), Nulls: parts.Any(p => p["NULLABLE"] == "YES")))
-            .Where(index => !index.Columns.Contains(-1)).ToList();
-        (Unique, Key) = (unique.ConvertAll(index => index.Columns), unique.Find(index => !index.Nulls).Columns ?? Written);
+        Stored = [.. columns.Index().Where(c => !IsVirtual(c.Item)).Select(c => c.Index)];
+        var unique = indexed.GroupBy(row => row.Text("INDEX_NAME"))
+            .Select(parts => (
+                Columns: parts.Select(part => IndexOf(part.Text("COLUMN_NAME"))).ToList(),
+                Nulls: parts.Any(part => part["NULLABLE"] == "YES")))
+            .Where(index => !index.Columns.Contains(-1))
+            .ToList();
+        Unique = unique.ConvertAll(index => index.Columns);
+        Key = unique.Find(index => !index.Nulls).Columns ?? Written;
+
+        static bool SetsItself(Row column) =>
+            column.Text("EXTRA").Contains("on update", StringComparison.OrdinalIgnoreCase);
+
+        static bool IsVirtual(Row column) =>
+            column.Text("EXTRA").Contains("VIRTUAL", StringComparison.Ordinal);
     }
 
     public TableName Name { get; }
@@ -52,12 +61,14 @@ internal sealed class UndoTable
 
     public List<List<int>> Unique { get; }
 
-    public string Insert => $"INSERT INTO {Sql.Name(Name)} ({string.Join(", ", Written.Select(Quoted))}) VALUES";
+    public string Insert =>
+        $"INSERT INTO {Sql.Name(Name)} ({string.Join(", ", Written.Select(Quoted))}) VALUES";
 
     /// <summary>Null: the table is gone, or has another number of columns.</summary>
     public static async Task<UndoTable?> ReadAsync(DbConnection leader, LoggedTable logged)
     {
-        var which = $"TABLE_SCHEMA = {Sql.Quoted(logged.Name.Schema)} AND TABLE_NAME = {Sql.Quoted(logged.Name.Name)}";
+        var which = $"TABLE_SCHEMA = {Sql.Quoted(logged.Name.Schema)}"
+            + $" AND TABLE_NAME = {Sql.Quoted(logged.Name.Name)}";
         var answers = await leader.QueryAllAsync(
             $"""
             SELECT COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, CHARACTER_SET_NAME, GENERATION_EXPRESSION, EXTRA FROM information_schema.COLUMNS
@@ -70,29 +81,52 @@ internal sealed class UndoTable
             return null;
         }
 
-        var create = (await leader.RowAsync($"SHOW CREATE TABLE {Sql.Name(logged.Name)}")).Text("Create Table");
+        var shown = await leader.RowAsync($"SHOW CREATE TABLE {Sql.Name(logged.Name)}");
+        var create = shown.Text("Create Table");
         return new UndoTable(logged, answers[0], answers[1]) { Shown = new ShownTable(create) };
     }
 
-    public int IndexOf(string column) => _columns.FindIndex(c => c.Column.Name.Equals(column, StringComparison.OrdinalIgnoreCase));
+    public int IndexOf(string column) =>
+        _columns.FindIndex(c => c.Column.Name.Equals(column, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The columns that an update changed.</summary>
-    public IEnumerable<int> Changed(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after) => Cells(before).Zip(Cells(after)).Index()
-        .Where(c => c.Item is ({ } old, { } now) ? !old.Span.SequenceEqual(now.Span) : c.Item is not (null, null)).Select(c => c.Index);
+    public IEnumerable<int> Changed(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
+    {
+        var pairs = Cells(before).Zip(Cells(after)).Index();
+        return pairs.Where(p => Differ(p.Item.First, p.Item.Second)).Select(p => p.Index);
+
+        static bool Differ(ReadOnlyMemory<byte>? old, ReadOnlyMemory<byte>? now) =>
+            old.HasValue && now.HasValue
+                ? !old.Value.Span.SequenceEqual(now.Value.Span)
+                : old.HasValue != now.HasValue;
+    }
 
     /// <summary>Names a row for people, and tells it from all others.</summary>
-    public string Identify(ReadOnlyMemory<byte> row) => $"{Name} {Each(row, Key, ", ", (n, cell) => cell?.Length > LongestCompared
-        ? $"{_columns[n].Column.Name} #{Hash(cell.Value)}" : $"{_columns[n].Column.Name} = {Literal(n, cell)}")}";
+    public string Identify(ReadOnlyMemory<byte> row)
+    {
+        var key = Each(row, Key, ", ", (n, cell) => cell?.Length > LongestCompared
+            ? $"{_columns[n].Column.Name} #{Hash(cell.Value)}"
+            : $"{_columns[n].Column.Name} = {Literal(n, cell)}");
+        return $"{Name} {key}";
+    }
 
     /// <summary>A condition for the rows that an index takes for equal to this one.</summary>
-    public string Like(ReadOnlyMemory<byte> row, List<int> columns) => Each(row, columns, " AND ", (n, cell) =>
-        _logged[n].Type == CellType.Set || cell?.Length > LongestCompared ? Equal(n, cell) : $"{Quoted(n)} = {Literal(n, cell)}");
+    public string Like(ReadOnlyMemory<byte> row, List<int> columns) =>
+        Each(row, columns, " AND ", (n, cell) =>
+        {
+            var isExact = _logged[n].Type == CellType.Set || cell?.Length > LongestCompared;
+            return isExact ? Equal(n, cell) : $"{Quoted(n)} = {Literal(n, cell)}";
+        });
 
     /// <summary>A condition for a row with exactly these values in the columns, whatever their collations say.</summary>
     public string Exactly(ReadOnlyMemory<byte> row, List<int> columns)
     {
-        var rest = columns.Where(n => !HasKey || !Key.Contains(n) || _columns[n].Column.CharacterSet is not null).ToList();
-        return string.Join(" AND ", new[] { HasKey ? Like(row, Key) : "", Each(row, rest, " AND ", Equal) }.Where(part => part.Length > 0));
+        bool IsSettledByKey(int n) =>
+            HasKey && Key.Contains(n) && _columns[n].Column.CharacterSet is null;
+
+        var byKey = HasKey ? Like(row, Key) : "";
+        var byRest = Each(row, columns.Where(n => !IsSettledByKey(n)), " AND ", Equal);
+        return string.Join(" AND ", new[] { byKey, byRest }.Where(part => part.Length > 0));
     }
 
     public IEnumerable<Cell> Values(ReadOnlyMemory<byte> row)
@@ -104,53 +138,88 @@ internal sealed class UndoTable
     /// <summary>The statement that reverses an update.</summary>
     public string Update(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, CellWriter writer)
     {
-        var columns = Changed(before, after).Intersect(Written).Union(Written.Where(n => _columns[n].SetsItself))
+        var columns = Changed(before, after).Intersect(Written)
+            .Union(Written.Where(n => _columns[n].SetsItself))
             .DefaultIfEmpty(Written[0]);
-        var assignments = Each(before, columns, ", ", (n, cell) => $"{Quoted(n)} = {writer.Write(CellOf(n, cell))}");
+        var assignments = Each(
+            before, columns, ", ", (n, cell) => $"{Quoted(n)} = {writer.Write(CellOf(n, cell))}");
         return $"UPDATE {Sql.Name(Name)} SET {assignments} WHERE {Exactly(after, Written)} LIMIT 1";
     }
 
     /// <summary>The statement that reverses an insert, unless that would cascade.</summary>
     public string Delete(ReadOnlyMemory<byte> row)
     {
-        var guards = Cascades.Select(key =>
-            $" AND NOT EXISTS (SELECT 1 FROM (SELECT 1 FROM {Sql.Name(key.Child)} WHERE {ChildrenOf(row, key)} LIMIT 1 FOR SHARE) child)");
-        return $"DELETE FROM {Sql.Name(Name)} WHERE {Exactly(row, Written)}{string.Concat(guards)} LIMIT 1";
+        var guards = string.Concat(Cascades.Select(Guard));
+        return $"DELETE FROM {Sql.Name(Name)} WHERE {Exactly(row, Written)}{guards} LIMIT 1";
+
+        string Guard(Cascade key)
+        {
+            var children = $"SELECT 1 FROM {Sql.Name(key.Child)} WHERE {ChildrenOf(row, key)}";
+            return $" AND NOT EXISTS (SELECT 1 FROM ({children} LIMIT 1 FOR SHARE) child)";
+        }
     }
 
     /// <summary>A condition for the rows that refer to this one.</summary>
-    public string ChildrenOf(ReadOnlyMemory<byte> row, Cascade key) =>
-        Each(row, key.Columns.Keys, " AND ", (n, cell) => $"{Sql.Name(key.Columns[n])} = {Literal(n, cell)}");
+    public string ChildrenOf(ReadOnlyMemory<byte> row, Cascade key) => Each(
+        row,
+        key.Columns.Keys,
+        " AND ",
+        (n, cell) => $"{Sql.Name(key.Columns[n])} = {Literal(n, cell)}");
 
-    private static string Hash(ReadOnlyMemory<byte> value) => Convert.ToHexStringLower(SHA256.HashData(value.Span));
+    private static string Hash(ReadOnlyMemory<byte> value) =>
+        Convert.ToHexStringLower(SHA256.HashData(value.Span));
 
     private string Quoted(int number) => _columns[number].Column.Quoted;
 
-    private ReadOnlyMemory<byte>?[] Cells(ReadOnlyMemory<byte> row) => LoggedTable.Cells(new ByteCursor(row), _logged);
+    private ReadOnlyMemory<byte>?[] Cells(ReadOnlyMemory<byte> row) =>
+        LoggedTable.Cells(new ByteCursor(row), _logged);
 
-    private string Each(ReadOnlyMemory<byte> row, IEnumerable<int> columns, string separator, Func<int, ReadOnlyMemory<byte>?, string> text)
+    private string Each(
+        ReadOnlyMemory<byte> row,
+        IEnumerable<int> columns,
+        string separator,
+        Func<int, ReadOnlyMemory<byte>?, string> text)
     {
         var cells = Cells(row);
         return string.Join(separator, columns.Select(n => text(n, cells[n])));
     }
 
-    private bool IsString(int number) =>
-        _logged[number].Type is CellType.VarChar or CellType.String or CellType.Blob or CellType.Geometry or CellType.Vector;
+    private bool IsString(int number) => _logged[number].Type
+        is CellType.VarChar or CellType.String or CellType.Blob or CellType.Geometry or CellType.Vector;
 
-    private string Equal(int number, ReadOnlyMemory<byte>? cell) =>
-        cell is not { } value ? $"{Quoted(number)} <=> NULL"
-        : _logged[number].Type is CellType.Set or CellType.Bit ? $"CAST({Quoted(number)} AS UNSIGNED) = {Literal(number, cell)}"
-        : !IsString(number) ? $"{Quoted(number)} = {Literal(number, cell)}"
-        : value.Length > LongestCompared ? $"SHA2(CAST({Quoted(number)} AS BINARY), 256) = '{Hash(value)}'"
-        : $"CAST({Quoted(number)} AS BINARY) = {Literal(number, cell)}";
+    private string Equal(int number, ReadOnlyMemory<byte>? cell)
+    {
+        var column = Quoted(number);
+        if (cell is not { } value)
+        {
+            return $"{column} <=> NULL";
+        }
 
-    private string Literal(int number, ReadOnlyMemory<byte>? cell) => CellWriter.Literal(CellOf(number, cell));
+        if (_logged[number].Type is CellType.Set or CellType.Bit)
+        {
+            return $"CAST({column} AS UNSIGNED) = {Literal(number, cell)}";
+        }
+
+        if (!IsString(number))
+        {
+            return $"{column} = {Literal(number, cell)}";
+        }
+
+        return value.Length > LongestCompared
+            ? $"SHA2(CAST({column} AS BINARY), 256) = '{Hash(value)}'"
+            : $"CAST({column} AS BINARY) = {Literal(number, cell)}";
+    }
+
+    private string Literal(int number, ReadOnlyMemory<byte>? cell) =>
+        CellWriter.Literal(CellOf(number, cell));
 
     private Cell CellOf(int number, ReadOnlyMemory<byte>? cell)
     {
         var column = _columns[number].Column;
         var isUnsigned = column.Type.Contains("unsigned", StringComparison.Ordinal);
-        return cell is { } value ? LoggedCell.Of(_logged[number], value, isUnsigned, column.CharacterSet) : Cell.Null;
+        return cell is { } value
+            ? LoggedCell.Of(_logged[number], value, isUnsigned, column.CharacterSet)
+            : Cell.Null;
     }
 
     /// <param name="Columns">For the number of each referred column, the name of the child's.</param>
