@@ -14,7 +14,11 @@ namespace MySqlHa.Standby;
 /// <summary>R26: keeps the leader's channel and its <see cref="ArchiveFeed"/> running. After any fault it creates both anew.</summary>
 /// <param name="leads">Cancelled before a demotion begins, and when the server ends.</param>
 internal sealed class ArchiveChannel(
-    IStandbyNode node, LocalServer server, Func<BackupVault> primary, ArchivePosition start, CancellationToken leads)
+    IStandbyNode node,
+    LocalServer server,
+    Func<BackupVault> primary,
+    ArchivePosition start,
+    CancellationToken leads)
     : IAsyncDisposable
 {
     /// <summary>An applier that fails this often at one place will not pass it.</summary>
@@ -56,13 +60,16 @@ internal sealed class ArchiveChannel(
 
     public bool HasBacklog => _feed is { IsAllApplied: false } || _sinceAdvance.Elapsed < Retry;
 
-    private StandbyResult Result => new() { Applied = Applied, Break = _break, Problem = FeedProblem ?? _lastProblem };
+    private StandbyResult Result =>
+        new() { Applied = Applied, Break = _break, Problem = FeedProblem ?? _lastProblem };
 
     /// <summary>Other settings are needed only after the transactions that were sent.</summary>
-    private string? FeedProblem => _feed is { Awaited: not null, IsAllApplied: false } ? null : _feed?.Problem;
+    private string? FeedProblem =>
+        _feed is { Awaited: not null, IsAllApplied: false } ? null : _feed?.Problem;
 
     /// <summary>The present feed will not get the server any further.</summary>
-    private bool IsOver => _feed is null || !_applierRuns || _feed.IsCut || (_feed.HasEnded && _feed.IsAllApplied);
+    private bool IsOver =>
+        _feed is null || !_applierRuns || _feed.IsCut || (_feed.HasEnded && _feed.IsAllApplied);
 
     /// <param name="atOnce">There is no pause after a fault.</param>
     public async Task<StandbyResult> KeepAsync(TableReader session, bool atOnce = false)
@@ -81,7 +88,8 @@ internal sealed class ArchiveChannel(
 
     /// <summary>Waits until everything is applied that is archived now, or until that proves impossible.</summary>
     /// <param name="stops">Nothing later is applied.</param>
-    public async Task<StandbyResult> ApplyAllAsync(TableReader session, bool stops, TimeSpan timeout)
+    public async Task<StandbyResult> ApplyAllAsync(
+        TableReader session, bool stops, TimeSpan timeout)
     {
         _ = await KeepAsync(session, atOnce: true);
         _feed?.SeekEnd(stops);
@@ -112,7 +120,11 @@ internal sealed class ArchiveChannel(
     {
         if (_feed is { } feed)
         {
-            _lastProblem = _applierRuns ? feed.Problem ?? _lastProblem : _lastProblem;
+            if (_applierRuns)
+            {
+                _lastProblem = feed.Problem ?? _lastProblem;
+            }
+
             _lastAwaited = Awaited;
             _feed = null;
             await feed.DisposeAsync();
@@ -124,7 +136,8 @@ internal sealed class ArchiveChannel(
         var row = await session.RowAsync($"SELECT @@version AS version, {DataSettings.Columns}");
         var tail = new ArchiveTail(primary, Applied, Path.Combine(node.Data, "standby-log"));
         var source = new LoopbackSource();
-        _feed = new ArchiveFeed(tail, source, new ApplyingServer(row.Text("version"), DataSettings.Of(row)), Applied);
+        var applying = new ApplyingServer(row.Text("version"), DataSettings.Of(row));
+        _feed = new ArchiveFeed(tail, source, applying, Applied);
         _sinceStart.Restart();
         _withoutProgress.Restart();
         var statements = source.Listen(Path.GetDirectoryName(node.Agent.Socket)!);
@@ -163,10 +176,15 @@ internal sealed class ArchiveChannel(
             _withoutProgress.Restart();
         }
 
-        _break ??= feed.IsAllApplied ? feed.Break : null;
+        if (feed.IsAllApplied)
+        {
+            _break ??= feed.Break;
+        }
+
         if (_applierRuns && !hasAdvanced)
         {
-            ObserveThreads(await ChannelState.ReadAsync(session, $"CHANNEL_NAME = '{LinkChannel.Name}'"), feed);
+            var state = await ChannelState.ReadAsync(session, $"CHANNEL_NAME = '{LinkChannel.Name}'");
+            ObserveThreads(state, feed);
         }
 
         if (_applierRuns && _withoutProgress.Elapsed > patience)
@@ -179,14 +197,20 @@ internal sealed class ArchiveChannel(
     {
         if (state?.ApplierError is var (number, cause))
         {
-            _failures += PassingErrors.Contains(number) || LacksSettings ? 0 : 1;
+            var mayPass = PassingErrors.Contains(number) || LacksSettings;
+            if (!mayPass)
+            {
+                _failures++;
+            }
+
             _lastProblem = $"the standby cannot apply a transaction of the primary ({cause})";
             _break = _failures >= Attempts ? _lastProblem : null;
             _applierRuns = false;
         }
         else if (state is not { Applies: true } || (state.HasStopped && !feed.HasEnded))
         {
-            _lastProblem = $"the leader's channel has stopped ({state?.ReceiverError ?? "no error is known"}); see its mysqld.log";
+            var error = state?.ReceiverError ?? "no error is known";
+            _lastProblem = $"the leader's channel has stopped ({error}); see its mysqld.log";
             _applierRuns = false;
         }
     }

@@ -7,7 +7,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Standby;
 
 /// <summary>The leader's server, as far as it decides whether the primary's transactions have the same effect there.</summary>
-internal sealed record ApplyingServer(string Version, ImmutableSortedDictionary<string, string> Settings)
+internal sealed record ApplyingServer(
+    string Version, ImmutableSortedDictionary<string, string> Settings)
 {
     /// <summary>The object's settings; null: this server has the same.</summary>
     public ImmutableSortedDictionary<string, string>? Lacks(LogHead head) =>
@@ -29,7 +30,8 @@ internal sealed record ApplyingServer(string Version, ImmutableSortedDictionary<
 }
 
 /// <summary>Passes the primary's archived log to the leader's channel, in the background. It stays a limited amount ahead of it.</summary>
-internal sealed class ArchiveFeed(ArchiveTail tail, LoopbackSource source, ApplyingServer server, ArchivePosition start)
+internal sealed class ArchiveFeed(
+    ArchiveTail tail, LoopbackSource source, ApplyingServer server, ArchivePosition start)
     : IAsyncDisposable
 {
     private const long BytesAhead = 64 << 20;
@@ -98,7 +100,11 @@ internal sealed class ArchiveFeed(ArchiveTail tail, LoopbackSource source, Apply
 
     public async ValueTask DisposeAsync()
     {
-        await (_stop?.CancelAsync() ?? Task.CompletedTask);
+        if (_stop is not null)
+        {
+            await _stop.CancelAsync();
+        }
+
         await _running;
         _stop?.Dispose();
         _wake.Dispose();
@@ -133,7 +139,8 @@ internal sealed class ArchiveFeed(ArchiveTail tail, LoopbackSource source, Apply
     {
         var request = _request is { Batches: null } open ? open : null;
         var hasRoom = _sent.Count < BatchesAhead && _sent.Sum(batch => batch.Bytes) < BytesAhead;
-        var next = hasRoom ? await WithHeartbeatsAsync(FetchAsync(thorough: request is not null, cancellation)) : null;
+        var thorough = request is not null;
+        var next = hasRoom ? await WithHeartbeatsAsync(FetchAsync(thorough, cancellation)) : null;
         if (next is not null)
         {
             return await SendAsync(next);
@@ -145,7 +152,8 @@ internal sealed class ArchiveFeed(ArchiveTail tail, LoopbackSource source, Apply
             return !request.Stops;
         }
 
-        _ = await WithHeartbeatsAsync(_wake.WaitAsync(Problem is null ? PollEvery : PollEvery * 5, cancellation));
+        var pause = Problem is null ? PollEvery : PollEvery * 5;
+        _ = await WithHeartbeatsAsync(_wake.WaitAsync(pause, cancellation));
         return true;
     }
 

@@ -19,7 +19,11 @@ public static class CommitFeed
     /// </summary>
     /// <param name="holds">Asks the server whether it has received all of the events.</param>
     public static async Task<Outcome<GtidSet>> RunAsync(
-        LocalServer server, string version, byte[] events, Func<Task<bool>> holds, CancellationToken cancellation)
+        LocalServer server,
+        string version,
+        byte[] events,
+        Func<Task<bool>> holds,
+        CancellationToken cancellation)
     {
         using var source = new LoopbackSource();
         await using var abort = cancellation.Register(source.Abort);

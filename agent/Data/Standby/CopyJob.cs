@@ -7,7 +7,8 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Standby;
 
 /// <summary>R26: restores the primary's backups beside this node's data, in the background, until that has succeeded.</summary>
-internal sealed class CopyJob(IStandbyNode node, StagedData staged, Func<BackupVault> primary, bool hasData)
+internal sealed class CopyJob(
+    IStandbyNode node, StagedData staged, Func<BackupVault> primary, bool hasData)
     : IProgress<RestoreProgress>, IAsyncDisposable
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
@@ -58,7 +59,11 @@ internal sealed class CopyJob(IStandbyNode node, StagedData staged, Func<BackupV
 
     public async ValueTask DisposeAsync()
     {
-        await (_stop?.CancelAsync() ?? Task.CompletedTask);
+        if (_stop is not null)
+        {
+            await _stop.CancelAsync();
+        }
+
         await _running;
         _stop?.Dispose();
     }

@@ -44,7 +44,10 @@ internal sealed class LoopbackSource : IDisposable
         return FormattableString.Invariant(
             $"""
             CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {port},
-              SOURCE_SSL = 1, SOURCE_SSL_CA = {Sql.Quoted(authority)}, SOURCE_LOG_FILE = '{Log}', SOURCE_LOG_POS = 4,
+              SOURCE_SSL = 1,
+              SOURCE_SSL_CA = {Sql.Quoted(authority)},
+              SOURCE_LOG_FILE = '{Log}',
+              SOURCE_LOG_POS = 4,
               SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1 {LinkChannel.For};
             CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (mysqlha.marker) {LinkChannel.For};
             START REPLICA USER = 'standby' PASSWORD = '{Password}' {LinkChannel.For}

@@ -12,7 +12,8 @@ namespace MySqlHa.Standby;
 /// Sends a standby's status to its primary, and the application's password and the settings the other way. It runs beside the steps, so
 /// that a slow bucket delays none of them.
 /// </summary>
-internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, OwnSettings settings, CancellationToken leads)
+internal sealed class NoteExchange(
+    IStandbyNode node, BackupKeeper backups, OwnSettings settings, CancellationToken leads)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -29,12 +30,14 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, OwnS
     private int _failures;
 
     /// <summary>Null: at most the last exchange has failed.</summary>
-    public string? Problem => _failures > 1 ? $"the cluster cannot exchange its status through the backups: {_failure}" : null;
+    public string? Problem =>
+        _failures > 1 ? $"the cluster cannot exchange its status through the backups: {_failure}" : null;
 
     private string Self => node.View!.ClusterId;
 
     /// <summary>On a standby: the primary's last note that was read; null: none.</summary>
-    public ClusterNote? NoteOf(StandbyRecord record) => _notes.GetValueOrDefault(record.Turn.Primary);
+    public ClusterNote? NoteOf(StandbyRecord record) =>
+        _notes.GetValueOrDefault(record.Turn.Primary);
 
     /// <summary>On a standby.</summary>
     public void Report(StandbyRecord record, StandbyStatus status)

@@ -50,7 +50,8 @@ internal sealed class SettingsFollower(IStandbyNode node, CancellationToken lead
     }
 
     /// <summary>The values that the primary's servers use now, as far as it has said so.</summary>
-    public static ImmutableSortedDictionary<string, string> InForce(SideSettings primary, SideSettings own) =>
+    public static ImmutableSortedDictionary<string, string> InForce(
+        SideSettings primary, SideSettings own) =>
         primary.Values.RemoveRange(primary.PendingRestart).SetItems(own.Values.Where(one => primary.PendingRestart.Contains(one.Key)));
 
     /// <param name="cluster">The settings from which the plan was made.</param>
@@ -72,7 +73,11 @@ internal sealed class SettingsFollower(IStandbyNode node, CancellationToken lead
         }
 
         _atWork.Start();
-        _workedAt = IsAtWork ? Stopwatch.GetTimestamp() : _workedAt;
+        if (IsAtWork)
+        {
+            _workedAt = Stopwatch.GetTimestamp();
+        }
+
         if (open.Count > 0 && _running.IsCompleted)
         {
             _running = Task.Run(() => TakeAsync(open, cluster.Version), CancellationToken.None);
@@ -80,7 +85,8 @@ internal sealed class SettingsFollower(IStandbyNode node, CancellationToken lead
     }
 
     private static ImmutableSortedDictionary<string, string> WithData(
-        ImmutableSortedDictionary<string, string> values, ImmutableSortedDictionary<string, string> source) =>
+        ImmutableSortedDictionary<string, string> values,
+        ImmutableSortedDictionary<string, string> source) =>
         values.RemoveRange(values.Keys.Where(DataSettings.Has)).SetItems(source.Where(setting => DataSettings.Has(setting.Key)));
 
     private static bool IsAboutValue(OperatorAnswer answer) =>
@@ -125,11 +131,13 @@ internal sealed class SettingsFollower(IStandbyNode node, CancellationToken lead
         }
     }
 
-    private Task<OperatorAnswer> AskAsync(List<SettingDifference> settings, long? version, bool isDryRun)
+    private Task<OperatorAnswer> AskAsync(
+        List<SettingDifference> settings, long? version, bool isDryRun)
     {
         var set = settings.Where(one => one.Primary is not null).Select(one => KeyValuePair.Create(one.Name, one.Primary!));
         var unset = settings.Where(one => one.Primary is null).Select(one => one.Name);
-        var request = new ConfigRequest(0, SettingValues.Empty.SetItems(set), [.. unset], version, isDryRun);
+        var request = new ConfigRequest(
+            0, SettingValues.Empty.SetItems(set), [.. unset], version, isDryRun);
         return node.AskAsPrimaryAsync(request, leads);
     }
 }

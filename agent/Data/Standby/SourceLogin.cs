@@ -25,9 +25,17 @@ internal sealed class SourceLogin(Wire wire, string version)
     public async Task RunAsync(SslStreamCertificateContext certificate, string password)
     {
         await AuthenticateAsync(certificate, password);
-        while (await wire.ReadAsync(LongestCommand) is var command && command is not [BinlogDump or BinlogDumpGtid, ..])
+        while (true)
         {
-            var statement = command is [(byte)CommandCode.Query, .. var text] ? Encoding.ASCII.GetString(text) : "";
+            var command = await wire.ReadAsync(LongestCommand);
+            if (command is [BinlogDump or BinlogDumpGtid, ..])
+            {
+                return;
+            }
+
+            var statement = command is [(byte)CommandCode.Query, .. var text]
+                ? Encoding.ASCII.GetString(text)
+                : "";
             if (!statement.StartsWith("SELECT ", StringComparison.OrdinalIgnoreCase))
             {
                 default(OkPacket).Write(wire.Output, _client);

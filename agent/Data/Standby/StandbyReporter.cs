@@ -11,14 +11,20 @@ namespace MySqlHa.Standby;
 internal sealed record StandbyWork(ArchiveChannel? Channel, CopyJob? Copy, bool IsAtEnd);
 
 /// <summary>On a standby's leader, after each step: takes over what the primary has sent, and reports the standby's status.</summary>
-internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, OwnSettings own, TableReader session, CancellationToken leads)
+internal sealed class StandbyReporter(
+    IStandbyNode node,
+    NoteExchange notes,
+    OwnSettings own,
+    TableReader session,
+    CancellationToken leads)
 {
     /// <summary>A primary with a standby confirms more often than this that it is idle.</summary>
     private static readonly TimeSpan IdleFor = TimeSpan.FromSeconds(12);
 
     public SettingsFollower Settings { get; } = new(node, leads);
 
-    public async Task<StandbyResult> CompleteAsync(StandbyRecord record, StandbyResult result, StandbyWork work)
+    public async Task<StandbyResult> CompleteAsync(
+        StandbyRecord record, StandbyResult result, StandbyWork work)
     {
         var note = notes.NoteOf(record);
         var cluster = node.View!.Configuration ?? new ConfigurationView();
@@ -57,7 +63,8 @@ internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, Own
         };
     }
 
-    private static SettingsTakeover? PlanOf(SideSettings? primary, SideSettings mine, StandbyRecord record, StandbyWork work)
+    private static SettingsTakeover? PlanOf(
+        SideSettings? primary, SideSettings mine, StandbyRecord record, StandbyWork work)
     {
         if (primary is null)
         {
@@ -69,11 +76,13 @@ internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, Own
     }
 
     private static ImmutableSortedDictionary<string, string>? IfNew(
-        ImmutableSortedDictionary<string, string>? next, ImmutableSortedDictionary<string, string>? logged) =>
+        ImmutableSortedDictionary<string, string>? next,
+        ImmutableSortedDictionary<string, string>? logged) =>
         next is not null && logged is not null && SettingValues.Same(next, logged) ? null : next;
 
     /// <summary>Once the logged position has dropped the statement, it needs no further proof.</summary>
-    private static ArchivePosition? WithoutProved(ArchivePosition? applied, StandbyRecord record, ProofStatus? proof)
+    private static ArchivePosition? WithoutProved(
+        ArchivePosition? applied, StandbyRecord record, ProofStatus? proof)
     {
         if (applied?.Numbered is not { } numbered)
         {

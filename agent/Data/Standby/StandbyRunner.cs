@@ -7,7 +7,8 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Standby;
 
 /// <summary>Reads the turns and carries out the steps for standbys. A failure becomes the problem of the result.</summary>
-public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, StagedData staged) : IAsyncDisposable
+public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, StagedData staged)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan AppendTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan TidyEvery = TimeSpan.FromSeconds(10);
@@ -23,7 +24,11 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
 
     /// <param name="leads">Cancelled before a demotion begins.</param>
     public async Task<StandbyResult> RunAsync(
-        LocalServer server, StandbyStep step, StandbyRecord record, Turn turn, CancellationToken leads)
+        LocalServer server,
+        StandbyStep step,
+        StandbyRecord record,
+        Turn turn,
+        CancellationToken leads)
     {
         if (step == StandbyStep.Append)
         {
@@ -40,9 +45,13 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
             }
 
             _stepsFor = primary;
-            var steps = _steps ??= new StandbySteps(node, backups, staged, server, leads);
-            var outcome = await Outcomes.OfAsync(() => steps.RunAsync(step, record, turn), () => "a step for the standby");
-            return outcome is Outcome<StandbyResult>.Done done ? done.Value : new StandbyResult { Problem = ServerCalls.Sentence(outcome) };
+            _steps ??= new StandbySteps(node, backups, staged, server, leads);
+            var steps = _steps;
+            var outcome = await Outcomes.OfAsync(
+                () => steps.RunAsync(step, record, turn), () => "a step for the standby");
+            return outcome is Outcome<StandbyResult>.Done done
+                ? done.Value
+                : new StandbyResult { Problem = ServerCalls.Sentence(outcome) };
         }
         catch (Exception e) when (e is BackupStorageException or BackupKeyException)
         {
@@ -55,7 +64,8 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
     }
 
     /// <summary>See <see cref="RefusedWriters"/>.</summary>
-    public Task EndRefusedWritersAsync(CancellationToken cancellation) => new RefusedWriters(node).EndUntilCancelledAsync(cancellation);
+    public Task EndRefusedWritersAsync(CancellationToken cancellation) =>
+        new RefusedWriters(node).EndUntilCancelledAsync(cancellation);
 
     /// <summary>Until cancelled: removes what this node has left as a leader, and the data that a copy has replaced.</summary>
     public async Task TidyAsync(Action<string> report, CancellationToken cancellation)
@@ -63,7 +73,8 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
         while (node.Backup is not null && !cancellation.IsCancellationRequested)
         {
             await Task.Delay(TidyEvery, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (await _inUse.WaitAsync(0, CancellationToken.None))
+            var isFree = await _inUse.WaitAsync(0, CancellationToken.None);
+            if (isFree)
             {
                 await TidyOnceAsync(report);
                 _ = _inUse.Release();
@@ -83,7 +94,11 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
     {
         try
         {
-            await (_steps is { HasEnded: true } ? EndStepsAsync() : Task.CompletedTask);
+            if (_steps is { HasEnded: true })
+            {
+                await EndStepsAsync();
+            }
+
             var isCopying = _steps is { IsCopying: true };
             if (!isCopying && node is { Standby.Staged: null, View.Established: true })
             {
@@ -100,10 +115,14 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
     {
         var steps = _steps;
         _steps = null;
-        await (steps?.DisposeAsync() ?? ValueTask.CompletedTask);
+        if (steps is not null)
+        {
+            await steps.DisposeAsync();
+        }
     }
 
-    private async Task<Turn> NewestAsync(BackupVault root, Turn? known, CancellationToken cancellation)
+    private async Task<Turn> NewestAsync(
+        BackupVault root, Turn? known, CancellationToken cancellation)
     {
         try
         {
@@ -111,7 +130,8 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
         }
         catch (BackupDamagedException)
         {
-            if (await TurnLog.DespiteDamageAsync(root, node.Standby?.Turn ?? Turn.First(root.Cluster), cancellation) is { } turn)
+            var logged = node.Standby?.Turn ?? Turn.First(root.Cluster);
+            if (await TurnLog.DespiteDamageAsync(root, logged, cancellation) is { } turn)
             {
                 return turn;
             }
@@ -121,7 +141,8 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
     }
 
     /// <summary>A call to a folder may hang for ever, so the limit does not rely on its cancellation.</summary>
-    private async Task<StandbyResult> TurnAsync(Func<CancellationToken, Task<Turn>> call, TimeSpan timeout)
+    private async Task<StandbyResult> TurnAsync(
+        Func<CancellationToken, Task<Turn>> call, TimeSpan timeout)
     {
         var limit = ServerCalls.Within(timeout, node.AgentEnded);
         try

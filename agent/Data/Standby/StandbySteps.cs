@@ -32,7 +32,12 @@ internal sealed class StandbySteps : IAsyncDisposable
     private ArchiveChannel? _channel;
     private CopyJob? _copy;
 
-    public StandbySteps(IStandbyNode node, BackupKeeper backups, StagedData staged, LocalServer server, CancellationToken leads)
+    public StandbySteps(
+        IStandbyNode node,
+        BackupKeeper backups,
+        StagedData staged,
+        LocalServer server,
+        CancellationToken leads)
     {
         _node = node;
         _backups = backups;
@@ -67,8 +72,16 @@ internal sealed class StandbySteps : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _leads.CancelAsync();
-        await (_channel?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await (_copy?.DisposeAsync() ?? ValueTask.CompletedTask);
+        if (_channel is not null)
+        {
+            await _channel.DisposeAsync();
+        }
+
+        if (_copy is not null)
+        {
+            await _copy.DisposeAsync();
+        }
+
         await _session.DisposeAsync();
         _leads.Dispose();
     }
@@ -80,7 +93,10 @@ internal sealed class StandbySteps : IAsyncDisposable
     private async Task RemoveChannelAsync()
     {
         _ = await _session.UseAsync(LinkChannel.RemoveAsync);
-        await (_channel?.EndFeedAsync() ?? Task.CompletedTask);
+        if (_channel is not null)
+        {
+            await _channel.EndFeedAsync();
+        }
     }
 
     /// <summary>The place is read first, so that no transaction beyond the set is before it.</summary>
@@ -127,8 +143,10 @@ internal sealed class StandbySteps : IAsyncDisposable
         await using var session = _session.OtherSession();
         await Writers.CloseClusterAsync(session);
         var own = await OwnPositionAsync();
-        var theirs = promotion.Start.Transactions.Union(promotion.Applied?.Transactions ?? GtidSet.Empty);
-        var lost = LostWritesSearch.Run(_node.MysqldDirectory, own.Transactions, own.Transactions.Minus(theirs), _leads.Token);
+        var applied = promotion.Applied?.Transactions ?? GtidSet.Empty;
+        var surplus = own.Transactions.Minus(promotion.Start.Transactions.Union(applied));
+        var lost =
+            LostWritesSearch.Run(_node.MysqldDirectory, own.Transactions, surplus, _leads.Token);
         return new StandbyResult { Own = own, Lost = lost };
     }
 
@@ -138,7 +156,8 @@ internal sealed class StandbySteps : IAsyncDisposable
         {
             await RemoveChannelAsync();
             _channel = null;
-            _copy = new CopyJob(_node, _staged, () => _backups.VaultOf(record.Turn.Primary), record.HasData(_node.View!.ClusterId));
+            var hasData = record.HasData(_node.View!.ClusterId);
+            _copy = new CopyJob(_node, _staged, () => _backups.VaultOf(record.Turn.Primary), hasData);
             _copy.Start(_leads.Token);
         }
 
@@ -152,11 +171,13 @@ internal sealed class StandbySteps : IAsyncDisposable
     {
         var channel = ChannelOf(record);
         var hasNewSetting = channel.Awaited is not null && _reporter.Settings is { WasJustAtWork: true, IsAtWork: false };
-        return await CompleteAsync(record, await channel.KeepAsync(_session, atOnce: hasNewSetting), isAtEnd: false);
+        var result = await channel.KeepAsync(_session, atOnce: hasNewSetting);
+        return await CompleteAsync(record, result, isAtEnd: false);
     }
 
     /// <summary>Applies the rest of the log, and then the primary's last settings.</summary>
-    private async Task<StandbyResult> ApplyAllAsync(StandbyRecord record, bool stops, TimeSpan timeout)
+    private async Task<StandbyResult> ApplyAllAsync(
+        StandbyRecord record, bool stops, TimeSpan timeout)
     {
         var applying = ChannelOf(record).ApplyAllAsync(_session, stops, timeout);
         await _notes.ExchangeNowAsync(record);
@@ -196,6 +217,7 @@ internal sealed class StandbySteps : IAsyncDisposable
         return new StandbyResult();
     }
 
-    private Task<StandbyResult> CompleteAsync(StandbyRecord record, StandbyResult result, bool isAtEnd) =>
+    private Task<StandbyResult> CompleteAsync(
+        StandbyRecord record, StandbyResult result, bool isAtEnd) =>
         _reporter.CompleteAsync(record, result, new StandbyWork(_channel, _copy, isAtEnd));
 }
