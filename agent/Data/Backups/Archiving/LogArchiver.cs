@@ -273,8 +273,9 @@ internal sealed class LogArchiver(
         var reached = head.Last > end.Until && !head.Holds.IsEmpty ? head.Last.Value : end.Until;
         var completes = head.Before.Union(head.Holds).Contains(_round.Executed);
         head = head with { Until = completes || reached > _round.Read ? _round.Read : reached };
-        var mayHaveDdl = LogEvents.MayHaveDdl(new LogObject(head, events));
-        var numbered = mayHaveDdl ? LogEvents.LastNumbering(new LogObject(head, events)) : null;
+        var log = new LogObject(head, events);
+        var mayHaveDdl = LogEvents.MayHaveDdl(log);
+        var numbered = mayHaveDdl ? LogEvents.Numberings(log).LastOrDefault() : null;
         head = head with { Numbered = numbered ?? end.Numbered };
         var content = LogObjectFormat.Write(new LogObject(head, events));
         await vault.WriteAsync(ObjectNames.Log(head.Epoch, head.Number), content, cancellation);

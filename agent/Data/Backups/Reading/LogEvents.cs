@@ -109,28 +109,30 @@ internal static class LogEvents
         return false;
     }
 
-    /// <summary>Null: no statement of the object numbers rows.</summary>
-    public static NumberedRows? LastNumbering(LogObject log)
+    /// <summary>Returns the object's statements that number existing rows, in its order.</summary>
+    public static List<NumberedRows> Numberings(LogObject log)
     {
-        var name = ObjectNames.Log(log.Head.Epoch, log.Head.Number);
-        using var events = log.Head.Part is null ? Open(name, log) : null;
-        (long At, TableName Table)? last = null;
-        while (events?.Next() == true)
+        var numberings = new List<NumberedRows>();
+        if (log.Head.Part is not null || log.Events.Length == 0)
         {
-            var query = events.Type == BinlogEvent.Query ? BinlogQuery.Read(events.Body(LongestStatement), LongestStatement) : null;
-            if (query is { OnlyFrames: false } && query.ToStatement().Ddl is { NumbersRows: true } statement)
+            return numberings;
+        }
+
+        var name = ObjectNames.Log(log.Head.Epoch, log.Head.Number);
+        List<BinlogTransaction>? transactions = null;
+        using var events = Open(name, log);
+        while (events.Next())
+        {
+            if (NumberedTable(events) is { } table)
             {
-                last = (events.Start, statement.NewNames.IsEmpty ? statement.Table : statement.NewNames[^1]);
+                transactions ??= [.. Of(name, log)];
+                var transaction = transactions.Last(one => one.Start <= events.Start);
+                var gtid = GtidSet.Of(transaction.Source, transaction.Number);
+                numberings.Add(new NumberedRows(PlainText.OneLine($"{table}"), gtid));
             }
         }
 
-        if (last is not var (at, table))
-        {
-            return null;
-        }
-
-        var transaction = Of(name, log).Last(one => one.Start <= at);
-        return new NumberedRows(PlainText.OneLine($"{table}"), GtidSet.Of(transaction.Source, transaction.Number));
+        return numberings;
     }
 
     /// <summary>Returns the length of the magic bytes and the format description event, with which every object begins.</summary>
@@ -139,6 +141,24 @@ internal static class LogEvents
         using var events = Open(name, log);
         return events.Next() && events.Type == BinlogEvent.FormatDescription ? (int)events.End
             : throw new BackupDamagedException(name, "does not begin with a binary log header");
+    }
+
+    /// <summary>Null: the present event numbers no rows.</summary>
+    private static TableName? NumberedTable(BinlogReader events)
+    {
+        if (events.Type != BinlogEvent.Query)
+        {
+            return null;
+        }
+
+        var query = BinlogQuery.Read(events.Body(LongestStatement), LongestStatement);
+        var statement = query is { OnlyFrames: false } ? query.ToStatement().Ddl : null;
+        if (statement is not { NumbersRows: true })
+        {
+            return null;
+        }
+
+        return statement.NewNames.IsEmpty ? statement.Table : statement.NewNames[^1];
     }
 
     private static BinlogReader Open(string name, LogObject log) =>

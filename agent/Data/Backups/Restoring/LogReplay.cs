@@ -34,6 +34,9 @@ internal sealed class LogReplay(
     /// <summary>The work steps back while this is seen; null: there are no clients.</summary>
     public ClientStrain? Strain { get; init; }
 
+    /// <summary>Is given each object that is replayed.</summary>
+    public required NumberedTables Numbered { get; init; }
+
     /// <summary>Returns when the server has applied all transactions of the plan. Throws <see cref="RestoreFailedException"/>.</summary>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
@@ -104,6 +107,7 @@ internal sealed class LogReplay(
             }
 
             batch.Add(objects.Current.Name, objects.Current.Log);
+            Numbered.Add(objects.Current.Log);
         }
 
         return batch;

@@ -79,7 +79,8 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <param name="visit">Called while the server runs, to read the restored data.</param>
     /// <param name="progress">Receives the progress.</param>
     /// <param name="cancellation">Ends the restore.</param>
-    public Task VisitAsync(
+    /// <returns>Remarks for the operator about the restored data.</returns>
+    public Task<ImmutableArray<string>> VisitAsync(
         RestorePlan plan,
         Func<ServerAccess, Task> visit,
         IProgress<RestoreProgress> progress,
@@ -217,9 +218,11 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             var (id, copy, _) = plan.Copy;
             var server = await host.WithAsync(copy.DataSettings, cancellation);
             await RequireAsync(server, copy.Transactions, $"the base copy {id}", cancellation);
+            var numbered = new NumberedTables(plan.Replayed);
             var logReplay = new LogReplay(archive, host, folder, progress, BatchLength)
             {
                 Strain = Strain,
+                Numbered = numbered,
             };
             await logReplay.RunAsync(plan, cancellation);
             server = await host.WithAsync(null, cancellation);
@@ -228,7 +231,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             {
                 isVisited = true; // a later failure is not this server's fault
                 await visit(host.Access);
-                return [];
+                return [.. numbered.Notes()];
             }
 
             progress.Report(new RestoreProgress(RestoreStep.Finish, 0, 0));
@@ -237,7 +240,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
                 : server.SettleAsync(cancellation);
             var notes = RestoreFailedException.Of(await settling);
             await host.ShutDownAsync(cancellation);
-            return notes;
+            return [.. notes, .. numbered.Notes()];
         }
         catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is [_, ..] errors)
         {

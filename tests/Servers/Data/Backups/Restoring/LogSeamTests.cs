@@ -72,4 +72,20 @@ public sealed class LogSeamTests(MysqldTemplate template) : IClassFixture<Mysqld
         Assert.Contains(plan.Notes, note => note.Contains("numbers the rows of shop.m", StringComparison.Ordinal));
         Assert.Null((await server.PlanAsync($"{numbering}", before: true)).Numbered);
     }
+
+    [Fact]
+    public async Task A_restore_names_each_table_that_it_numbers_although_one_object_has_all_statements()
+    {
+        await using var server = await ArchivedServer.StartAsync(template, 78);
+        string[] tables = [.. Enumerable.Range(10, 22).Select(number => $"shop.t{number}")];
+        var before = await server.DoAsync(["CREATE DATABASE shop", .. tables.Select(table => $"CREATE TABLE {table} (n INT)")]);
+        var after = await server.DoAsync([.. tables.Select(table => $"ALTER TABLE {table} ADD id SERIAL")]);
+        var (source, second) = after.Minus(before).Each().ElementAt(1);
+
+        var (_, between) = await server.RestoreAsync(await server.PlanAsync($"{source}:{second}"));
+        var (_, all) = await server.RestoreAsync(await server.PlanAsync("latest"));
+
+        Assert.Contains(between, note => note.Contains("these tables: shop.t10, shop.t11. ", StringComparison.Ordinal));
+        Assert.Contains(all, note => note.Contains($"{string.Join(", ", tables[..20])} and 2 more. ", StringComparison.Ordinal));
+    }
 }
