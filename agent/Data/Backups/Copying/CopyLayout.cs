@@ -76,7 +76,8 @@ internal sealed partial class CopyLayout
             _ = folders.Add(name);
         }
 
-        Require(!folders.Overlaps(paths), "uses the same name for a file and a folder");
+        var both = folders.FirstOrDefault(paths.Contains);
+        Require(both is null, $"uses the same name for a file and a folder: '{both}'");
         try
         {
             var layout = new CopyLayout(copy.Files, copy.PartLength);

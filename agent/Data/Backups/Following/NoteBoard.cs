@@ -74,7 +74,9 @@ public sealed class NoteBoard
     }
 
     private static long NumberOf(StoredObject note) =>
-        long.Parse(note.Name[ObjectNames.Notes.Length..], CultureInfo.InvariantCulture);
+        long.TryParse(note.Name[ObjectNames.Notes.Length..], CultureInfo.InvariantCulture, out var n)
+            ? n
+            : throw new BackupDamagedException(note.Name, "is not the name of a note; delete it");
 
     private IAsyncEnumerable<StoredObject> ListRecentAsync(
         BackupVault vault, CancellationToken cancellation)

@@ -25,8 +25,7 @@ internal sealed record ApplierStop(string Name, GtidSet Applied)
         {
             if (await vault.ReadIntactAsync(found.Name, cancellation) is { } content)
             {
-                var applied = GtidSet.Parse(Encoding.UTF8.GetString(content));
-                all.Add(new ApplierStop(found.Name, applied));
+                all.Add(new ApplierStop(found.Name, Parse(found.Name, content)));
             }
         }
 
@@ -42,4 +41,16 @@ internal sealed record ApplierStop(string Name, GtidSet Applied)
 
     public ArchivedObject? Before(ImmutableArray<ArchivedObject> log) =>
         log.LastOrDefault(one => Applied.Contains(one.Head.After));
+
+    private static GtidSet Parse(string name, byte[] content)
+    {
+        try
+        {
+            return GtidSet.Parse(Encoding.UTF8.GetString(content));
+        }
+        catch (FormatException e)
+        {
+            throw new BackupDamagedException(name, $"is not a GTID set: {e.Message}");
+        }
+    }
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text.Json;
+using MySqlHa.Model;
 
 namespace MySqlHa.Backups;
 
@@ -48,13 +49,14 @@ internal static class LogObjectFormat
                 if (all.Length > 2L * MaxBytes)
                 {
                     throw new BackupDamagedException(
-                        name, "exceeds the maximum size of a log object");
+                        name, $"exceeds the maximum size of a log object, {2L * MaxBytes} bytes");
                 }
             }
         }
         catch (Exception e) when (e is InvalidDataException or InvalidOperationException or IOException)
         {
-            throw new BackupDamagedException(name, "cannot be unpacked");
+            var place = $"its events begin at byte {events}, and only {all.Length} bytes came out";
+            throw new BackupDamagedException(name, $"cannot be unpacked: {place}");
         }
 
         return new LogObject(head, all.ToArray());
@@ -68,7 +70,10 @@ internal static class LogObjectFormat
         var length = content.Length >= 4 ? BinaryPrimitives.ReadInt32LittleEndian(content) : -1;
         if (length is <= 0 or > MaxHeadBytes || length > content.Length - 4)
         {
-            throw new BackupDamagedException(name, "is not a log object");
+            var fault = content.Length < 4
+                ? $"it has only {content.Length} bytes"
+                : $"it has {content.Length} bytes, and byte 0 announces a header of {length}";
+            throw new BackupDamagedException(name, $"is not a log object: {fault}");
         }
 
         events = 4 + length;
@@ -88,7 +93,8 @@ internal static class LogObjectFormat
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new BackupDamagedException(name, "has a header that cannot be read");
+            var fault = PlainText.OneLine(e.Message);
+            throw new BackupDamagedException(name, $"has a header that cannot be read: {fault}");
         }
     }
 }

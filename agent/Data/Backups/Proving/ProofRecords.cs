@@ -48,17 +48,25 @@ internal static class ProofRecords
         try
         {
             var proof = JsonSerializer.Deserialize(content, BackupJson.Default.ProofRecord);
-            if (proof is not { Format: 1 } || !HasItsLists(proof))
+            if (proof is not { Format: 1 })
             {
                 throw new BackupDamagedException(
-                    name, "has a format that this program does not read: use the version that wrote it");
+                    name,
+                    $"has a format that this program does not read ({proof?.Format}):"
+                    + " use the version that wrote it");
+            }
+
+            if (!HasItsLists(proof))
+            {
+                throw new BackupDamagedException(
+                    name, "is not a proof result: 'differences' or 'notCompared' lacks a value");
             }
 
             return proof;
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new BackupDamagedException(name, "is not a proof result");
+            throw new BackupDamagedException(name, $"is not a proof result{JsonFault.PlaceOf(e)}");
         }
     }
 

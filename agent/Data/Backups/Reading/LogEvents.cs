@@ -23,7 +23,8 @@ internal static class LogEvents
         var ownName = ObjectNames.Log(log.Head.Epoch, log.Head.Number);
         if (ownName != name)
         {
-            throw new BackupDamagedException(name, "has the content of another object");
+            throw new BackupDamagedException(
+                name, $"has the content of another object, '{ownName}'");
         }
 
         return log;
@@ -67,7 +68,10 @@ internal static class LogEvents
         if (!found.Equals(head.Holds))
         {
             throw new BackupDamagedException(
-                name, "holds transactions that do not match its header");
+                name,
+                "holds transactions that do not match its header:"
+                + $" it has '{RestorePlanner.Shortened(found)}',"
+                + $" and the header lists '{RestorePlanner.Shortened(head.Holds)}'");
         }
 
         return transactions.ToImmutable();
@@ -139,8 +143,15 @@ internal static class LogEvents
     public static int HeadLength(string name, LogObject log)
     {
         using var events = Open(name, log);
-        return events.Next() && events.Type == BinlogEvent.FormatDescription ? (int)events.End
-            : throw new BackupDamagedException(name, "does not begin with a binary log header");
+        var hasEvent = events.Next();
+        if (!hasEvent || events.Type != BinlogEvent.FormatDescription)
+        {
+            var found = hasEvent ? $"its first event is {events.Type}" : "it has no whole event";
+            throw new BackupDamagedException(
+                name, $"does not begin with a binary log header: {found}");
+        }
+
+        return (int)events.End;
     }
 
     /// <summary>Null: the present event numbers no rows.</summary>
@@ -163,7 +174,8 @@ internal static class LogEvents
 
     private static BinlogReader Open(string name, LogObject log) =>
         BinlogReader.Open(new MemoryStream(log.Events, writable: false))
-            ?? throw new BackupDamagedException(name, "does not hold a binary log");
+            ?? throw new BackupDamagedException(
+                name, $"does not hold a binary log in its {log.Events.Length} bytes of events");
 
     private static BinlogTransaction? Next(string name, BinlogReader events)
     {
@@ -173,7 +185,8 @@ internal static class LogEvents
         }
         catch (SupervisionException e)
         {
-            throw new BackupDamagedException(name, $"cannot be read: {e.Message}");
+            throw new BackupDamagedException(
+                name, $"cannot be read at byte {events.Start} of its events: {e.Message}");
         }
     }
 

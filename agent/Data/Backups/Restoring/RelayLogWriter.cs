@@ -102,7 +102,8 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
         }
         else if (_large?.Gtid != part || Length - _large.Value.Start != log.Head.PartAt)
         {
-            var why = $"continues {part}, but the part before it is missing";
+            var why = $"continues {part}, but the part before it is missing"
+                + $" (up to byte {log.Head.PartAt} of the transaction)";
             throw new BackupDamagedException(name, why);
         }
 
@@ -144,7 +145,8 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
             var head = log.Events.AsSpan(0, LogEvents.HeadLength(name, log));
             var barrier = BinlogGtids.AsBarrier(events, PreviousGtids.HasChecksums(head))
                 ?? throw new BackupDamagedException(
-                    name, "has a transaction that does not begin with a GTID event");
+                    name,
+                    $"has a transaction that does not begin with a GTID event, at byte {start}");
             _file!.Write(barrier);
             events = events[barrier.Length..];
         }

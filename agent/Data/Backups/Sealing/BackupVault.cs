@@ -84,7 +84,10 @@ public sealed class BackupVault(IBackupStorage storage, BackupKeys keys, string 
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new BackupDamagedException(name, "has a format that this program does not read: use the version that wrote it");
+            throw new BackupDamagedException(
+                name,
+                $"has a format that this program does not read{JsonFault.PlaceOf(e)}:"
+                + " use the version that wrote it");
         }
     }
 

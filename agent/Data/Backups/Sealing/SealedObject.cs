@@ -78,7 +78,11 @@ internal static class SealedObject
     {
         if (all.Length < HeadLength + TagLength || !all.StartsWith(Magic))
         {
-            throw new BackupDamagedException(name, "is not a backup object, or is truncated");
+            var fault = all.StartsWith(Magic)
+                ? $"it has only {all.Length} bytes"
+                : $"its {all.Length} bytes do not begin with 'MHB1'";
+            throw new BackupDamagedException(
+                name, $"is not a backup object, or is truncated: {fault}");
         }
 
         var id = all.Slice(Magic.Length, BackupKey.IdLength);
@@ -109,7 +113,9 @@ internal static class SealedObject
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             throw new BackupDamagedException(
-                name, "failed its integrity check: damaged, truncated, forged or renamed");
+                name,
+                "failed its integrity check: damaged, truncated, forged or renamed"
+                + $" (the chunk at byte {all.Length - left.Length} of {all.Length})");
         }
 
         return opened;
