@@ -49,9 +49,13 @@ public sealed class LostBackups
         return new LostBackups(vault, all, kept);
     }
 
-    /// <summary>The manifests go first, so that an interruption leaves no copy that seems complete.</summary>
+    /// <summary>
+    /// The manifests go first, so that an interruption leaves no copy that seems complete. Throws <see cref="RestoreRefusedException"/>
+    /// if the cluster has returned.
+    /// </summary>
     public async Task DeleteAsync(CancellationToken cancellation)
     {
+        await RequireStillLostAsync(cancellation);
         foreach (var group in _expired.GroupBy(IsManifest).OrderByDescending(group => group.Key))
         {
             _ = await _vault.DeleteAsync(group.ToAsyncEnumerable(), cancellation);
@@ -70,6 +74,19 @@ public sealed class LostBackups
 
     private static bool IsManifest(StoredObject stored) =>
         stored.Name.EndsWith("/manifest", StringComparison.Ordinal);
+
+    /// <summary>The operator may confirm long after the listing. A leader archives even if nothing is committed.</summary>
+    private async Task RequireStillLostAsync(CancellationToken cancellation)
+    {
+        var last = _expired.FindLast(stored => IsIn(stored, ObjectNames.Logs))?.Name ?? "";
+        var later = _vault.ListAsync(ObjectNames.Logs, last, cancellation);
+        if (await later.FirstOrDefaultAsync(cancellation) is { } archived)
+        {
+            throw new RestoreRefusedException(
+                $"{StandbyView.NameOf(_vault.Cluster)} has archived '{archived.Name}' meanwhile,"
+                + " so it runs again, and nothing was deleted; check that cluster");
+        }
+    }
 
     /// <summary>Another team's cluster may share the place. Its objects cannot be opened with this key.</summary>
     private static async Task RequireKeyAsync(

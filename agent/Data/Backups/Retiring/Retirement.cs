@@ -38,6 +38,12 @@ internal static class Retirement
             return (0, 0);
         }
 
+        // The reader may have seen that copy long ago, and from here on it is the only way to the oldest moments.
+        if (!await CopyManifests.ExistsAsync(vault, first.Id, cancellation))
+        {
+            return (0, 0);
+        }
+
         var expired = ExpiredCopies(reader.Copies.Ids, survey, first, rule, time - RestoreGrace);
         foreach (var id in expired)
         {

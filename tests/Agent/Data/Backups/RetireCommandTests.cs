@@ -92,6 +92,20 @@ public sealed class RetireCommandTests : IAsyncLifetime
         Assert.Equal(await BaseCopies.IdsAsync(vault, default), [Assert.Single(lost.KeptCopies)]);
     }
 
+    [Fact]
+    public async Task Nothing_is_deleted_if_the_cluster_returns_before_the_confirmation()
+    {
+        var vault = new BackupVault(new FolderStorage(Folder), _keys, Lost);
+        var lost = await LostBackups.FindAsync(vault, TimeSpan.FromDays(7), default, default);
+        await vault.WriteAsync(ObjectNames.Log(9, 1), default, default);
+        var before = Files;
+
+        var refusal = await Assert.ThrowsAsync<RestoreRefusedException>(() => lost.DeleteAsync(default));
+
+        Assert.Contains(ObjectNames.Log(9, 1), refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(before, Files);
+    }
+
     private Task<CommandLineRun> RetireAsync(string key, string options) => CommandLineRun.OfAsync(
         ["backup", "retire", "--backups", Folder, "--key", _home.File(key), .. options.Split(' ').Select(w => w == "LOST" ? Lost : w)]);
 }

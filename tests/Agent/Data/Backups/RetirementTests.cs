@@ -69,6 +69,18 @@ public sealed class RetirementTests
     }
 
     [Fact]
+    public async Task Nothing_is_deleted_if_the_copy_that_stays_has_disappeared_since_the_survey()
+    {
+        await ArchiveAsync(days: 20);
+        var reader = Reader;
+        var survey = await ArchiveSurvey.TakeAsync(reader, null, default);
+        await _vault.DeleteAsync(ObjectNames.Manifest(survey.Usable[11].Id), default);
+
+        Assert.Equal((0, 0), await Retirement.RunAsync(reader, TimeSpan.FromDays(7), default, Now, default));
+        Assert.Equal((10, 11 * 24), await Retirement.RunAsync(Reader, TimeSpan.FromDays(7), default, Now, default));
+    }
+
+    [Fact]
     public async Task A_clock_that_is_ahead_deletes_nothing_that_is_needed()
     {
         await ArchiveAsync(days: 20);
