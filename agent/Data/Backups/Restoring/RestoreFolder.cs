@@ -53,6 +53,12 @@ internal sealed class RestoreFolder : IDisposable
             var isNew = !Directory.Exists(directory);
             var owner = Environment.IsPrivilegedProcess ? OwnerFor(directory) : null;
             var work = Path.Combine(directory, WorkName);
+            if (new DirectoryInfo(work).LinkTarget is { } target)
+            {
+                throw new RestoreRefusedException(
+                    $"'{work}' is a link to '{target}', which a restore would empty; remove the link");
+            }
+
             SecretFile.CreateDirectory(directory);
             SecretFile.CreateDirectory(work);
             var taken = Lock(Path.Combine(work, "lock"), directory);
@@ -95,10 +101,19 @@ internal sealed class RestoreFolder : IDisposable
     }
 
     /// <summary>Moves the complete data to its final place, after its server has ended.</summary>
+    /// <exception cref="RestoreFailedException">Something has taken the place of a file meanwhile. Nothing was moved.</exception>
     public void Finish()
     {
-        _owner?.ApplyTo(_directory);
         var entries = Directory.GetFileSystemEntries(Data);
+        if (entries.Select(PlaceOf).FirstOrDefault(Path.Exists) is { } taken)
+        {
+            IsKept = true;
+            throw new RestoreFailedException(
+                $"'{taken}' has appeared during the restore, and is left as it is;"
+                + " move it away, and repeat the restore");
+        }
+
+        _owner?.ApplyTo(_directory);
         foreach (var entry in entries.OrderBy(one => Path.GetFileName(one) == LastFile))
         {
             if (Path.GetFileName(entry) == LastFile)
@@ -106,7 +121,7 @@ internal sealed class RestoreFolder : IDisposable
                 DurableDirectory.Sync(_directory);
             }
 
-            Directory.Move(entry, Path.Combine(_directory, Path.GetFileName(entry)));
+            Directory.Move(entry, PlaceOf(entry));
         }
 
         DurableDirectory.Sync(_directory);
@@ -150,6 +165,8 @@ internal sealed class RestoreFolder : IDisposable
             throw new RestoreRefusedException($"'{directory}' cannot be read: {FileTrouble.Of(e)}");
         }
     }
+
+    private string PlaceOf(string entry) => Path.Combine(_directory, Path.GetFileName(entry));
 
     private static RestoreRefusedException Occupied(string directory, string why) =>
         new($"'{directory}' is {why}, and is left as it is; name an empty directory, or a new one");
