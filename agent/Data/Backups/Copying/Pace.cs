@@ -42,7 +42,7 @@ internal sealed class Pace(CopyRate rate, Func<bool> clientsSuffer, TimeProvider
 
     /// <summary>Waits until the limit allows these bytes, after those of earlier calls.</summary>
     public Task PassAsync(long bytes, CancellationToken cancellation) =>
-        Task.Delay(Reserve(bytes), cancellation);
+        Task.Delay(Reserve(bytes), clock, cancellation);
 
     /// <summary>Returns how long these bytes have to wait.</summary>
     internal TimeSpan Reserve(long bytes)

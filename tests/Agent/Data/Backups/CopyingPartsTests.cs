@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Text.Json;
+using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Backups;
 using MySqlHa.Model;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Backups;
@@ -76,9 +77,21 @@ public sealed class CopyingPartsTests : IDisposable
     {
         var before = Files(("ibdata1", 3 << 20));
         var copy = await SendAsync(before, 1 << 20);
-        var since = Stopwatch.GetTimestamp();
-        await CopyWriter.RestoreAsync(Vault, Id, copy, Target, Pace.Of(2), new Reports(), CancellationToken.None);
-        Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds > 0.9, "the third MiB is due after one second");
+        var clock = new FakeTimeProvider();
+        var since = clock.GetTimestamp();
+        var pace = new Pace(new CopyRate(2), () => false, clock);
+        var reports = new Reports();
+
+        var restoring = CopyWriter.RestoreAsync(Vault, Id, copy, Target, pace, reports, CancellationToken.None);
+        await Eventually.HoldsAsync("the first MiB is written while the clock stands", () => reports.All.Count == 1);
+        await Eventually.HoldsAsync("the restore ends", () =>
+        {
+            clock.Advance(TimeSpan.FromMilliseconds(50));
+            return restoring.IsCompleted;
+        });
+
+        await restoring;
+        Assert.True(clock.GetElapsedTime(since).TotalSeconds > 0.9, "the third MiB is due after one second");
         Assert.Equal(before, Read(Target));
     }
 

@@ -172,11 +172,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
         await Vault.WriteAsync(ObjectNames.Part("20260301T000000Z-c0ffee", 0), new byte[9], CancellationToken.None);
         await using var killed = new DataCopying(order.Agent, account);
         var copying = killed.RunAsync(Path.Combine(Scratch, "data"), pace: (_, _) => 1, CancellationToken.None);
-        var deadline = TestNode.Within(40);
-        while (!Directory.Exists(Path.Combine(Scratch, "data")))
-        {
-            await Task.Delay(5, deadline);
-        }
+        await Eventually.HoldsAsync("the clone has begun", () => Directory.Exists(Path.Combine(Scratch, "data")), 40);
 
         await BaseCopier.ClearAsync(order, Vault, TestNode.Within(40));
         Assert.IsNotType<Outcome<Nothing>.Done>(await copying);
@@ -240,11 +236,16 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
 
     private static async Task WaitUntilUnchangedAsync(string file)
     {
-        var deadline = TestNode.Within(30);
-        for (var (last, same) = (DateTime.MinValue, 0); same < 20; await Task.Delay(50, deadline))
+        var last = DateTime.MinValue;
+        var same = 0;
+        await Eventually.HoldsAsync($"{file} is no longer written", IsQuietAsync, 30, every: TimeSpan.FromMilliseconds(50));
+
+        Task<bool> IsQuietAsync()
         {
             var now = File.GetLastWriteTimeUtc(file);
-            (last, same) = (now, now == last ? same + 1 : 0);
+            same = now == last ? same + 1 : 0;
+            last = now;
+            return Task.FromResult(same >= 20);
         }
     }
 

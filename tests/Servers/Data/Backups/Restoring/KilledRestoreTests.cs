@@ -46,17 +46,14 @@ public sealed class KilledRestoreTests(MysqldTemplate template) : IClassFixture<
 
     private static async Task<LiveProcess> ProcessWithAsync(string argument, Task<(int Exit, string Output, string Errors)> restore)
     {
-        while (!restore.IsCompleted)
-        {
-            if (LiveProcess.All().FirstOrDefault(process => process.Arguments.Contains(argument)) is { } found)
-            {
-                return found;
-            }
-
-            await Task.Delay(20);
-        }
-
-        throw new InvalidOperationException($"the restore has ended before a process had the argument {argument}: {await restore}");
+        var found = await Eventually.ReadAsync(
+            $"a process has the argument {argument}",
+            () => Task.FromResult(LiveProcess.All().FirstOrDefault(process => process.Arguments.Contains(argument))),
+            process => process is not null || restore.IsCompleted,
+            seconds: 600,
+            every: TimeSpan.FromMilliseconds(20));
+        return found
+            ?? throw new InvalidOperationException($"the restore has ended before a process had the argument {argument}: {await restore}");
     }
 
     /// <summary>The last step of a start is the thread of <see cref="RunningMysqld"/>.</summary>
