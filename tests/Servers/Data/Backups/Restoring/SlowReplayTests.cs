@@ -20,7 +20,7 @@ public sealed class SlowReplayTests(MysqldTemplate template) : IClassFixture<Mys
 
     /// <summary>Long enough for the restore's own questions to move more bytes than count as work.</summary>
     private static readonly TimeSpan LongPatience = TimeSpan.FromSeconds(22);
-    private static readonly Lazy<string> SlowSort = new(() => PreloadedLibrary.Compile("Servers/Backups/Restoring/slow-sort.c"));
+    private static readonly Lazy<string> SlowSort = new(() => PreloadedLibrary.Compile("Servers/Data/Backups/Restoring/slow-sort.c"));
 
     public static bool HasCompiler => PreloadedLibrary.Compiler is not null;
 
