@@ -121,7 +121,8 @@ internal static class RestoreSchemaCommand
         {
             RestorePlanText.Write(plan, origin.Vault, output);
             var run = new RestoreRun(archive, mysqld, directory);
-            await run.VisitAsync(plan, CopyAsync, progress, cancellation);
+            var notes = await run.VisitAsync(plan, CopyAsync, progress, cancellation);
+            restore.Notes.AddRange(notes);
             return plan;
         }, cancellation);
         await output.WriteLineAsync(FormattableString.Invariant(
