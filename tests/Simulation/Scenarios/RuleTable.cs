@@ -371,9 +371,9 @@ internal static partial class RuleTable
     public static readonly IReadOnlyDictionary<string, string> ShownByUnitTests = new Dictionary<string, string>
     {
         ["MysqldRules.MarkOnlyAtStandstill"] = "Simulation/Scenarios/MarkerTests",
-        ["EffectFaults.ClonesBesideWaiting"] = "RealMysqld/Beliefs/CourseTests",
-        ["ControllerRules.CoverAdoptedData"] = "Failover/AdoptionTests",
-        ["MysqldRules.KeepDataWhilePaused"] = "Failover/OperatorPreferencesTests",
+        ["EffectFaults.ClonesBesideWaiting"] = "Servers/Decisions/Beliefs/CourseTests",
+        ["ControllerRules.CoverAdoptedData"] = "Decisions/Failover/AdoptionTests",
+        ["MysqldRules.KeepDataWhilePaused"] = "Decisions/Failover/OperatorPreferencesTests",
         ["ControllerRules.HandOverBeforeRestart"] = "Simulation/Scenarios/RollingScenarioTests",
         ["ControllerRules.RestartOnlyWhenSafe"] = "Simulation/Scenarios/RollingScenarioTests",
         ["ControllerRules.LookBeforeNextRestart"] = "Simulation/Scenarios/RollingScenarioTests.Ends",
