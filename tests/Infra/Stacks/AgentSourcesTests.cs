@@ -62,8 +62,8 @@ public sealed class AgentSourcesTests : IDisposable
 
                 break;
             case "the letters' case of an earlier name":
-                File.Move(PathOf("agent/Shared/Model/Gtids/GtidSet.cs"), PathOf("agent/Shared/Model/gtidSet.cs2"));
-                File.Move(PathOf("agent/Shared/Model/gtidSet.cs2"), PathOf("agent/Shared/Model/gtidSet.cs"));
+                File.Move(PathOf("agent/Shared/Model/Gtids/GtidSet.cs"), PathOf("agent/Shared/Model/Gtids/gtidSet.cs2"));
+                File.Move(PathOf("agent/Shared/Model/Gtids/gtidSet.cs2"), PathOf("agent/Shared/Model/Gtids/gtidSet.cs"));
                 break;
             case "what ./test writes":
                 Write("agent/obj/project.assets.json", "{}");
