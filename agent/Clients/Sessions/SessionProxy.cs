@@ -62,7 +62,7 @@ public sealed class SessionProxy : IDisposable
     internal JobLocks Jobs { get; }
 
     /// <summary>See <see cref="ClientLogin.Accepted"/>.</summary>
-    internal Recent<(string User, IPAddress? From), byte[]> Passwords { get; } = new(PasswordMemory);
+    internal ShortCache<(string User, IPAddress? From), byte[]> Passwords { get; } = new(PasswordMemory);
 
     internal FreeLinks FreeLinks { get; } = new();
 

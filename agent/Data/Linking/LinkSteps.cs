@@ -29,7 +29,7 @@ internal sealed class LinkSteps(
 
     private readonly WayIn _in = new(server);
     private readonly WayBack _back = new();
-    private readonly Counters _counters = new(new LongWork<Nothing>(answerAfter, leads));
+    private readonly AutoIncrements _counters = new(new LongWork<Nothing>(answerAfter, leads));
     private readonly LongWork<TableFindings> _tableChecks = new(answerAfter, leads);
     private (CancellationTokenSource Stop, Task Running)? _job;
     private (long Revision, FirstCopy Copy, Task<Outcome<LinkRecord>> Result)? _copy;
@@ -52,7 +52,7 @@ internal sealed class LinkSteps(
     public async Task<LinkResult> RunAsync(
         LinkStep step, LinkRecord link, LinkRequest? request, CancellationToken cancellation)
     {
-        LinkPreconditions.Require(step, link, request);
+        LinkPhaseGuard.Require(step, link, request);
         await using var both = new LinkSessions(node, link.Source, node.OnSource, cancellation);
         if (step is not (LinkStep.Close or LinkStep.End or LinkStep.Lead or LinkStep.UnlockSource))
         {

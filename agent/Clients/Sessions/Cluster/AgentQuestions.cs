@@ -20,7 +20,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     /// <summary>The leader's agent has answered that it cannot list hidden state.</summary>
     public bool CannotList { get; private set; }
 
-    public Recent<string, AccountFacts> Accounts { get; } = new(SessionProxy.Heartbeat);
+    public ShortCache<string, AccountFacts> Accounts { get; } = new(SessionProxy.Heartbeat);
 
     /// <summary>Null: no agent can tell now.</summary>
     public Task<Admission?> AdmitAsync(AdmissionQuestion question) =>

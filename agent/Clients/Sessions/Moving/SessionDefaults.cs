@@ -14,7 +14,7 @@ internal sealed class SessionDefaults
     /// <summary>A change of the defaults is missed for at most this time.</summary>
     private static readonly TimeSpan SharedFor = TimeSpan.FromSeconds(0.1);
 
-    private readonly Recent<string, SessionSettings> _recent = new(SharedFor);
+    private readonly ShortCache<string, SessionSettings> _recent = new(SharedFor);
     private int _sessions;
 
     /// <summary>Settings with the inherited variables that this server has. A link's source may be older than MySQL 8.4.</summary>

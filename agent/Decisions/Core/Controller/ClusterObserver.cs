@@ -50,7 +50,7 @@ internal sealed class ClusterObserver(NodeContext node)
             PreparationTimedOut = node.State.HandingOver() is null
                 ? Since(node.Switchover.PreparingSince) > (lease > ShortestPreparation ? lease : ShortestPreparation)
                 : Since(node.Switchover.Since) > lease * 2,
-            ApplyingTimedOut = Since(node.Switchover.PreparingSince) > Readers.StatementTimeout,
+            ApplyingTimedOut = Since(node.Switchover.PreparingSince) > BlockingSessions.StatementTimeout,
             ClientsTold = node.Switchover.ClientsTold,
             PreparationIndex = node.Switchover.Index,
             SwitchoverLongAgo = Since(node.Switchover.Since) > lease * 20,

@@ -18,7 +18,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
 
     public void Watch()
     {
-        var waitedFor = Readers.AreInTheWay(node.State, node.Self);
+        var waitedFor = BlockingSessions.AreInTheWay(node.State, node.Self);
         if (!node.Options.MysqldRules.EndBlockingReaders
             || node.Mysqld.State != MysqldState.Running)
         {

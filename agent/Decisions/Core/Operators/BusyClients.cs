@@ -11,7 +11,7 @@ internal sealed class BusyClients(NodeContext node)
     private ImmutableArray<ClientSession> _sessions = [];
 
     /// <summary>See <see cref="MemberReport.AtWork"/>.</summary>
-    public string? AtWork => _sessions.IsEmpty || node.Mysqld.State != MysqldState.Running ? null : Readers.Named(_sessions);
+    public string? AtWork => _sessions.IsEmpty || node.Mysqld.State != MysqldState.Running ? null : BlockingSessions.Named(_sessions);
 
     public Instant NextDeadline => _waiting.Count == 0 ? Instant.Never : _waiting.Min(w => w.Until);
 

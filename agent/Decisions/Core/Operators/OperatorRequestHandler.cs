@@ -72,8 +72,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 var clients = leading?.Clients ?? [];
                 if (request is SwitchoverCheckRequest && clients.Any(c => c.KeepsWritable))
                 {
-                    return (Refused("clients-in-the-way", $"clients of the leader are busy: {Readers.Named(clients)}. A switchover"
-                        + $" waits for them for {Readers.StatementTimeout.TotalSeconds:0} s and is then dropped;"
+                    return (Refused("clients-in-the-way", $"clients of the leader are busy: {BlockingSessions.Named(clients)}. A switchover"
+                        + $" waits for them for {BlockingSessions.StatementTimeout.TotalSeconds:0} s and is then dropped;"
                         + " --grace gives them longer, --force ends them"), null);
                 }
 
@@ -83,7 +83,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                     var names = string.Join(" or ", able.Select(n => Name(input.State, n)));
                     var verdict = leading?.Pinned is null ? "nothing is in the way" : "possible, but clients would get errors";
                     return (Done("can-switch-over", $"{verdict}: {names} would lead epoch {epoch + 1}. Nothing was changed"
-                        + Readers.DescribeImpact(clients) + (leading?.Pinned is { } pinned ? $". {pinned}" : "")), null);
+                        + BlockingSessions.DescribeImpact(clients) + (leading?.Pinned is { } pinned ? $". {pinned}" : "")), null);
                 }
 
                 var cause = request is StepDownRequest ? "an operator asked the leader to step down" : "an operator asked for a switchover";
@@ -134,7 +134,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                         : "; it leads, and another node takes over first"
                             + (input.Reports.GetValueOrDefault(remove.Node)?.Clients.RemoveAll(c => c.IsPrepared())
                                 is { IsEmpty: false } busy
-                            ? $" and waits for clients: {Readers.Named(busy)}" : "");
+                            ? $" and waits for clients: {BlockingSessions.Named(busy)}" : "");
                     return (Done("can-remove", $"nothing is in the way: {Name(input.State, remove.Node)} would be removed{first}."
                         + " Nothing was changed"), null);
                 }

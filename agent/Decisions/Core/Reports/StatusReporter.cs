@@ -240,7 +240,7 @@ internal sealed class StatusReporter(NodeContext node)
 
         if (!node.Applier.Sessions.IsEmpty)
         {
-            yield return new Reason("applier-blocked", $"the applier waits for a lock of {Readers.Named(node.Applier.Sessions)}");
+            yield return new Reason("applier-blocked", $"the applier waits for a lock of {BlockingSessions.Named(node.Applier.Sessions)}");
         }
 
         if (node.Mysqld.Status is { ApplierError.Length: > 0 } broken)

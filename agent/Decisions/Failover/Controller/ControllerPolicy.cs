@@ -228,7 +228,7 @@ public static class ControllerPolicy
                 open.Ackers.Where(a => input.ReportOf(a)?.Receives(open) != true).ToList();
             yield return new Reason("waiting-for-ackers",
                 $"Writes wait: {attached} of {open.AcksNeeded} ackers attached"
-                    + (missing.Count == 0 ? "" : $"; {Missing.Describe(input, missing)}"));
+                    + (missing.Count == 0 ? "" : $"; {MissingNodesText.Describe(input, missing)}"));
         }
 
         foreach (var cut in LeaderReachability.Reasons(input, open))
@@ -236,9 +236,9 @@ public static class ControllerPolicy
             yield return cut;
         }
 
-        if (!Missing.CouldFailOver(input, open))
+        if (!MissingNodesText.CouldFailOver(input, open))
         {
-            yield return SingleVoterRules.Of(input) ?? Missing.NoFailover(input, open);
+            yield return SingleVoterRules.Of(input) ?? MissingNodesText.NoFailover(input, open);
         }
     }
 

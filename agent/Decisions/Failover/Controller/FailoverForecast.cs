@@ -97,12 +97,12 @@ public static class FailoverForecast
         }
 
         var couldChooseLeader = judged.Obstacles.IsEmpty && left >= majority;
-        if (couldChooseLeader && !Missing.CouldFailOver(input, open))
+        if (couldChooseLeader && !MissingNodesText.CouldFailOver(input, open))
         {
             obstacles.Add(new Reason(
                 "no-ackers-left",
                 "too few nodes could acknowledge the next leader's commits: "
-                    + Missing.Describe(input, Missing.Unable(input, open))));
+                    + MissingNodesText.Describe(input, MissingNodesText.Unable(input, open))));
         }
 
         return obstacles;
@@ -111,8 +111,8 @@ public static class FailoverForecast
     /// <summary>While there is a leader, the text names only what the other nodes lack now.</summary>
     private static Reason WhileLeading(ControllerInput input, EpochRecord open, Reason obstacle) =>
         obstacle.Code == "waiting-for-promises"
-        && Missing.Unable(input, open) is { Count: > 0 } unable
-            ? obstacle with { Text = Missing.Describe(input, unable) }
+        && MissingNodesText.Unable(input, open) is { Count: > 0 } unable
+            ? obstacle with { Text = MissingNodesText.Describe(input, unable) }
             : obstacle;
 
     private static Reason WhyItLeads(ControllerInput input, EpochRecord open, bool alone)
@@ -273,7 +273,7 @@ public static class FailoverForecast
     {
         var name = known.NameOf(node);
         var report = known.ReportOf(node);
-        if (Readers.InTheWayOf(report) is { Length: > 0 } blocking)
+        if (BlockingSessions.InTheWayOf(report) is { Length: > 0 } blocking)
         {
             yield return new Reason(
                 "applier-blocked",

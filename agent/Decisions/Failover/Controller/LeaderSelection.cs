@@ -239,7 +239,7 @@ internal static class LeaderSelection
             }
 
             var missing = epoch.Ackers.Where(a => !promises.ContainsKey(a)).ToList();
-            yield return Missing.NoLeader(input, epoch, epoch.PromisesNeeded - have, missing);
+            yield return MissingNodesText.NoLeader(input, epoch, epoch.PromisesNeeded - have, missing);
         }
     }
 
@@ -325,7 +325,7 @@ internal static class LeaderSelection
 
     private static string ApplierTrouble(MemberReport report) => report.Status switch
     {
-        _ when Readers.InTheWayOf(report) is { Length: > 0 } blocking => $", blocked by {blocking}",
+        _ when BlockingSessions.InTheWayOf(report) is { Length: > 0 } blocking => $", blocked by {blocking}",
         { Applying: not null } status => $", among them {status.ApplyingWithWait()}",
         null or { ApplierRunning: true } => "",
         { ApplierError: "" } => " and its applier does not run",

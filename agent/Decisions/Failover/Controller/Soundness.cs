@@ -69,7 +69,7 @@ public static class Soundness
         }
 
         // A receiver that fails alone may fail with the next leader too.
-        var able = open.Ackers.Except(Missing.Unable(input, open, blamesLeader: failing > 1));
+        var able = open.Ackers.Except(MissingNodesText.Unable(input, open, blamesLeader: failing > 1));
         var canChooseLeader = able.Count >= open.PromisesNeeded;
         var commitsWait = able.Count(a => input.Reports[a].CannotReceive is null) < open.AcksNeeded;
         var cause = EpochCause.UnreadableLeader;

@@ -104,7 +104,7 @@ public static class SwitchoverPreparation
 
     private static string WhyNotClear(MemberReport leader) => leader switch
     {
-        { Clients.IsEmpty: false } => $"the switchover waits for {Readers.Named(leader.Clients)}",
+        { Clients.IsEmpty: false } => $"the switchover waits for {BlockingSessions.Named(leader.Clients)}",
         { Draining: true } => Draining,
         _ => "the leader checks what its clients are doing, and whether altered tables are compared",
     };

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using MySqlHa.Model;
-using static MySqlHa.Failover.Decisions;
+using static MySqlHa.Failover.Holding;
 
 namespace MySqlHa.Failover;
 

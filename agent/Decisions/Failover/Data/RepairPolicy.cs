@@ -186,5 +186,5 @@ public static class RepairPolicy
         return other.Node != input.Self && (isRepairing || checksClone || isEarlierInLine);
     }
 
-    private static MysqldAction.Hold Waits(string why) => Decisions.Hold("repair-waits", why);
+    private static MysqldAction.Hold Waits(string why) => Holding.Hold("repair-waits", why);
 }

@@ -107,7 +107,7 @@ public static class ApplierPolicy
             return restart;
         }
 
-        return Decisions.Hold(
+        return Holding.Hold(
             "applier-failed", "nothing is received until the applier has applied something");
     }
 

@@ -1,5 +1,5 @@
 using MySqlHa.Model;
-using static MySqlHa.Failover.Decisions;
+using static MySqlHa.Failover.Holding;
 
 namespace MySqlHa.Failover;
 

@@ -52,7 +52,7 @@ public sealed record LargeCommit(ClientSession Session, long Rows)
 /// <summary>How long a switchover waits for clients that delay it, and what happens then.</summary>
 /// <param name="WaitMilliseconds">
 /// The switchover also waits for open transactions, up to this time. Null: it waits only for sessions that keep the leader writable, up to
-/// <see cref="Readers.StatementTimeout"/>.
+/// <see cref="BlockingSessions.StatementTimeout"/>.
 /// </param>
 /// <param name="Force">After that time the sessions are ended. Otherwise the switchover is dropped.</param>
 public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
@@ -67,7 +67,7 @@ public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
     public TimeSpan Timeout => WaitMilliseconds switch
     {
         { } wait => TimeSpan.FromMilliseconds(wait),
-        null => Force ? TimeSpan.Zero : Readers.StatementTimeout,
+        null => Force ? TimeSpan.Zero : BlockingSessions.StatementTimeout,
     };
 
     public static ClientGrace Of(OperatorRequest request) =>

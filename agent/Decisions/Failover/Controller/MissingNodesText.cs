@@ -6,7 +6,7 @@ namespace MySqlHa.Failover;
 /// Says what is wrong with the nodes that the cluster waits for, and what to do about it, for an operator who was woken by an alert and
 /// does not know the protocol.
 /// </summary>
-internal static class Missing
+internal static class MissingNodesText
 {
     /// <summary>There is a leader, but too few other nodes could promise if it were lost.</summary>
     public static Reason NoFailover(ControllerInput input, EpochRecord open) =>

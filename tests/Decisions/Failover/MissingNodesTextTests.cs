@@ -7,7 +7,7 @@ using static MySqlHa.Tests.Decisions.Failover.FailoverForecastTests;
 namespace MySqlHa.Tests.Decisions.Failover;
 
 /// <summary>Messages for the on-call operator name the problem, the node and the remedy.</summary>
-public sealed class MissingTests
+public sealed class MissingNodesTextTests
 {
     [Theory]
     [InlineData(MysqldState.Stopped, "nc's mysqld is stopped. Start it, or see in mysqld.log at 10.0.0.c why its agent cannot.")]

@@ -2,8 +2,8 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
 
-/// <summary>Short forms for decisions.</summary>
-internal static class Decisions
+/// <summary>The short form of the decision to do nothing, with its reason.</summary>
+internal static class Holding
 {
     /// <summary>Nothing is done now, for this reason.</summary>
     public static MysqldAction.Hold Hold(string code, string text) => new(new Reason(code, text));

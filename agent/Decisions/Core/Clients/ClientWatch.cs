@@ -93,7 +93,7 @@ internal sealed class ClientWatch(Timing timing, NodeRules rules)
         var timeout = grace.Timeout + (grace.Force ? RollbackTime : TimeSpan.Zero);
         return Sessions.Any(grace.WaitsFor) && now - since >= timeout
             ? $"clients of the leader were busy for longer than {timeout.TotalSeconds:0.#} s"
-                + $" ({Readers.Named([.. Sessions.Where(grace.WaitsFor)])}); writes continued"
+                + $" ({BlockingSessions.Named([.. Sessions.Where(grace.WaitsFor)])}); writes continued"
             : "";
     }
 

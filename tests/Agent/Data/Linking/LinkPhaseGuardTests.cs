@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Agent.Linking;
 
-public sealed class LinkPreconditionTests
+public sealed class LinkPhaseGuardTests
 {
     private static readonly LinkRecord Link = new(new LinkSource("127.0.0.1", 3306, "127.0.0.1", "", null));
 
@@ -45,14 +45,14 @@ public sealed class LinkPreconditionTests
         {
             if (LinkPolicy.Next(link) is { } regular)
             {
-                LinkPreconditions.Require(regular, link, request: null);
+                LinkPhaseGuard.Require(regular, link, request: null);
             }
 
             foreach (var request in requests.Where(request => LinkPolicy.Refusal(link, request) is null))
             {
                 if (LinkPolicy.FirstStep(request.Action) is { } requested)
                 {
-                    LinkPreconditions.Require(requested, link, request);
+                    LinkPhaseGuard.Require(requested, link, request);
                 }
             }
         }

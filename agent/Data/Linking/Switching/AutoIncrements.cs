@@ -9,7 +9,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Linking;
 
 /// <summary>Carries AUTO_INCREMENT counters over. Replication misses the numbers of inserts that failed or were rolled back.</summary>
-internal sealed class Counters(LongWork<Nothing> work)
+internal sealed class AutoIncrements(LongWork<Nothing> work)
 {
     /// <summary>ER_ALTER_OPERATION_NOT_SUPPORTED_REASON: the change is not possible in place.</summary>
     private const int NeedsRebuild = 1846;

@@ -7,7 +7,7 @@ namespace MySqlHa.Failover;
 /// Clients' sessions that delay a change of leader. On a follower they may hold locks that the applier waits for; a change of leader does
 /// not wait for them. On the leader they may be in the middle of a statement; a planned change waits for them before it stops any write.
 /// </summary>
-public static class Readers
+public static class BlockingSessions
 {
     /// <summary>How long a switchover waits for a statement on the leader before it is dropped. Writes continue meanwhile.</summary>
     public static readonly TimeSpan StatementTimeout = TimeSpan.FromSeconds(10);

@@ -6,7 +6,7 @@ namespace MySqlHa.Linking;
 /// What must hold before a step overwrites the cluster or opens a side to writes. The core orders no other step. It is checked again
 /// where the step runs, because a wrong one would lose acknowledged commits.
 /// </summary>
-internal static class LinkPreconditions
+internal static class LinkPhaseGuard
 {
     /// <summary>Throws a refusal unless the step fits the logged record.</summary>
     public static void Require(LinkStep step, LinkRecord link, LinkRequest? request)

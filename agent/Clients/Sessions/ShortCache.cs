@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Sessions;
 
 /// <summary>Values that logins in quick succession share. Thread-safe.</summary>
-internal sealed class Recent<TKey, TValue>(TimeSpan lifetime)
+internal sealed class ShortCache<TKey, TValue>(TimeSpan lifetime)
     where TKey : notnull
     where TValue : class
 {
