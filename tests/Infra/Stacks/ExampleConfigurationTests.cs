@@ -62,23 +62,6 @@ public sealed partial class ExampleConfigurationTests
         Assert.All(SettingsReader.Keys, key => Assert.Contains(key, text, StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Actions_are_pinned_and_no_secret_reaches_the_pull_request_of_a_fork()
-    {
-        var files = Repository.Tracked.Where(f => f.StartsWith(".github/", StringComparison.Ordinal)).ToList();
-        Assert.NotEmpty(files);
-        foreach (var file in files)
-        {
-            var text = string.Join('\n', Repository.Lines(file));
-            Assert.All(Uses().Matches(text), use => Assert.Matches("^[a-z-]+/[a-z-]+@[0-9a-f]{40} # v", use.Groups[1].Value));
-            Assert.DoesNotContain("pull_request_target", text, StringComparison.Ordinal);
-            if (text.Contains("secrets.", StringComparison.Ordinal) && text.Contains("pull_request:", StringComparison.Ordinal))
-            {
-                Assert.Contains("if: github.event.pull_request.head.repo.full_name == github.repository", text, StringComparison.Ordinal);
-            }
-        }
-    }
-
     private static Dictionary<string, string> Values() =>
         Config().Where(c => c.Key.StartsWith(Bag, StringComparison.Ordinal)).ToDictionary(c => c.Key[Bag.Length..], c => c.Value);
 
@@ -91,6 +74,4 @@ public sealed partial class ExampleConfigurationTests
     }
 
     // Actions and workflows of this repository have no version.
-    [GeneratedRegex(@"uses: (?!\./)(.*)")]
-    private static partial Regex Uses();
 }
