@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Connections;
 using MySqlHa.Model;
@@ -11,6 +10,7 @@ using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Failover;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;
 
@@ -23,7 +23,6 @@ internal sealed class AgentCluster(
     BenchmarkNetwork network, string home, string timing, IReadOnlyDictionary<string, string>? settings = null, bool backsUp = false)
     : BenchmarkedCluster(network, home)
 {
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(1) };
     private ClientAccount? _client;
 
     /// <summary>The value of <c>memory</c> in agent.yaml.</summary>
@@ -64,13 +63,13 @@ internal sealed class AgentCluster(
                 BackupKeyFile.Create(BackupKeyPath, new BackupKeys([BackupKey.Make()]));
             }
 
-            await File.WriteAllTextAsync(ConfigFile(node), Configuration(node));
+            await File.WriteAllTextAsync(Node(node).ConfigFile, Configuration(node));
             await Network.SendAsync(node, Folder(node), RingKeyFile);
             StartNode(node);
         }
 
         _ = await ReadyAsync(within: 180);
-        _client = ClientAccount.Parse((await Network.RunAsync(Nodes[0], "cat", Path.Combine(Data(Nodes[0]), "client.cnf"))).Split('\n'));
+        _client = ClientAccount.Parse((await Network.RunAsync(Nodes[0], "cat", Node(Nodes[0]).Place.ClientFile)).Split('\n'));
         await UntilZonesAreLoadedAsync();
         if (OneFlush)
         {
@@ -80,7 +79,7 @@ internal sealed class AgentCluster(
     }
 
     public override void StartNode(int node) =>
-        Network.Start(node, Path.Combine(Folder(node), "agent.log"), Network.Agent, "agent", "--config", ConfigFile(node));
+        Network.Start(node, Node(node).LogFile, Network.Agent, "agent", "--config", Node(node).ConfigFile);
 
     protected override void RestartMysqld(int node)
     {
@@ -101,9 +100,9 @@ internal sealed class AgentCluster(
     /// <summary>Clones a node's data with the accounts of its agent.</summary>
     public async Task<DataCopying> CopyingOfAsync(int node)
     {
-        var (connection, accounts) = await RewindStoryTests.ConnectAsAgentAsync(Path.Combine(Data(node), "mysql"));
+        var (connection, accounts) = await RewindStoryTests.ConnectAsAgentAsync(Node(node).MysqlDirectory);
         await connection.DisposeAsync();
-        var socket = Path.Combine(Data(node), "run", "mysql.sock");
+        var socket = Path.Combine(Node(node).Data, "run", "mysql.sock");
         return new DataCopying(new ServerAccess(socket, accounts.Agent.User, accounts.Agent.Password), accounts.Cloning);
     }
 
@@ -134,20 +133,15 @@ internal sealed class AgentCluster(
 
     public override Task<DbConnection> ConnectThroughAsync(int node, double within) => ConnectAsync(node, 6446, within);
 
-    public Task<DbConnection> ConnectAsync(int node, int port, double within) =>
-        SandboxCluster.OpenAsync(MysqlDriver.Remote(BenchmarkNetwork.Address(node), port, Client.User, Client.Password), within);
+    public Task<DbConnection> ConnectAsync(int node, int port, double within) => Node(node).ConnectAsync(port, within, Client);
 
     /// <summary>The files with a node's certificate and key, and with the cluster's CA.</summary>
     public (string Certificate, string Authority) TlsFiles(int node) =>
-        (Path.Combine(Data(node), "run", "tls", "server.pem"), Path.Combine(Data(node), "run", "tls", "ca.pem"));
+        (Path.Combine(Node(node).Data, "run", "tls", "server.pem"), Path.Combine(Node(node).Data, "run", "tls", "ca.pem"));
 
     public ClientAccount Client => _client ?? throw new InvalidOperationException("the cluster was not started");
 
-    public static async Task<ClusterView> ViewAsync(int node)
-    {
-        var text = await Http.GetStringAsync(new Uri($"http://{BenchmarkNetwork.Address(node)}:9631/view"));
-        return JsonSerializer.Deserialize(text, ViewJson.Default.ClusterView)!;
-    }
+    public static Task<ClusterView> ViewAsync(int node) => ClusterNode.ClusterViewAtAsync(BenchmarkNetwork.Address(node), within: 1);
 
     /// <summary>
     /// A new cluster loads the named time zones in one large transaction, which must not overlap a measurement. A timeout is no failure,
@@ -155,30 +149,29 @@ internal sealed class AgentCluster(
     /// </summary>
     private async Task UntilZonesAreLoadedAsync()
     {
+        const string Missing = "SELECT CONVERT_TZ(NOW(), 'UTC', 'Europe/Berlin') IS NULL AS missing";
         var since = Stopwatch.GetTimestamp();
         foreach (var node in Nodes)
         {
             await using var connection = await ConnectAsync(node, 10);
-            while ((await connection.RowAsync("SELECT CONVERT_TZ(NOW(), 'UTC', 'Europe/Berlin') IS NULL AS missing")).Flag("missing")
-                && Stopwatch.GetElapsedTime(since).TotalSeconds < 30)
-            {
-                await Task.Delay(200);
-            }
+            var left = 30 - Stopwatch.GetElapsedTime(since).TotalSeconds;
+            _ = await Eventually.HoldsInTimeAsync(
+                async () => !(await connection.RowAsync(Missing)).Flag("missing"),
+                left,
+                every: TimeSpan.FromMilliseconds(200));
         }
     }
 
     private Task<string> CommandAsync(int at, params string[] words) => Network.RunAsync(
         at, [Network.Agent, .. words, "--address", BenchmarkNetwork.Address(at), "--ring-key", RingKeyFile]);
 
-    private string ConfigFile(int node) => Path.Combine(Folder(node), "agent.yaml");
-
-    private string Data(int node) => Path.Combine(Folder(node), "data");
+    private ClusterNode Node(int node) => new(new SandboxNode(node, BenchmarkNetwork.Address(node), Folder(node)));
 
     private string Configuration(int node) =>
         $"""
         name: {BenchmarkNetwork.Host(node)}
         listen: {BenchmarkNetwork.Address(node)}
-        data: {JsonSerializer.Serialize(Data(node))}
+        data: {JsonSerializer.Serialize(Node(node).Data)}
         peers: [{string.Join(", ", Nodes.Where(n => n != node).Select(BenchmarkNetwork.Address))}]
         ring-key: {JsonSerializer.Serialize(RingKeyFile)}
         mysqld: {JsonSerializer.Serialize(MysqldOnThisMachine.Mysqld)}

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Backups;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Benchmarks;
@@ -62,7 +61,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var larger = (await new ArchiveReader(vault).KnownAsync(default)).Copies[^1].Copy.Files.Sum(f => f.Length) / 1e6;
         await using (var connection = await cluster.ConnectAsync(leader, within: 10))
         {
-            _ = await SandboxCluster.DoAsync(connection, $"DROP TABLE {More}", within: 120);
+            _ = await SqlClient.DoAsync(connection, $"DROP TABLE {More}", within: 120);
         }
 
         // Copies take memory. Keep the first, small one, so that no new copy becomes due.
@@ -100,7 +99,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var lastRow = $"SELECT COALESCE(MAX(id), 0) FROM {table}";
         await using (var connection = await cluster.ConnectAsync(leader, within: 10))
         {
-            Task<int> DoAsync(string sql) => SandboxCluster.DoAsync(connection, sql, within: 120);
+            Task<int> DoAsync(string sql) => SqlClient.DoAsync(connection, sql, within: 120);
             _ = await DoAsync("CREATE SCHEMA IF NOT EXISTS filled");
             _ = await DoAsync($"CREATE TABLE IF NOT EXISTS {table} (id INT AUTO_INCREMENT PRIMARY KEY, text TEXT)");
             var isThere = await ReadAsync(leader, lastRow) > 0;

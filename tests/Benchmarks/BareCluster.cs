@@ -1,6 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics;
-using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Supervision;
@@ -64,7 +62,7 @@ internal abstract class BareCluster(BenchmarkNetwork network, string home) : Ben
     }
 
     /// <summary>Opens a connection with all rights, over the server's socket if that is on this machine.</summary>
-    protected Task<DbConnection> RootAsync(int node) => SandboxCluster.OpenAsync(
+    protected Task<DbConnection> RootAsync(int node) => SqlClient.OpenAsync(
         Network is SshHosts
             ? MysqlDriver.Remote(BenchmarkNetwork.Address(node), 3306, Admin, Password)
             : MysqlDriver.Local(Options(node).Socket, "root", ""),

@@ -1,7 +1,6 @@
 using System.Data.Common;
-using System.Diagnostics;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using Xunit;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Benchmarks;
 
@@ -38,7 +37,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
     /// <summary>A connection of an application, not yet open.</summary>
     protected abstract DbConnection Application(int node);
 
-    public Task<DbConnection> ConnectAsync(int node, double within) => SandboxCluster.OpenAsync(Application(node), within);
+    public Task<DbConnection> ConnectAsync(int node, double within) => SqlClient.OpenAsync(Application(node), within);
 
     /// <summary>Its socket blocks, which saves the client a change of threads for each answer.</summary>
     public DbConnection ConnectBlocking(int node)
@@ -107,29 +106,10 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
     }
 
     /// <summary>Waits for a condition. A failed request counts as false.</summary>
-    public static async Task UntilAsync(string what, double within, Func<Task<bool>> condition)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (!await HoldsAsync(condition))
-        {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < within, $"not within {within} s: {what}");
-            await Task.Delay(20);
-        }
-    }
+    public static Task UntilAsync(string what, double within, Func<Task<bool>> condition) =>
+        Eventually.HoldsAsync(what, condition, within, every: TimeSpan.FromMilliseconds(20), IsFailure);
 
     protected string Folder(int node) => Path.Combine(Home, BenchmarkNetwork.Host(node));
 
-    private static async Task<bool> HoldsAsync(Func<Task<bool>> condition)
-    {
-        try
-        {
-            return await condition();
-        }
-        catch (Exception e)
-            when (e is DbException or HttpRequestException or TimeoutException or IOException or OperationCanceledException
-                or InvalidOperationException or NullReferenceException)
-        {
-            return false;
-        }
-    }
+    private static bool IsFailure(Exception e) => SqlClient.IsFailure(e) || e is HttpRequestException or OperationCanceledException;
 }

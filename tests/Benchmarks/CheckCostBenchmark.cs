@@ -1,11 +1,12 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Clusters.Repairs;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
 using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Benchmarks;
 
@@ -32,7 +33,7 @@ public sealed class CheckCostBenchmark(RepairCluster cluster) : IClassFixture<Re
             var (time, comparing, memory) = (Stopwatch.StartNew(), RunAsync("compare", $"cost.{table}"), 0.0);
             for (; !comparing.IsCompleted; await Task.Delay(100))
             {
-                memory = Math.Max(memory, ProcessCost.Of(Processes(f).Agents.Single()).Mebibytes);
+                memory = Math.Max(memory, ProcessCost.Of(Node(f).Processes.Agents.Single()).Mebibytes);
             }
 
             _ = await comparing;
@@ -56,13 +57,13 @@ public sealed class CheckCostBenchmark(RepairCluster cluster) : IClassFixture<Re
     /// <summary>The tables are so large that no pass ends, so the checks use their whole share.</summary>
     private async Task MeasureWritesAsync()
     {
-        var files = Numbers.ToDictionary(n => n, n => File.ReadAllText(Path.Combine(FolderOf(n), "agent.yaml")));
+        var files = Numbers.ToDictionary(n => n, n => File.ReadAllText(Path.Combine(Node(n).Directory, "agent.yaml")));
         var rates = new List<(bool Checks, double Rate)>();
         foreach (var checks in Enumerable.Range(0, Rounds * 2).Select(turn => turn % 4 is 0 or 3))
         {
             foreach (var (node, text) in rates.Count > 0 && rates[^1].Checks != checks ? files : [])
             {
-                await File.WriteAllTextAsync(Path.Combine(FolderOf(node), "agent.yaml"), text + (checks ? "" : "\ncheck-percent: 0\n"));
+                await File.WriteAllTextAsync(Node(node).ConfigFile, text + (checks ? "" : "\ncheck-percent: 0\n"));
                 await cluster.RestartAsync(node);
             }
 

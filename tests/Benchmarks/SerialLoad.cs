@@ -1,8 +1,7 @@
 using System.Data.Common;
-using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Benchmarks;
 
@@ -23,7 +22,7 @@ internal sealed class SerialLoad : IAsyncDisposable
     private volatile bool _isOver;
 
     private SerialLoad(IEnumerable<DbConnection> connections) =>
-        _sessions = [.. connections.Select((connection, number) => Task.Run(() => ChangeTablesAsync(connection, number)))];
+        _sessions = [.. connections.Select((connection, number) => Task.Run(() => WriterOf(connection, number).RunAsync(() => _isOver)))];
 
     public static async Task<SerialLoad> StartAsync(BenchmarkedCluster cluster, int leader) =>
         new(await Task.WhenAll(Enumerable.Range(0, Sessions).Select(_ => cluster.ConnectAsync(leader, within: 10))));
@@ -31,22 +30,21 @@ internal sealed class SerialLoad : IAsyncDisposable
     /// <summary>Waits until the best follower lags enough or the time limit passes, and returns its lag in seconds.</summary>
     public async Task<double> UntilBehindAsync(WritersProbe probe, IEnumerable<int> followers)
     {
-        var since = Stopwatch.GetTimestamp();
-        while (true)
+        var lag = 0.0;
+        _ = await Eventually.HoldsInTimeAsync(IsBehindAsync, Longest.TotalSeconds, every: TimeSpan.FromMilliseconds(200));
+        return lag;
+
+        async Task<bool> IsBehindAsync()
         {
-            var lags = await Task.WhenAll(followers.Select(probe.LagAsync));
-            if (lags.Min() >= Enough || Stopwatch.GetElapsedTime(since) >= Longest)
-            {
-                return lags.Min();
-            }
+            lag = (await Task.WhenAll(followers.Select(probe.LagAsync))).Min();
 
             // If the load has stopped by itself, the measurement is meaningless.
-            if (_sessions.FirstOrDefault(session => session.IsCompleted) is { } ended)
+            if (lag < Enough && _sessions.FirstOrDefault(session => session.IsCompleted) is { } ended)
             {
                 await ended;
             }
 
-            await Task.Delay(200);
+            return lag >= Enough;
         }
     }
 
@@ -57,20 +55,14 @@ internal sealed class SerialLoad : IAsyncDisposable
         await Task.WhenAll(_sessions).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task ChangeTablesAsync(DbConnection connection, int number)
+    private static Writer<DbConnection> WriterOf(DbConnection opened, int number) => new()
     {
-        var table = string.Create(CultureInfo.InvariantCulture, $"t.changed{number}");
-        try
+        Connect = () => Task.FromResult(opened),
+        Write = async connection =>
         {
-            while (!_isOver)
-            {
-                _ = await SandboxCluster.DoAsync(connection, $"CREATE TABLE {table} (id INT PRIMARY KEY)", within: 60);
-                _ = await SandboxCluster.DoAsync(connection, $"DROP TABLE {table}", within: 60);
-            }
-        }
-        finally
-        {
-            SandboxCluster.Abandon(connection);
-        }
-    }
+            var table = string.Create(CultureInfo.InvariantCulture, $"t.changed{number}");
+            _ = await SqlClient.DoAsync(connection, $"CREATE TABLE {table} (id INT PRIMARY KEY)", within: 60);
+            _ = await SqlClient.DoAsync(connection, $"DROP TABLE {table}", within: 60);
+        },
+    };
 }

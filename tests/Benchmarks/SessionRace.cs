@@ -30,7 +30,7 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
         var ways = await LeaderRoutes.OpenAsync(network, cluster, folder, endsTls: true);
         await using (var connection = await cluster.ConnectAsync(ways.Leader, within: 10))
         {
-            _ = await SandboxCluster.DoAsync(connection, "CREATE SCHEMA IF NOT EXISTS sbtest", within: 10);
+            _ = await SqlClient.DoAsync(connection, "CREATE SCHEMA IF NOT EXISTS sbtest", within: 10);
         }
 
         var load = new LoadGenerator(folder, cluster.Client) { Reconnects = logsIn };

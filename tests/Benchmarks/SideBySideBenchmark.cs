@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
 

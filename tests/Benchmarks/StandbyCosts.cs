@@ -1,5 +1,4 @@
 using System.Globalization;
-using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.Standbys;
@@ -71,7 +70,7 @@ internal sealed class StandbyCosts(RegionPair pair)
         await pair.UntilEqualAsync();
 
         static double MedianOf(ShopWriters writers) =>
-            new Sample(writers.Acknowledged.Skip(WarmUp).Select(entry => (entry.Ended - entry.Begun).TotalMilliseconds)).Median;
+            new Sample(writers.Acknowledged.Skip(WarmUp).Select(entry => (entry.EndedAt - entry.SentAt).TotalMilliseconds)).Median;
     }
 
     private async Task PlannedPauseAsync()
@@ -84,7 +83,7 @@ internal sealed class StandbyCosts(RegionPair pair)
         await Task.WhenAll(former.StopAsync(), next.StopAsync());
         await pair.UntilEqualAsync();
         await former.AssertKeptAsync(pair.Primary);
-        var pause = next.Acknowledged.Min(entry => entry.Ended) - former.Acknowledged.Max(entry => entry.Ended);
+        var pause = next.Acknowledged.Min(entry => entry.EndedAt) - former.Acknowledged.Max(entry => entry.EndedAt);
         Add("planned pause", pause.TotalSeconds);
     }
 
@@ -106,10 +105,10 @@ internal sealed class StandbyCosts(RegionPair pair)
         var lags = new Sample(entries.Select(LagOf));
         Add(MedianLag, lags.Median);
         Add("highest lag", lags.Sorted[^1]);
-        Add("highest ordinary lag", entries.Where(entry => entry.Ended < largeAt).Max(entry => LagOf(entry)));
-        Add("writes", entries.Count / (entries[^1].Ended - entries[0].Begun).TotalSeconds);
+        Add("highest ordinary lag", entries.Where(entry => entry.EndedAt < largeAt).Max(entry => LagOf(entry)));
+        Add("writes", entries.Count / (entries[^1].EndedAt - entries[0].SentAt).TotalSeconds);
 
-        double LagOf(EntryAttempt entry) => (looks.First(look => look.Newest[entry.Writer] >= entry.Id).At - entry.Ended).TotalSeconds;
+        double LagOf(Write entry) => (looks.First(look => look.Newest[entry.Writer] >= entry.Id).At - entry.EndedAt).TotalSeconds;
 
         async Task LookAsync()
         {
@@ -145,7 +144,7 @@ internal sealed class StandbyCosts(RegionPair pair)
 
         await pair.Standby.StartAsync();
         await pair.Standby.UntilRowAsync(Shop.CountOf(name), "1", seconds: 600);
-        var status = await File.ReadAllLinesAsync($"/proc/{NodeProcesses.Of(pair.Standby.Nodes[0]).AgentPid}/status");
+        var status = await File.ReadAllLinesAsync($"/proc/{pair.Standby.Nodes[0].Processes.AgentPid}/status");
         var peak = status.Single(line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
         Add(name, double.Parse(string.Concat(peak.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture) / 1024);
     }
@@ -160,6 +159,6 @@ internal sealed class StandbyCosts(RegionPair pair)
         var typed = DateTimeOffset.UtcNow;
         _ = await pair.PromoteAsync("--yes");
         await next.UntilMoreAsync(1);
-        Add("first write", (next.Acknowledged.Min(entry => entry.Ended) - typed).TotalSeconds);
+        Add("first write", (next.Acknowledged.Min(entry => entry.EndedAt) - typed).TotalSeconds);
     }
 }

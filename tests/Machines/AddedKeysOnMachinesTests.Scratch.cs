@@ -1,6 +1,5 @@
 using System.Globalization;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -56,13 +55,9 @@ public sealed partial class AddedKeysOnMachinesTests
     private Task<string[]> OnAllAsync(string command) =>
         Task.WhenAll(stack.Fixture.Machines.Select(m => stack.Fixture.ExecAsync(m, command)));
 
-    private async Task UntilAsync(string command, string words)
-    {
-        var said = "";
-        var good = await Shell.UntilAsync(
-            async () => (said = await stack.Fixture.ExecAsync(stack.Fixture.Leader(), $"sleep 3; sudo {command} 2>&1 || true"))
-                .Contains(words, StringComparison.Ordinal),
-            TimeSpan.FromMinutes(10));
-        Assert.True(good, said);
-    }
+    private async Task UntilAsync(string command, string words) => _ = await Eventually.ReadAsync(
+        $"{command} says '{words}'",
+        () => stack.Fixture.ExecAsync(stack.Fixture.Leader(), $"sleep 3; sudo {command} 2>&1 || true"),
+        said => said.Contains(words, StringComparison.Ordinal),
+        seconds: 600);
 }

@@ -37,10 +37,11 @@ public sealed partial class AddedKeysOnMachinesTests(BackedUpStack stack) : ICla
         Assert.DoesNotContain(OldServer.Password, told, StringComparison.Ordinal);
 
         var (node, said) = (fixture.Machines[0], "");
-        Assert.True(await Shell.UntilAsync(SwitchAsync, TimeSpan.FromMinutes(3)), said);
+        await Eventually.HoldsAsync(
+            "the link switches", SwitchAsync, seconds: 180, StackFixture.Pause, explain: () => Task.FromResult(said));
         _ = await fixture.ExecAsync(node, $"{Link} end --yes");
         await using var application =
-            await SandboxCluster.OpenAsync(MysqlDriver.Remote(node.Record.Address, 6450, "admin", OldServer.Password), within: 30);
+            await SqlClient.OpenAsync(MysqlDriver.Remote(node.Record.Address, 6450, "admin", OldServer.Password), within: 30);
         await using (var before = await old.ConnectAsync())
         await using (var after = await fixture.ConnectToLiveLeaderAsync())
         {

@@ -40,10 +40,10 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
         Assert.True(good, told);
         await using (var connection = await stack.Fixture.ConnectToLeaderAsync())
         {
-            _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE shop", within: 10);
-            _ = await SandboxCluster.DoAsync(connection, "CREATE TABLE shop.orders (id INT PRIMARY KEY)", within: 10);
-            _ = await SandboxCluster.DoAsync(connection, "INSERT INTO shop.orders VALUES (1), (2), (3)", within: 10);
-            _ = await SandboxCluster.DoAsync(connection, Ballast, within: 60);
+            _ = await SqlClient.DoAsync(connection, "CREATE DATABASE shop", within: 10);
+            _ = await SqlClient.DoAsync(connection, "CREATE TABLE shop.orders (id INT PRIMARY KEY)", within: 10);
+            _ = await SqlClient.DoAsync(connection, "INSERT INTO shop.orders VALUES (1), (2), (3)", within: 10);
+            _ = await SqlClient.DoAsync(connection, Ballast, within: 60);
         }
 
         var written = DateTimeOffset.UtcNow;

@@ -59,7 +59,7 @@ public sealed class ByHandTests(InstallFixture fixture) : IClassFixture<InstallF
         Assert.Equal(mysqld, await fixture.TypeAsync(first, Mysqld));
 
         _ = await fixture.TypeAsync(second, "systemd-run --on-active=1 reboot");
-        Assert.True(await Shell.UntilAsync(() => Task.FromResult(!second.IsRunning), TimeSpan.FromSeconds(90)), "db2 does not go down");
+        await Eventually.HoldsAsync("db2 goes down", () => !second.IsRunning, seconds: 90, every: StackFixture.Pause);
         // A container exits instead of rebooting.
         await fixture.Hosts.BootAsync(second);
         await second.WaitForSshAsync(TimeSpan.FromSeconds(90));

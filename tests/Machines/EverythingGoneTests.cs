@@ -48,11 +48,11 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
         await former.StartAsync(_ => Backup);
         await using (var connection = await ConnectAsync(former))
         {
-            _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE shop", within: 10);
-            _ = await SandboxCluster.DoAsync(connection, "CREATE TABLE shop.orders (id INT PRIMARY KEY, at DATETIME(6))", within: 10);
+            _ = await SqlClient.DoAsync(connection, "CREATE DATABASE shop", within: 10);
+            _ = await SqlClient.DoAsync(connection, "CREATE TABLE shop.orders (id INT PRIMARY KEY, at DATETIME(6))", within: 10);
             for (var id = 1; id <= Rows; id++)
             {
-                _ = await SandboxCluster.DoAsync(connection, $"INSERT INTO shop.orders VALUES ({id}, NOW(6))", within: 10);
+                _ = await SqlClient.DoAsync(connection, $"INSERT INTO shop.orders VALUES ({id}, NOW(6))", within: 10);
             }
         }
 
@@ -70,7 +70,7 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
         await using (var connection = await ConnectAsync(cluster))
         {
             Assert.Equal([Rows], await Column.ReadAsync(connection, "SELECT COUNT(*) FROM shop.orders", Convert.ToInt32));
-            _ = await SandboxCluster.DoAsync(connection, $"INSERT INTO shop.orders VALUES ({Rows + 1}, NOW(6))", within: 10);
+            _ = await SqlClient.DoAsync(connection, $"INSERT INTO shop.orders VALUES ({Rows + 1}, NOW(6))", within: 10);
         }
 
         // The new cluster writes its own backups next to those of the lost one.
@@ -108,7 +108,7 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
         return (machines, cluster);
     }
 
-    private static async Task<DbConnection> ConnectAsync(PackagedMachines cluster) => await SandboxCluster.OpenAsync(
+    private static async Task<DbConnection> ConnectAsync(PackagedMachines cluster) => await SqlClient.OpenAsync(
         MysqlDriver.Remote((await cluster.LeaderAsync()).Record.Address, 3306, "app", await cluster.PasswordAsync()), within: 10);
 
     private Task ListedAsync(Machine machine, Func<ListedBackups, bool> condition) =>

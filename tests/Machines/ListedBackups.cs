@@ -1,6 +1,5 @@
 using System.Text.Json;
-using MySqlHa.Machines.Hosts;
-using Xunit;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Machines;
 
@@ -9,14 +8,12 @@ internal sealed record ListedBackups(DateTimeOffset? Until, IReadOnlyList<JsonEl
 {
     /// <summary>Waits for backups that fit, and fails with the last answer.</summary>
     /// <param name="run">Runs a command on the machine.</param>
-    public static async Task ExpectAsync(Func<string, Task<string>> run, Func<ListedBackups, bool> condition)
-    {
-        var answer = "";
-        var good = await Shell.UntilAsync(
-            async () => Read(answer = await run("sudo mysqlha backup list --json 2>&1 || true")) is { } backups && condition(backups),
-            TimeSpan.FromMinutes(3));
-        Assert.True(good, answer);
-    }
+    public static Task ExpectAsync(Func<string, Task<string>> run, Func<ListedBackups, bool> condition) => Eventually.ReadAsync(
+        "the expected backups are listed",
+        () => run("sudo mysqlha backup list --json 2>&1 || true"),
+        answer => Read(answer) is { } backups && condition(backups),
+        seconds: 180,
+        every: StackFixture.Pause);
 
     /// <summary>Null: they cannot be listed yet.</summary>
     private static ListedBackups? Read(string answer) =>

@@ -40,7 +40,7 @@ public sealed class OldVersionsOnMachinesTests(StackFixture fixture) : IClassFix
         Assert.Contains(release[0], await fixture.ExecAsync(fixture.Leader(), "mysqlha version"), StringComparison.Ordinal);
         var tool = await fixture.ExecAsync(fixture.Leader(), "/opt/mysqlha/tool/mysqlha version");
         Assert.Contains(Repository.Version, tool, StringComparison.Ordinal);
-        _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE kept", within: 10);
+        _ = await SqlClient.DoAsync(connection, "CREATE DATABASE kept", within: 10);
     }
 
     [Fact(Skip = "needs machines and git's whole history", SkipUnless = nameof(CanRun))]
@@ -59,7 +59,7 @@ public sealed class OldVersionsOnMachinesTests(StackFixture fixture) : IClassFix
         Assert.True(good, told);
         Assert.Equal(before, await fixture.ExecAsync(machine, $"sudo sha256sum {Files}"));
         await using var connection = await fixture.ConnectToLeaderAsync();
-        _ = await SandboxCluster.DoAsync(connection, "CREATE TABLE kept.t (id INT PRIMARY KEY)", within: 10);
+        _ = await SqlClient.DoAsync(connection, "CREATE TABLE kept.t (id INT PRIMARY KEY)", within: 10);
     }
 
     /// <summary>The release's libraries with the .NET of today's agent, because the machines have none.</summary>

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using MySqlHa.Machines.Commands;
 using MySqlHa.Machines.Hosts;
-using Xunit;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Machines;
 
@@ -40,17 +40,14 @@ internal sealed partial class PackagedMachines(MachineFixture fixture, IReadOnly
 
     public async Task<Machine> LeaderAsync()
     {
-        Machine? leader = null;
-        var found = await Shell.UntilAsync(
-            async () =>
-            {
-                var roles = await Task.WhenAll(machines.Select(machine => NodeRole.AskAsync(machine.Record.Address, default)));
-                leader = machines.Zip(roles).FirstOrDefault(one => one.Second == NodeRole.Leader).First;
-                return leader is not null;
-            },
-            TimeSpan.FromSeconds(60));
-        Assert.True(found, "no node leads after 60 s");
-        return leader!;
+        var roles = await Eventually.ReadAsync(
+            "a node leads",
+            () => Task.WhenAll(machines.Select(machine => NodeRole.AskAsync(machine.Record.Address, default))),
+            roles => roles.Contains(NodeRole.Leader),
+            seconds: 60,
+            every: StackFixture.Pause,
+            show: roles => string.Join(", ", roles));
+        return machines.Zip(roles).First(one => one.Second == NodeRole.Leader).First;
     }
 
     /// <summary>The password of the applications' account.</summary>

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Connections;
-using MySqlHa.SqlText;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 
@@ -11,12 +10,10 @@ namespace MySqlHa.Tests.Machines;
 /// <summary>An application that inserts rows at a steady rate, reconnects after errors, and records acknowledgements and errors.</summary>
 internal sealed class RowWriter(Func<Task<DbConnection>> leader) : WriterGroup
 {
-    private readonly ConcurrentQueue<long> _acknowledged = [];
     private readonly ConcurrentQueue<string> _failures = [];
     private readonly Stopwatch _clock = new();
-    private long _last;
 
-    public int Count => _acknowledged.Count;
+    private IEnumerable<long> AcknowledgedIds => Acknowledged.Select(write => write.Id);
 
     /// <summary>Starts one client that tries the stack's machines in turn.</summary>
     public static Task<RowWriter> StartAsync(StackFixture stack)
@@ -31,14 +28,14 @@ internal sealed class RowWriter(Func<Task<DbConnection>> leader) : WriterGroup
     {
         return new RowWriter(ConnectAsync).StartAsync(ConnectAsync, clients: 30, perSecond, within: 60);
 
-        Task<DbConnection> ConnectAsync() => SandboxCluster.OpenAsync(server(), within: 60);
+        Task<DbConnection> ConnectAsync() => SqlClient.OpenAsync(server(), within: 60);
     }
 
     /// <summary>Stops, and asserts that the current leader has every acknowledged row.</summary>
     public async Task NothingIsLostAsync(int atLeast)
     {
         var rows = await StopAndReadAsync();
-        var lost = _acknowledged.Except(rows).ToList();
+        var lost = AcknowledgedIds.Except(rows).ToList();
         Assert.True(lost.Count == 0, $"{lost.Count} of {Count} acknowledged rows are lost: {string.Join(", ", lost.Take(10))}");
         Assert.True(Count >= atLeast, $"only {Count} rows were acknowledged, {atLeast} were expected");
     }
@@ -50,7 +47,7 @@ internal sealed class RowWriter(Func<Task<DbConnection>> leader) : WriterGroup
         Assert.Empty(_failures);
         var rate = Count / _clock.Elapsed.TotalSeconds;
         Assert.True(rate > perSecond * 0.9, $"only {rate:0} of {perSecond} writes a second were made");
-        Assert.Equal(_acknowledged.Order(), rows.Order());
+        Assert.Equal(AcknowledgedIds.Order(), rows.Order());
     }
 
     private async Task<List<long>> StopAndReadAsync()
@@ -68,38 +65,35 @@ internal sealed class RowWriter(Func<Task<DbConnection>> leader) : WriterGroup
             "CREATE DATABASE IF NOT EXISTS story; CREATE TABLE IF NOT EXISTS story.line (id BIGINT PRIMARY KEY); TRUNCATE story.line");
         _clock.Start();
         var interval = TimeSpan.FromSeconds(clients / perSecond);
-        StartWriters(clients, _ => WriteAsync(connect, interval, within));
+        StartWriters(clients, _ => WriterOf(connect, interval, within));
         return this;
     }
 
-    private async Task WriteAsync(Func<Task<DbConnection>> connect, TimeSpan interval, int within)
+    private Writer<DbConnection> WriterOf(Func<Task<DbConnection>> connect, TimeSpan interval, int within)
     {
-        while (!IsStopped)
+        var due = TimeSpan.Zero;
+        return new()
         {
-            DbConnection? connection = null;
-            try
+            Connect = () =>
             {
-                var due = _clock.Elapsed; // late writes are made up for
-                connection = await connect();
-                while (!IsStopped)
-                {
-                    var id = Interlocked.Increment(ref _last);
-                    _ = await SandboxCluster.DoAsync(connection, $"INSERT INTO story.line VALUES ({id})", within);
-                    _acknowledged.Enqueue(id);
-                    due += interval;
-                    await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (due - _clock.Elapsed).Ticks)));
-                }
-            }
-            catch (Exception e) when (e is DbException or TimeoutException or IOException or InvalidOperationException)
+                due = _clock.Elapsed;
+                return connect();
+            },
+            Write = connection =>
             {
-                _failures.Enqueue($"{_clock.Elapsed}: {e.Message}");
-                await Task.Delay(interval);
-            }
-
-            if (connection is not null)
+                var write = NewWrite();
+                return AttemptAsync(write, () => SqlClient.DoAsync(connection, $"INSERT INTO story.line VALUES ({write.Id})", within));
+            },
+            Pause = () =>
             {
-                SandboxCluster.Abandon(connection);
-            }
-        }
+                due += interval; // late writes are made up for
+                return Task.Delay(TimeSpan.FromTicks(Math.Max(0, (due - _clock.Elapsed).Ticks)));
+            },
+            AfterFailure = failure =>
+            {
+                _failures.Enqueue($"{_clock.Elapsed}: {failure.Error.Message}");
+                return Task.Delay(interval);
+            },
+        };
     }
 }

@@ -1,8 +1,6 @@
 using System.Data.Common;
-using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MySqlHa.Connections;
 using MySqlHa.Machines.Commands;
@@ -16,6 +14,9 @@ namespace MySqlHa.Tests.Machines;
 /// <summary>One stack on machines, shared by a test class, with its own folder and a non-default network.</summary>
 public sealed class StackFixture : IAsyncLifetime
 {
+    /// <summary>Between two questions to a machine.</summary>
+    internal static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
     private readonly string _home = Directory.CreateTempSubdirectory("mha-stack-").FullName;
     private System.Net.IPNetwork _network;
     private string? _package;
@@ -94,29 +95,24 @@ public sealed class StackFixture : IAsyncLifetime
     internal Machine Named(string name) => Machines.Single(m => m.Record.Name == name);
 
     /// <summary>Waits until a node says that it follows.</summary>
-    internal static async Task FollowsAsync(Machine machine, double within)
-    {
-        var role = "";
-        var good = await Shell.UntilAsync(
-            async () => (role = await NodeRole.AskAsync(machine.Record.Address, default)) == NodeRole.Follower,
-            TimeSpan.FromSeconds(within));
-        Assert.True(good, $"{machine.Record.Name} does not follow within {within} s: {role}");
-    }
+    internal static Task FollowsAsync(Machine machine, double within) => Eventually.ReadAsync(
+        $"{machine.Record.Name} follows",
+        () => NodeRole.AskAsync(machine.Record.Address, default),
+        role => role == NodeRole.Follower,
+        within,
+        every: Pause);
 
     /// <summary>Waits until this many nodes vote.</summary>
     internal async Task VoteAsync(int count, double within)
     {
         using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(5) };
-        var voters = 0;
-        var settled = await Shell.UntilAsync(
-            async () =>
-            {
-                var view = JsonNode.Parse(await http.GetStringAsync(new Uri(new Uri(Output("censusUrl")), "/view")))!;
-                voters = view["members"]!.AsArray().Count(member => (bool?)member!["voter"] == true);
-                return voters == count;
-            },
-            TimeSpan.FromSeconds(within));
-        Assert.True(settled, $"{voters} nodes vote after {within} s, expected {count}");
+        _ = await Eventually.ReadAsync($"{count} nodes vote", CountAsync, voters => voters == count, within, Pause);
+
+        async Task<int> CountAsync()
+        {
+            var view = JsonNode.Parse(await http.GetStringAsync(new Uri(new Uri(Output("censusUrl")), "/view")))!;
+            return view["members"]!.AsArray().Count(member => (bool?)member!["voter"] == true);
+        }
     }
 
     /// <summary>Runs a command on a machine as the stack's own steps do.</summary>
@@ -173,19 +169,26 @@ public sealed class StackFixture : IAsyncLifetime
     /// </summary>
     internal async Task<DbConnection> ConnectToLiveLeaderAsync()
     {
-        for (var since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since).TotalSeconds < 30; await Task.Delay(200))
+        var leader = await Eventually.ReadAsync(
+            "a node leads", FindLeaderAsync, found => found is not null, seconds: 30, every: TimeSpan.FromMilliseconds(200),
+            explain: DiagnoseAllAsync);
+        return await ConnectAsync(leader!.Record.Address);
+
+        async Task<string> DiagnoseAllAsync() => string.Join('\n', await Task.WhenAll(Machines.Select(DiagnoseAsync)));
+    }
+
+    /// <summary>Asks each node once; null: none says that it leads.</summary>
+    internal async Task<Machine?> FindLeaderAsync()
+    {
+        foreach (var machine in Machines)
         {
-            foreach (var machine in Machines)
+            if (await NodeRole.AskAsync(machine.Record.Address, default) == NodeRole.Leader)
             {
-                if (await NodeRole.AskAsync(machine.Record.Address, default) == NodeRole.Leader)
-                {
-                    return await ConnectAsync(machine.Record.Address);
-                }
+                return machine;
             }
         }
 
-        var nodes = await Task.WhenAll(Machines.Select(DiagnoseAsync));
-        throw new InvalidOperationException($"no node leads\n{string.Join('\n', nodes)}");
+        return null;
     }
 
     /// <summary>Repacks the agent with an extra file. The version is a hash of the content, so it changes.</summary>

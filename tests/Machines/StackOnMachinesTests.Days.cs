@@ -1,9 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using MySqlHa.Machines.Commands;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -49,9 +47,9 @@ public sealed partial class StackOnMachinesTests
         _ = await fixture.ExecAsync(fixture.Machines[1], $"{Admin} config set long_query_time=3.5");
         foreach (var machine in fixture.Machines)
         {
-            Assert.True(
-                await Shell.UntilAsync(async () => await ReadAsync(machine, "@@GLOBAL.long_query_time") == "3.5", TimeSpan.FromSeconds(20)),
-                $"{machine.Record.Name} has {await ReadAsync(machine, "@@GLOBAL.long_query_time")}");
+            _ = await Eventually.ReadAsync(
+                $"{machine.Record.Name} has the setting", () => ReadAsync(machine, "@@GLOBAL.long_query_time"), time => time == "3.5",
+                seconds: 20, every: StackFixture.Pause);
         }
 
         var refused = await fixture.SshAsync(fixture.Machines[1], $"{Admin} config set max_connections=many");
@@ -74,7 +72,7 @@ public sealed partial class StackOnMachinesTests
         var server = await ReadAsync(follower, "@@server_uuid");
         _ = await fixture.ExecAsync(follower, $"{Admin} reinit {follower.Record.Name}");
         async Task<bool> IsAnewAsync() => await TryReadAsync(follower, "@@server_uuid") is { } now && now != server;
-        Assert.True(await Shell.UntilAsync(IsAnewAsync, TimeSpan.FromSeconds(90)), $"{follower.Record.Name} was not made anew");
+        await Eventually.HoldsAsync($"{follower.Record.Name} is made anew", IsAnewAsync, seconds: 90, every: StackFixture.Pause);
         await StackFixture.FollowsAsync(follower, within: 60);
         await writer.NothingIsLostAsync(atLeast: 100);
     }
@@ -161,18 +159,7 @@ public sealed partial class StackOnMachinesTests
     [GeneratedRegex(@": node\d: upgrading all nodes to /")]
     private static partial Regex Changes();
 
-    private async Task<Machine> LeaderAsync()
-    {
-        foreach (var machine in fixture.Machines)
-        {
-            if (await NodeRole.AskAsync(machine.Record.Address, default) == NodeRole.Leader)
-            {
-                return machine;
-            }
-        }
-
-        throw new InvalidOperationException("no node leads");
-    }
+    private async Task<Machine> LeaderAsync() => await fixture.FindLeaderAsync() ?? throw new InvalidOperationException("no node leads");
 
     private async Task<Machine> FollowerAsync()
     {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using MySqlHa.Machines.Hosts;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Benchmarks;
 
@@ -47,7 +47,7 @@ internal static partial class Delivered
 
     /// <summary>Starts of servers and earlier loads leave work behind. This waits for its end, for half a minute at most.</summary>
     public static async Task UntilQuietAsync(BenchmarkNetwork hosts, int node) =>
-        _ = await Shell.UntilAsync(async () => (await CoresAsync(hosts, node, seconds: 1)).Idle >= 80, TimeSpan.FromSeconds(30));
+        _ = await Eventually.HoldsInTimeAsync(async () => (await CoresAsync(hosts, node, seconds: 1)).Idle >= 80, seconds: 30);
 
     [GeneratedRegex(@"time=([\d.]+) ms")]
     private static partial Regex Time();

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Connections;
@@ -159,16 +160,16 @@ public sealed class SizeBenchmark : IAsyncDisposable
     }
 
     /// <summary>Any error fails the run: no step under these writers may cost a client its statement.</summary>
-    private async Task WriteUntilAsync(Task done, TimeSpan pause)
+    private Task WriteUntilAsync(Task done, TimeSpan pause) => new Writer<DbConnection>
     {
-        await using var client = await _cluster.ConnectAsync(_cluster.Nodes[0], SessionPort);
-        while (!done.IsCompleted)
+        Connect = () => _cluster.ConnectAsync(_cluster.Nodes[0], SessionPort),
+        Write = async client =>
         {
             await client.ExecuteAsync("INSERT shop.visit (note) VALUES (SHA2(NOW(6), 256))");
             _ = Interlocked.Increment(ref _commits);
-            await Task.Delay(pause);
-        }
-    }
+        },
+        Pause = () => Task.Delay(pause),
+    }.RunAsync(() => done.IsCompleted);
 
     private async Task UntilAppliedAsync()
     {

@@ -43,7 +43,7 @@ internal sealed class SizeFigures
     {
         try
         {
-            var agents = NodeProcesses.Of(cluster.Nodes).Values.SelectMany(node => node.Agents);
+            var agents = NodeProcesses.Of(cluster.Place.Nodes).Values.SelectMany(node => node.Agents);
             return agents.Select(agent => ProcessCost.Of(agent).Mebibytes).DefaultIfEmpty(0).Max();
         }
         catch (IOException)

@@ -1,8 +1,6 @@
-using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;
@@ -14,25 +12,24 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Harness;
 
 /// <summary>
-/// One node with a real <c>mysqlha agent</c> on its own loopback address and the standard ports. Tests observe only its output, exit code,
-/// HTTP port and MySQL. Disposing kills the agent, its guard and its mysqld.
+/// A node whose agent the test starts itself, on its own loopback address and the standard ports. Disposing kills the agent, its guard and
+/// its mysqld.
 /// </summary>
-internal sealed class AgentNode : IAsyncDisposable
+public sealed class AgentNode : ClusterNode, IAsyncDisposable
 {
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(5) };
+    private readonly IReadOnlyList<int> _others;
     private readonly string _memory;
     private Process? _agent;
     private long _logStart;
 
     /// <param name="home">The directory for all nodes of a test and their ring key.</param>
     /// <param name="last">The last byte of the node's address; its peers are <paramref name="others"/>.</param>
-    /// <param name="data">The data directory; by default in the node's folder under <paramref name="home"/>.</param>
     /// <param name="released">An earlier release reads its configuration, and does not know the key <c>memory</c>.</param>
-    public AgentNode(string home, int last, IEnumerable<int> others, string? data = null, bool released = false)
+    internal AgentNode(string home, int last, IEnumerable<int> others, bool released = false)
+        : base(new SandboxNode(last, Address(last), Path.Combine(home, $"n{last}")))
     {
         _memory = released ? "" : "memory: small"; // otherwise each node would take most of the machine's memory
-        (Last, Host, Directory) = (last, Address(last), Path.Combine(home, $"n{last}"));
-        Data = data ?? Path.Combine(Directory, "data");
+        _others = [.. others];
         _ = System.IO.Directory.CreateDirectory(Directory);
         KeyFile = Path.Combine(home, "ring.key");
         if (!File.Exists(KeyFile))
@@ -40,28 +37,18 @@ internal sealed class AgentNode : IAsyncDisposable
             RingKey.Create("starts").Save(KeyFile);
         }
 
-        Configure(mysqld: MysqldOnThisMachine.Mysqld, others);
+        Configure();
     }
 
-    public int Last { get; }
+    internal int Last => Place.Number;
 
-    public string Host { get; }
-
-    public string Directory { get; }
-
-    public string Data { get; }
-
-    public string KeyFile { get; set; }
+    internal string KeyFile { get; set; }
 
     /// <summary>The command that runs the agent, without the agent's arguments. Defaults to this build.</summary>
-    public IReadOnlyList<string> Program { get; set; } = TestedAgent.Command;
-
-    public string ConfigFile => Path.Combine(Directory, "agent.yaml");
-
-    public string MysqlDirectory => Path.Combine(Data, "mysql");
+    internal IReadOnlyList<string> Program { get; set; } = TestedAgent.Command;
 
     /// <summary>The agent's output since its last start.</summary>
-    public string Printed
+    internal string Printed
     {
         get
         {
@@ -72,15 +59,16 @@ internal sealed class AgentNode : IAsyncDisposable
         }
     }
 
-    public bool IsRunning => _agent is { HasExited: false };
+    internal bool IsRunning => _agent is { HasExited: false };
 
-    public int Pid => _agent!.Id;
+    internal int Pid => _agent!.Id;
 
-    private string LogFile => Path.Combine(Directory, "agent.log");
+    internal static string Address(int last) => $"127.0.0.{last.ToString(CultureInfo.InvariantCulture)}";
 
-    public static string Address(int last) => $"127.0.0.{last.ToString(CultureInfo.InvariantCulture)}";
+    /// <summary>Writes agent.yaml anew, with further lines.</summary>
+    internal void Configure(params string[] lines) => Configure(MysqldOnThisMachine.Mysqld, _others, lines);
 
-    public void Configure(string mysqld, IEnumerable<int> others, params string[] lines) => File.WriteAllText(
+    internal void Configure(string mysqld, IEnumerable<int> others, params string[] lines) => File.WriteAllText(
         ConfigFile,
         $"""
         name: n{Last}
@@ -95,29 +83,20 @@ internal sealed class AgentNode : IAsyncDisposable
 
         """);
 
-    /// <summary>Starts all nodes and waits until one is writable and the others follow it, so that each could lead next.</summary>
-    public static async Task<AgentNode> StartAsync(IReadOnlyList<AgentNode> nodes)
+    /// <summary>Starts all nodes, and returns the leader when the others follow it, so that each could lead next.</summary>
+    internal static async Task<AgentNode> StartAsync(List<AgentNode> nodes)
     {
-        AgentNode? leader = null;
+        nodes.ForEach(node => node.Start());
+        var leader = await nodes[0].UntilLeaderAsync(within: 120);
         foreach (var node in nodes)
         {
-            node.Start();
+            await node.UntilFollowersAsync(nodes.Count - 1, within: 120);
         }
 
-        await nodes[0].UntilAsync(
-            "a leader is writable",
-            async () => await nodes[0].LeaderAsync() is { Length: > 0 } host && (leader = nodes.Single(n => n.Host == host)) is not null,
-            within: 120);
-        foreach (var node in nodes)
-        {
-            // Any node may be the controller, which decides by the reports that it has.
-            await node.UntilAsync("all others follow", async () => await node.FollowersAsync() == nodes.Count - 1, within: 120);
-        }
-
-        return leader!;
+        return nodes.Single(node => node.Host == leader);
     }
 
-    public void Start(params string[] flags)
+    internal void Start(params string[] flags)
     {
         Assert.False(IsRunning, $"{Host}: its agent is already running");
         _logStart = File.Exists(LogFile) ? new FileInfo(LogFile).Length : 0;
@@ -133,13 +112,13 @@ internal sealed class AgentNode : IAsyncDisposable
     }
 
     /// <summary>Starts the agent, expects it to exit by itself, and returns its exit code and output.</summary>
-    public async Task<(int Code, string Printed)> RefusedAsync(params string[] flags)
+    internal async Task<(int Code, string Printed)> RefusedAsync(params string[] flags)
     {
         Start(flags);
         return await WaitForExitAsync(within: 20);
     }
 
-    public async Task<(int Code, string Printed)> WaitForExitAsync(double within)
+    internal async Task<(int Code, string Printed)> WaitForExitAsync(double within)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(within));
         try
@@ -155,82 +134,24 @@ internal sealed class AgentNode : IAsyncDisposable
     }
 
     /// <summary>Sends SIGTERM, as systemd does; mysqld keeps running.</summary>
-    public async Task StopAsync()
+    internal async Task StopAsync()
     {
         _ = Signals.TrySend(_agent!.Id, Signal.Terminate);
         _ = await WaitForExitAsync(within: 20);
     }
 
-    public Task UntilPrintedAsync(string words, double within) =>
+    internal Task UntilPrintedAsync(string words, double within) =>
         UntilAsync($"'{words}' is printed", () => Task.FromResult(Printed.Contains(words, StringComparison.Ordinal)), within);
 
-    /// <summary>Waits for a condition; fails with what the agent printed.</summary>
-    public async Task UntilAsync(string what, Func<Task<bool>> condition, double within)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (!await HoldsAsync(condition))
-        {
-            if (Stopwatch.GetElapsedTime(since).TotalSeconds > within)
-            {
-                Assert.Fail(
-                    $"{Host}: not within {within} s: {what}. Its agent {(IsRunning ? "runs" : "has ended")} and printed:\n{Printed}");
-            }
-
-            await Task.Delay(50);
-        }
-    }
-
     /// <summary>Runs a command against this node, with the ring key.</summary>
-    public Task<CommandLineRun> TryCliAsync(params string[] words) =>
+    internal Task<CommandLineRun> TryCliAsync(params string[] words) =>
         CommandLineRun.OfAsync([.. words, "--address", Host, "--ring-key", KeyFile]);
 
     /// <summary>Runs a command that has to succeed.</summary>
-    public async Task RunCliAsync(params string[] words) => (await TryCliAsync(words)).Expect(0);
-
-    /// <summary>Reads <c>/view</c>.</summary>
-    public async Task<JsonElement> ViewAsync() =>
-        JsonSerializer.Deserialize<JsonElement>(await Http.GetStringAsync(new Uri($"http://{Host}:9631/view")));
-
-    /// <summary>A service group in its <c>/census</c>: <c>mysql.staging</c>.</summary>
-    public async Task<JsonElement> GroupAsync(string service)
-    {
-        var census = JsonSerializer.Deserialize<JsonElement>(await Http.GetStringAsync(new Uri($"http://{Host}:9631/census")));
-        return census.GetProperty("census_groups").TryGetProperty(service, out var group)
-            ? group
-            : throw new HttpRequestException($"the census has no {service} yet");
-    }
-
-    /// <summary>The host of the writable leader known to this node, or empty if there is none.</summary>
-    public async Task<string> LeaderAsync()
-    {
-        var view = await ViewAsync();
-        var leader = view.TryGetProperty("leader", out var id) && view.GetProperty("leaderWritable").GetBoolean() ? id.GetString() : null;
-        return view.GetProperty("members").EnumerateArray().Where(m => m.GetProperty("id").GetString() == leader)
-            .Select(m => m.GetProperty("address").GetProperty("host").GetString()!).FirstOrDefault() ?? "";
-    }
-
-    public async Task<long> EpochAsync() => (await ViewAsync()).GetProperty("epoch").GetInt64();
-
-    /// <summary>Counts the known members that receive and apply, and have caught up since they began to follow.</summary>
-    public async Task<int> FollowersAsync() => (await ViewAsync()).GetProperty("members").EnumerateArray().Count(m =>
-        m.GetProperty("receiverRunning").GetBoolean() && m.GetProperty("applierRunning").GetBoolean()
-        && m.GetProperty("problems").EnumerateArray().All(p => p.GetProperty("code").GetString() != "catching-up"));
-
-    /// <summary>The texts of the reasons why the node waits.</summary>
-    public async Task<string> ReasonsAsync() =>
-        string.Join('\n', (await ViewAsync()).GetProperty("reasons").EnumerateArray().Select(r => r.GetProperty("text").GetString()));
-
-    /// <summary>Reads the first column of a query, by default with the application account.</summary>
-    public async Task<List<string>> ReadAsync(string sql, string? user = null, string password = "")
-    {
-        var (own, secret) = user is null ? Account() : (user, password);
-        await using var connection = MysqlDriver.Remote(Host, 3306, own, secret);
-        await MysqlDriver.OpenAsync(connection).WaitAsync(TimeSpan.FromSeconds(5));
-        return await Column.ReadAsync(connection, sql, value => Convert.ToString(value, CultureInfo.InvariantCulture)!);
-    }
+    internal async Task RunCliAsync(params string[] words) => (await TryCliAsync(words)).Expect(0);
 
     /// <summary>Kills the agent at once, and mysqld and guard too.</summary>
-    public async Task KillAsync()
+    internal override async Task KillAsync()
     {
         if (IsRunning)
         {
@@ -240,18 +161,12 @@ internal sealed class AgentNode : IAsyncDisposable
 
         var ours = LiveProcess.All().Where(p => p.Arguments.Any(a => a.StartsWith($"--datadir={Data}/", StringComparison.Ordinal))
             || (p.Arguments.Contains("guard") && p.Arguments.Contains(Data)) || p.IsProxyOf(Data)).ToList();
-        foreach (var process in ours)
-        {
-            _ = Signal.Send(process, Signal.Kill);
-        }
-
-        var since = Stopwatch.GetTimestamp();
-        while (ours.Any(p => p.Alive))
-        {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 10, "a killed process did not exit");
-            await Task.Delay(10);
-        }
+        await KillAsync(ours);
     }
+
+    internal LiveProcess Mysqld() => LiveProcess.All().Single(p => p.Arguments.Contains($"--datadir={MysqlDirectory}"));
+
+    internal void SignalMysqld(int signal) => Assert.True(Signal.Send(Mysqld(), signal));
 
     public async ValueTask DisposeAsync()
     {
@@ -263,23 +178,5 @@ internal sealed class AgentNode : IAsyncDisposable
         }
     }
 
-    /// <summary>The application account.</summary>
-    public (string User, string Password) Account()
-    {
-        var lines = File.ReadAllLines(Path.Combine(Data, "client.cnf"));
-        string Value(string key) => lines.Single(l => l.StartsWith(key + "=", StringComparison.Ordinal))[(key.Length + 1)..];
-        return (Value("user"), Value("password"));
-    }
-
-    private static async Task<bool> HoldsAsync(Func<Task<bool>> condition)
-    {
-        try
-        {
-            return await condition();
-        }
-        catch (Exception e) when (e is HttpRequestException or DbException or IOException or TaskCanceledException or TimeoutException)
-        {
-            return false; // not ready yet
-        }
-    }
+    private protected override string Describe() => $"Its agent {(IsRunning ? "runs" : "has ended")} and printed:\n{Printed}";
 }

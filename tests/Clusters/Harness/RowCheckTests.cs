@@ -1,3 +1,4 @@
+using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 using static System.StringComparison;
 
@@ -9,14 +10,14 @@ public sealed class RowCheckTests
     /// <summary>Node 1 leads, then node 2. Row 4 was refused. Rows 5 and 6 got no reply; 5 is absent and 6 is present.</summary>
     private static readonly Write[] Writes =
     [
-        new(1, 1, 1, 10, 12, WriteStatus.Done),
-        new(2, 1, 2, 11, 13, WriteStatus.Done),
-        new(3, 1, 1, 14, 30, WriteStatus.Done), // sent before node 2 led, answered late: that is allowed
-        new(4, 2, 3, 15, 16, WriteStatus.Refused),
-        new(5, 1, 2, 14, 24, WriteStatus.Unknown),
-        new(6, 2, 4, 18, 40, WriteStatus.Unknown),
-        new(7, 2, 5, 20, 22, WriteStatus.Done),
-        new(8, 2, 5, 23, 25, WriteStatus.Done),
+        new(1, 1, 1, 10, 12, WriteOutcome.Acknowledged),
+        new(2, 1, 2, 11, 13, WriteOutcome.Acknowledged),
+        new(3, 1, 1, 14, 30, WriteOutcome.Acknowledged), // sent before node 2 led, answered late: that is allowed
+        new(4, 2, 3, 15, 16, WriteOutcome.Refused),
+        new(5, 1, 2, 14, 24, WriteOutcome.Unknown),
+        new(6, 2, 4, 18, 40, WriteOutcome.Unknown),
+        new(7, 2, 5, 20, 22, WriteOutcome.Acknowledged),
+        new(8, 2, 5, 23, 25, WriteOutcome.Acknowledged),
     ];
 
     private static readonly (long, long)[] Rows = [(1, 2), (2, 1), (3, 3), (5, 6), (6, 7), (7, 8)];
@@ -45,7 +46,7 @@ public sealed class RowCheckTests
     public void Two_nodes_that_acknowledge_at_once_are_found()
     {
         // Node 1 acknowledges a write in its old session after node 2 has acknowledged one.
-        Write[] writes = [.. Writes, new(9, 1, 1, 31, 33, WriteStatus.Done)];
+        Write[] writes = [.. Writes, new(9, 1, 1, 31, 33, WriteOutcome.Acknowledged)];
         Assert.Contains(
             RowCheck.Violations(writes, [.. Nodes.Select(n => n with { Rows = [.. Rows, (8, 9)] })]),
             v => v.StartsWith("nodes 1 and 2 acknowledged at once: session 1 of node 1 was told of row 1 and then 9", Ordinal));
@@ -55,7 +56,7 @@ public sealed class RowCheckTests
     public void A_row_acknowledged_by_a_replaced_leader_is_found()
     {
         // The write uses a new session, but its row is ordered among those from before node 2 led.
-        Write[] writes = [.. Writes, new(9, 1, 9, 26, 28, WriteStatus.Done)];
+        Write[] writes = [.. Writes, new(9, 1, 9, 26, 28, WriteOutcome.Acknowledged)];
         var rows = ((long, long)[])[.. Rows.Take(3), (4, 9), .. Rows.Skip(3)];
         Assert.Contains(
             RowCheck.Violations(writes, [.. Nodes.Select(n => n with { Rows = rows })]),

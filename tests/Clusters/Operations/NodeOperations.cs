@@ -2,6 +2,7 @@ using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Failover;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Standbys;
 
@@ -72,18 +73,18 @@ internal static class NodeOperations
 
     private static Region WithThreeNodes(Year year) => year.Running.First(region => region.Nodes.Count > 1);
 
-    private static async Task<SandboxNode> FollowerAsync(Region region, Random random)
+    private static async Task<ClusterNode> FollowerAsync(Region region, Random random)
     {
         var leader = await region.LeaderAsync();
         return region.Nodes.Where(node => node != leader).ElementAt(random.Next(region.Nodes.Count - 1));
     }
 
     /// <summary>The agent is frozen meanwhile, because it kills a follower that it finds writable.</summary>
-    private static async Task PlantAsync(Year year, SandboxNode follower, string sql)
+    private static async Task PlantAsync(Year year, ClusterNode follower, string sql)
     {
-        year.Note($"only on {follower.Ip}, without the binary log: {sql};");
-        var agent = NodeProcesses.Of(follower).Agents.Single();
-        await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(Path.Combine(follower.DataDirectory, "mysql"))).Item1;
+        year.Note($"only on {follower.Host}, without the binary log: {sql};");
+        var agent = follower.Processes.Agents.Single();
+        await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(follower.MysqlDirectory)).Item1;
         _ = Signal.Send(agent, Signal.Stop);
         try
         {

@@ -32,7 +32,7 @@ internal sealed class PlainJudge : IAsyncDisposable
     }
 
     public static Task<DbConnection> ConnectAsync(ClientAccount account) =>
-        SandboxCluster.OpenAsync(MysqlDriver.Remote(Host, Port, account.User, account.Password), within: 60);
+        SqlClient.OpenAsync(MysqlDriver.Remote(Host, Port, account.User, account.Password), within: 60);
 
     public Task DoAsync(string sql) => _server.DoAsync(sql);
 

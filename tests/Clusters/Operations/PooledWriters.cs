@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
-using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Standbys;
 
@@ -12,38 +10,34 @@ namespace MySqlHa.Tests.Clusters.Operations;
 /// </summary>
 internal sealed class PooledWriters : WriterGroup
 {
-    public static readonly int[] Ports = [Region.LeaderPort, 6450];
+    public static readonly int[] Ports = [ClusterNode.LeaderPort, ClusterNode.SessionPort];
 
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(200);
 
-    private readonly ConcurrentQueue<EntryAttempt> _attempts = new();
     private readonly SemaphoreSlim[] _turns = [.. Ports.Select(_ => new SemaphoreSlim(1))];
     private readonly Func<Region> _named;
-    private long _lastId;
     private volatile int _restarts;
 
     public PooledWriters(Func<Region> named)
     {
         _named = named;
-        StartWriters(Ports.Length, WriteAsync);
+        StartWriters(Ports.Length, WriterOf);
     }
 
     /// <summary>The ports on which no entry was acknowledged that began after this moment.</summary>
     public List<int> IdleSince(DateTimeOffset moment) => [.. Ports.Where((_, writer) =>
-        !_attempts.Any(entry => entry.Writer == writer && entry.Begun > moment && entry.Outcome == EntryOutcome.Acknowledged))];
+        !Acknowledged.Any(entry => entry.Writer == writer && entry.SentAt > moment))];
 
     /// <summary>Closes all connections, as a restart of the application does.</summary>
     public void Restart() => _restarts++;
 
     /// <summary>Runs work while nobody writes. It gets the attempts since the last pause.</summary>
-    public async Task PauseAsync(Func<List<EntryAttempt>, Task> work)
+    public async Task PauseAsync(Func<List<Write>, Task> work)
     {
         await Task.WhenAll(_turns.Select(turn => turn.WaitAsync()));
         try
         {
-            List<EntryAttempt> attempts = [.. _attempts];
-            _attempts.Clear();
-            await work(attempts);
+            await work(TakeWrites());
         }
         finally
         {
@@ -51,67 +45,43 @@ internal sealed class PooledWriters : WriterGroup
         }
     }
 
-    private async Task WriteAsync(int writer)
+    private Writer<DbConnection> WriterOf(int writer)
     {
-        for (var turn = writer; !IsStopped; turn++)
+        var turn = writer;
+        var restartsAtConnect = 0;
+        return new()
         {
-            var restarts = _restarts;
-            if (await TryConnectAsync(writer, turn) is not { } connection)
-            {
-                await Task.Delay(Every);
-                continue;
-            }
+            Connect = ConnectAsync,
+            KeepsConnection = () => restartsAtConnect == _restarts,
+            Write = connection => WriteOnceAsync(connection, writer),
+            Pause = () => Task.Delay(Every),
+            AfterFailure = _ => Task.Delay(Every),
+        };
 
-            var isOpen = true;
-            while (isOpen && restarts == _restarts && !IsStopped)
-            {
-                isOpen = await WriteOnceAsync(connection, writer);
-                await Task.Delay(Every);
-            }
-
-            SandboxCluster.Abandon(connection);
+        Task<DbConnection> ConnectAsync()
+        {
+            restartsAtConnect = _restarts;
+            var region = _named();
+            return region.ConnectAsync(region.Nodes[turn++ % region.Nodes.Count], Ports[writer], Year.Writer);
         }
     }
 
-    private async Task<DbConnection?> TryConnectAsync(int writer, int turn)
-    {
-        var region = _named();
-        try
-        {
-            return await region.ConnectAsync(region.Nodes[turn % region.Nodes.Count], Ports[writer], Year.Writer);
-        }
-        catch (Exception e) when (Region.IsFailure(e))
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Returns whether the connection is still open.</summary>
-    private async Task<bool> WriteOnceAsync(DbConnection connection, int writer)
+    private async Task WriteOnceAsync(DbConnection connection, int writer)
     {
         await _turns[writer].WaitAsync();
-        var id = Interlocked.Increment(ref _lastId);
-        var begun = DateTimeOffset.UtcNow;
-        var outcome = EntryOutcome.Unknown;
         try
         {
-            _ = await SandboxCluster.DoAsync(connection, $"INSERT app.entries VALUES ({id}, {writer})", within: 120);
-            outcome = EntryOutcome.Acknowledged;
+            var write = NewWrite(writer);
+            var sql = $"INSERT app.entries VALUES ({write.Id}, {writer})";
+            await AttemptAsync(write, () => SqlClient.DoAsync(connection, sql, within: 120));
         }
-        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == Region.ReadOnlyError)
+        catch (DbException e) when (IsRefusal(e))
         {
-            outcome = EntryOutcome.Refused;
-        }
-        catch (Exception e) when (Region.IsFailure(e) || e is InvalidOperationException)
-        {
-            outcome = EntryOutcome.Unknown;
+            // A pool keeps this connection.
         }
         finally
         {
-            _attempts.Enqueue(new EntryAttempt(id, writer, begun, DateTimeOffset.UtcNow, outcome));
             _ = _turns[writer].Release();
         }
-
-        return outcome != EntryOutcome.Unknown;
     }
 }

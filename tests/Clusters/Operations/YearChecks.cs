@@ -1,6 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Standbys;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 
@@ -34,7 +35,7 @@ internal sealed class YearChecks(Year year)
     }
 
     /// <summary>Gives the judge the writers' commits, and keeps what it has then. Nobody may write meanwhile.</summary>
-    public async Task RecordMomentAsync(List<EntryAttempt> attempts, string? situation = null)
+    public async Task RecordMomentAsync(List<Write> attempts, string? situation = null)
     {
         await using var primary = await year.Primary.ConnectAsync();
         var present = (await Region.QueryAsync(primary, "SELECT id FROM app.entries"))
@@ -51,25 +52,25 @@ internal sealed class YearChecks(Year year)
         year.Moments.Add(new Moment(DateTimeOffset.UtcNow, $"{year.Primary}: {situation ?? $"{year.OtherRole}"}", contents));
     }
 
-    private static bool IsKept(EntryAttempt entry) => entry.Outcome == EntryOutcome.Acknowledged;
+    private static bool IsKept(Write entry) => entry.Outcome == WriteOutcome.Acknowledged;
 
     /// <summary>Its client got no answer, or the product has said that it may be lost.</summary>
-    private bool IsInDoubt(EntryAttempt entry) => entry.Outcome == EntryOutcome.Unknown || (IsKept(entry) && entry.Ended >= year.LostAfter);
+    private bool IsInDoubt(Write entry) => entry.Outcome == WriteOutcome.Unknown || (IsKept(entry) && entry.EndedAt >= year.LostAfter);
 
     private async Task AwaitWritersAsync(PooledWriters writers)
     {
         var since = DateTimeOffset.UtcNow;
-        var waited = Stopwatch.StartNew();
-        while (writers.IdleSince(since) is [_, ..] idle)
+        List<int> idle = [];
+        if (!await Eventually.HoldsInTimeAsync(AllWriteAsync, WritersPatience.TotalSeconds, every: TimeSpan.FromMilliseconds(100)))
         {
-            if (waited.Elapsed > WritersPatience)
-            {
-                year.Found("writers", $"nothing is written on the ports {string.Join(", ", idle)} until the application restarts");
-                writers.Restart();
-                return;
-            }
+            year.Found("writers", $"nothing is written on the ports {string.Join(", ", idle)} until the application restarts");
+            writers.Restart();
+        }
 
-            await Task.Delay(100);
+        Task<bool> AllWriteAsync()
+        {
+            idle = writers.IdleSince(since);
+            return Task.FromResult(idle.Count == 0);
         }
     }
 
@@ -86,7 +87,7 @@ internal sealed class YearChecks(Year year)
             year.Compare(Rows, year.Moments[^1].Contents, await ApplicationView.ContentsAsync(connection));
         }
 
-        year.Compare("logins", logins, await ApplicationView.LoginsAsync(node.Ip, Region.LeaderPort, year.Logins));
+        year.Compare("logins", logins, await ApplicationView.LoginsAsync(node.Host, ClusterNode.LeaderPort, year.Logins));
     }
 
     private async Task ReadStandbyAsync()

@@ -96,5 +96,5 @@ internal sealed class MainJob(Func<string[], Task<(int Exit, string Output, stri
     }
 
     private Task<DbConnection> ConnectAsync(string host) =>
-        SandboxCluster.OpenAsync(MysqlDriver.Remote(host, 3306, _status.Client!.User, _status.Client.Password), within: 30);
+        SqlClient.OpenAsync(MysqlDriver.Remote(host, 3306, _status.Client!.User, _status.Client.Password), within: 30);
 }

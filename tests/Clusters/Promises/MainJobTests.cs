@@ -102,7 +102,7 @@ public sealed class MainJobTests : IAsyncDisposable
         RunAsync(sandbox, "mysql", node, "--", "--default-character-set=utf8mb4", "-N", "-e", sql);
 
     private static Task<(int Exit, string Output, string Errors)> TryAsync(string sandbox, params string[] words) =>
-        SandboxCluster.TryAtAsync(sandbox, words, within: 900);
+        SandboxProgram.TryAtAsync(sandbox, words, within: 900);
 
     private static async Task<string> RunAsync(string sandbox, params string[] words)
     {

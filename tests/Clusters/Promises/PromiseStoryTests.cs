@@ -24,7 +24,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
     private const string Backups = $"s3://{S3Server.Bucket}/story";
     private const string Site = WordPressDump.Schema;
 
-    private readonly MainJob _job = new(words => SandboxCluster.TryAtAsync(SandboxCluster.BaseIp, words, within: 900));
+    private readonly MainJob _job = new(words => SandboxProgram.TryAtAsync(SandboxCluster.BaseIp, words, within: 900));
     private readonly Dictionary<string, IReadOnlyList<string>> _expected = [];
     private string _folder = "";
 
@@ -84,14 +84,14 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
     private async Task RepairAsync()
     {
         var follower = await FollowerAsync();
-        var server = RepairCluster.Processes(follower).MysqldPid;
+        var server = Cluster[follower].Processes.MysqldPid;
         var wrongRow = new PlantedDifference(Site, "", "UPDATE wp_users SET user_login = 'planted'", "");
         await RepairCluster.PlantAsync(follower, [wrongRow]);
         Assert.Equal(1, await CountPlantedAsync());
 
         await MainJob.UntilAsync("the row is repaired", async () =>
         {
-            _ = await SandboxCluster.TryAsync("compare", $"{Site}.wp_users");
+            _ = await SandboxProgram.TryAsync("compare", $"{Site}.wp_users");
             try
             {
                 return await CountPlantedAsync() == 0;
@@ -101,7 +101,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
                 return false; // a follower disconnects and refuses clients while it is repaired
             }
         });
-        Assert.Equal(server, RepairCluster.Processes(follower).MysqldPid);
+        Assert.Equal(server, Cluster[follower].Processes.MysqldPid);
 
         async Task<long> CountPlantedAsync() =>
             (await Cluster.ReadAsync(follower, $"SELECT COUNT(*) FROM {Site}.wp_users WHERE user_login = 'planted'")).Single();
@@ -110,7 +110,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
     private async Task ReinitAsync()
     {
         var follower = await FollowerAsync();
-        var server = RepairCluster.Processes(follower).MysqldPid;
+        var server = Cluster[follower].Processes.MysqldPid;
         _ = await _job.RunAsync("reinit", $"{follower}", "--wait");
         _ = await Cluster.ExpectAsync("the clone follows", 300, status => status.Whole && status.Nodes[follower - 1].MysqldPid != server);
         Assert.Equal([1], await Cluster.ReadAsync(follower, "SELECT STATE = 'Completed' FROM performance_schema.clone_status"));
@@ -136,13 +136,13 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
         foreach (var node in SandboxCluster.Numbers)
         {
             await File.AppendAllLinesAsync(
-                Path.Combine(RepairCluster.FolderOf(node), "agent.yaml"),
+                Cluster[node].ConfigFile,
                 ["backup:", $"  to: {Backups}", $"  key: {KeyFile}", $"  endpoint: {bucket.Address}", $"  credentials: {CredentialsFile}"]);
         }
 
         _ = await Cluster.ReadyAsync(within: 300);
         await AssertVersionAsync("8.4.2");
-        _ = await SandboxCluster.TryAsync("backup", "now", "--no-wait"); // refused if the first copy has begun by itself
+        _ = await SandboxProgram.TryAsync("backup", "now", "--no-wait"); // refused if the first copy has begun by itself
         await StackAlarms.OfSandbox.QuietDuringAsync(
             MainJob.UntilAsync("a base copy exists", async () => await BackupTimeAsync("copied") is not null));
     }
@@ -172,8 +172,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
             ["restore", "--from", Backups, "--to", "latest", "--mysqld", NewMysqld, "--data", node.MysqlDirectory, .. BucketOptions]);
         node.Start();
         await node.UntilAsync("the restored node serves", async () => await node.ReadAsync("SELECT @@read_only") is ["0"], within: 300);
-        var (user, password) = node.Account();
-        await using var connection = await SandboxCluster.OpenAsync(MysqlDriver.Remote(node.Host, 3306, user, password), within: 30);
+        await using var connection = await node.ConnectAsync(3306, within: 30);
         foreach (var (schema, contents) in _expected)
         {
             Assert.Equal(contents, await SchemaContents.ReadAsync(connection, schema));
@@ -190,7 +189,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
     }
 
     private async Task<DateTimeOffset?> BackupTimeAsync(string name) =>
-        (DateTimeOffset?)JsonSerializer.SerializeToNode(await Cluster.ViewAsync(1))!["backups"]?[name];
+        (DateTimeOffset?)JsonSerializer.SerializeToNode(await Cluster[1].ViewAsync())!["backups"]?[name];
 
     private async Task AssertVersionAsync(string version)
     {

@@ -27,7 +27,7 @@ public sealed class RunbookTests(SandboxCluster cluster)
                     _ => w,
                 }).ToArray();
                 var (exit, output, errors) =
-                    typed[0] == '.' ? await SandboxCluster.TryAsync(words) : await MysqlhaProgram.RunAsync(words);
+                    typed[0] == '.' ? await SandboxProgram.TryAsync(words) : await MysqlhaProgram.RunAsync(words);
                 var (wanted, answer) = said.StartsWith("4 ", StringComparison.Ordinal) ? (4, said[2..]) : (0, said);
                 Assert.True(
                     exit == wanted && (output + errors).Contains(answer, StringComparison.OrdinalIgnoreCase),

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Fixtures.Acceptance;
@@ -81,24 +82,27 @@ internal static class PlainServer
     /// <summary>Waits until a server that was just started lets this connection in.</summary>
     public static async Task OpenAsync(System.Data.Common.DbConnection connection, Process server, string home)
     {
-        var deadline = TestNode.Within(60);
-        while (true)
+        await Eventually.HoldsAsync("mysqld accepts a client", TryOpenAsync, seconds: 60, TimeSpan.FromMilliseconds(50), explain: LogAsync);
+
+        async Task<bool> TryOpenAsync()
         {
             try
             {
                 await MysqlDriver.OpenAsync(connection);
-                return;
+                return true;
             }
             catch (Exception e) when (e is System.Data.Common.DbException or IOException or System.Net.Sockets.SocketException)
             {
-                if (server.HasExited || deadline.IsCancellationRequested)
+                if (server.HasExited)
                 {
-                    Assert.Fail($"mysqld: {await File.ReadAllTextAsync($"{home}/plain.err", CancellationToken.None)}");
+                    Assert.Fail($"mysqld has ended: {await LogAsync()}");
                 }
 
-                await Task.Delay(50, CancellationToken.None);
+                return false;
             }
         }
+
+        Task<string> LogAsync() => File.ReadAllTextAsync($"{home}/plain.err");
     }
 
     private static async Task WaitForExitAsync(Process server, string home)

@@ -1,11 +1,9 @@
 using System.Data.Common;
-using System.Diagnostics;
 using System.Globalization;
-using System.Text.Json;
-using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Support;
 using Xunit;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Fixtures.Acceptance;
 
@@ -13,7 +11,7 @@ namespace MySqlHa.Tests.Fixtures.Acceptance;
 /// A cluster of three real nodes. Tests create it and inject faults with <c>./sandbox</c>, as a user would, and observe only the command's
 /// output, the HTTP port, and MySQL through the application account.
 /// </summary>
-public class SandboxCluster : IAsyncLifetime
+public class SandboxCluster : Cluster<ClusterNode>, IAsyncLifetime
 {
     /// <summary>The first node's address; the others follow consecutively. Override it for concurrent runs.</summary>
     internal static string BaseIp { get; } = Environment.GetEnvironmentVariable("MYSQLHA_ACCEPTANCE_BASE_IP") ?? "127.0.0.41";
@@ -23,14 +21,18 @@ public class SandboxCluster : IAsyncLifetime
         ? home
         : Path.Combine(Repository.Root, ".sandbox");
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
-    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(5) };
-
     /// <summary>The application account, or null if it is not known yet.</summary>
     internal SandboxStatus.Account? Client { get; private set; }
 
     public static IReadOnlyList<int> Numbers { get; } = [1, 2, 3];
+
+    internal override IReadOnlyList<ClusterNode> Nodes { get; } = [.. Numbers.Select(Node)];
+
+    internal ClusterNode this[int number] => Node(number);
+
+    /// <summary>Nodes count from 1. A test may have added more than three.</summary>
+    internal static ClusterNode Node(int number) =>
+        new(new SandboxNode(number, AddressOf(number), Path.Combine(Path.GetFullPath(Home), BaseIp, $"node{number}")));
 
     public static string AddressOf(int node)
     {
@@ -62,16 +64,8 @@ public class SandboxCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>Builds the agent up front: on a busy machine that takes minutes, longer than any test waits.</summary>
-    protected static async Task BuildAsync()
-    {
-        var (exit, _, errors) = await TryAsync(["--help"], within: 900);
-        Assert.True(exit == 0, errors);
-    }
-
     public virtual async ValueTask DisposeAsync()
     {
-        _http.Dispose();
         string[] keep = Environment.GetEnvironmentVariable("MYSQLHA_ACCEPTANCE_KEEP") == "1" ? ["--keep-data"] : [];
         await RunAsync(["down", .. keep]);
     }
@@ -85,27 +79,6 @@ public class SandboxCluster : IAsyncLifetime
     /// <summary>Whether "down" and "up" are enough to recreate the cluster.</summary>
     protected virtual bool CanBeRecreated => true;
 
-    /// <summary>Runs <c>./sandbox</c> with these arguments. Throws with its error output if it fails.</summary>
-    internal static async Task<string> RunAsync(params string[] words)
-    {
-        var (exit, output, errors) = await TryAsync(words);
-        return exit == 0 ? output : throw new InvalidOperationException($"./sandbox {string.Join(' ', words)} ended with {exit}: {errors}");
-    }
-
-    internal static Task<(int Exit, string Output, string Errors)> TryAsync(params string[] words) =>
-        TryAsync(words, within: words[0] == "up" ? 1500 : 120);
-
-    private static Task<(int Exit, string Output, string Errors)> TryAsync(string[] words, int within) => TryAtAsync(BaseIp, words, within);
-
-    /// <summary>Runs <c>./sandbox</c> for the sandbox at the given address.</summary>
-    internal static async Task<(int Exit, string Output, string Errors)> TryAtAsync(string baseIp, string[] words, int within)
-    {
-        // Use a login's limit of open files. The .NET runtime has raised this process's limit, which a child would inherit.
-        string[] login = ["-c", "ulimit -S -n 1024; exec \"$0\" \"$@\" </dev/null", Path.Combine(Repository.Root, "sandbox")];
-        string[] arguments = [.. login, words[0], "--base-ip", baseIp, .. words.Skip(1)];
-        return await new ProgramCall("/bin/sh", arguments) { Within = TimeSpan.FromSeconds(within) }.TryAsync();
-    }
-
     internal async Task<SandboxStatus> StatusAsync()
     {
         var status = await StatusAtAsync(BaseIp);
@@ -113,44 +86,9 @@ public class SandboxCluster : IAsyncLifetime
         return status;
     }
 
-    /// <summary>Runs the code of <c>./sandbox status --json</c> in this process, because tests poll it.</summary>
-    internal static async Task<SandboxStatus> StatusAtAsync(string baseIp)
-    {
-        using var census = new SandboxCensus();
-        using var output = new StringWriter();
-        _ = await new SandboxActions(SandboxPlace.At(baseIp, Home).Required(), census, output).StatusAsync(json: true, default);
-        return JsonSerializer.Deserialize<SandboxStatus>(output.ToString(), Json)!;
-    }
-
     /// <summary>Waits for a matching status. Fails with the last status and the tails of the agents' logs.</summary>
-    internal async Task<SandboxStatus> ExpectAsync(string what, double within, Func<SandboxStatus, bool> condition)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            var status = await StatusAsync();
-            if (condition(status))
-            {
-                return status;
-            }
-
-            if (Stopwatch.GetElapsedTime(since).TotalSeconds >= within)
-            {
-                Assert.Fail($"not within {within} s: {what}\n{status}\n{await LogTailsAsync()}");
-            }
-
-            await Task.Delay(250);
-        }
-    }
-
-    /// <summary>Asserts a condition. A failure includes the tails of the agents' logs.</summary>
-    internal async Task AssertAsync(bool holds, string what)
-    {
-        if (!holds)
-        {
-            Assert.Fail($"{what}\n{await LogTailsAsync()}");
-        }
-    }
+    internal Task<SandboxStatus> ExpectAsync(string what, double within, Func<SandboxStatus, bool> condition) =>
+        ExpectAsync(what, within, StatusAsync, condition);
 
     /// <summary>Waits for one leader and two healthy followers.</summary>
     internal Task<SandboxStatus> HealthyAsync(double within) => ExpectAsync("one leader, two healthy followers", within, s => s.Whole);
@@ -219,43 +157,21 @@ public class SandboxCluster : IAsyncLifetime
 
     protected static bool IsRunning(int node)
     {
-        var processes = NodeProcesses.Of(SandboxPlace.At(BaseIp, Home).Nodes[node - 1]);
+        var processes = Node(node).Processes;
         return processes.Agents.Count > 0 && !processes.All.Any(process => process.Stopped);
     }
 
     /// <summary>Restarts only the agent.</summary>
     internal virtual Task RestartAsync(int node) => RunAsync("restart", node.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Reads a node's <c>/view</c>.</summary>
-    internal async Task<JsonElement> ViewAsync(int node) =>
-        JsonSerializer.Deserialize<JsonElement>(await _http.GetStringAsync(new Uri($"http://{AddressOf(node)}:9631/view")));
-
-    /// <summary>The texts of a node's events with a code, the oldest first.</summary>
-    internal async Task<IReadOnlyList<string>> EventsAsync(int node, string code)
-    {
-        var all = JsonSerializer.Deserialize<JsonElement>(await _http.GetStringAsync(new Uri($"http://{AddressOf(node)}:9631/v1/events")));
-        return [.. all.EnumerateArray().Where(e => e.GetProperty("code").GetString() == code)
-            .Select(e => e.GetProperty("text").GetString()!)];
-    }
-
-    /// <summary>Reads a node's <c>/census</c>.</summary>
-    internal async Task<JsonElement> CensusAsync(int node) =>
-        JsonSerializer.Deserialize<JsonElement>(await _http.GetStringAsync(new Uri($"http://{AddressOf(node)}:9631/census")));
-
-    internal async Task<long> EpochAsync(int node) => (await ViewAsync(node)).GetProperty("epoch").GetInt64();
-
     /// <summary>Opens a connection with the application account.</summary>
-    internal async Task<DbConnection> ConnectAsync(int node, double within)
-    {
-        var client = Client ?? throw new InvalidOperationException("the application account is not known yet");
-        return await OpenAsync(MysqlDriver.Remote(AddressOf(node), 3306, client.User, client.Password), within);
-    }
+    internal Task<DbConnection> ConnectAsync(int node, double within) => ConnectThroughAsync(node, 3306, within);
 
     /// <summary>Connects through a node's proxy: port 6446 routes to the leader, 6447 to followers.</summary>
     internal async Task<DbConnection> ConnectThroughAsync(int node, int port, double within)
     {
         var client = Client ?? throw new InvalidOperationException("the application account is not known yet");
-        return await OpenAsync(MysqlDriver.Remote(AddressOf(node), port, client.User, client.Password), within);
+        return await Node(node).ConnectAsync(port, within, new ClientAccount(client.User, client.Password));
     }
 
     /// <summary>Returns the node that serves a connection.</summary>
@@ -268,65 +184,16 @@ public class SandboxCluster : IAsyncLifetime
         return nodes.Single(n => addressOf(n) == address);
     }
 
-    /// <summary>Opens a connection, or abandons it after the given number of seconds.</summary>
-    internal static async Task<DbConnection> OpenAsync(DbConnection connection, double within)
-    {
-        var opening = MysqlDriver.OpenAsync(connection);
-        try
-        {
-            await opening.WaitAsync(TimeSpan.FromSeconds(within));
-            return connection;
-        }
-        catch
-        {
-            Abandon(connection, opening);
-            throw;
-        }
-    }
-
-    internal static async Task<int> DoAsync(DbConnection connection, string sql, double within)
-    {
-        var command = connection.CreateCommand();
-#pragma warning disable CA2100 // the tests' own statements
-        command.CommandText = sql;
-#pragma warning restore CA2100
-        // On a thread of its own: a driver's asynchronous call may block.
-        return await Task.Run(command.ExecuteNonQuery).WaitAsync(TimeSpan.FromSeconds(within));
-    }
-
-    /// <summary>Closes a connection in the background, after its pending operation ends.</summary>
-    internal static void Abandon(DbConnection connection, Task? busy = null) =>
-        _ = Task.Run(async () =>
-        {
-            try
-            {
-                await (busy ?? Task.CompletedTask);
-            }
-            catch (Exception e) when (e is not OutOfMemoryException)
-            {
-                // The caller already knows about the failure.
-            }
-
-            try
-            {
-                await connection.DisposeAsync();
-            }
-            catch (Exception e) when (e is DbException or IOException or InvalidOperationException or NullReferenceException)
-            {
-                // There is no caller to report this to.
-            }
-        });
-
     internal async Task<int> DoAsync(int node, string sql, double within = 5)
     {
         var connection = await ConnectAsync(node, within);
         try
         {
-            return await DoAsync(connection, sql, within);
+            return await SqlClient.DoAsync(connection, sql, within);
         }
         finally
         {
-            Abandon(connection);
+            SqlClient.Abandon(connection);
         }
     }
 
@@ -335,18 +202,5 @@ public class SandboxCluster : IAsyncLifetime
     {
         await using var connection = await ConnectAsync(node, within: 5);
         return await Column.ReadAsync(connection, sql, value => Convert.ToInt64(value, CultureInfo.InvariantCulture));
-    }
-
-    internal static async Task<string> LogTailsAsync()
-    {
-        var words = new List<string>();
-        foreach (var node in Numbers)
-        {
-            var number = node.ToString(CultureInfo.InvariantCulture);
-            words.Add($"--- node {number}");
-            words.AddRange((await TryAsync("logs", number)).Output.TrimEnd().Split('\n').TakeLast(25));
-        }
-
-        return string.Join('\n', words);
     }
 }

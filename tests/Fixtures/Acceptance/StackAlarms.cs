@@ -9,7 +9,6 @@ namespace MySqlHa.Tests.Fixtures.Acceptance;
 /// <summary>Evaluates the conditions of the stack's CloudWatch alarms on what the machines of these nodes would report.</summary>
 internal sealed class StackAlarms(IEnumerable<string> hosts)
 {
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(2) };
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Steady = TimeSpan.FromSeconds(1.5);
 
@@ -104,7 +103,7 @@ internal sealed class StackAlarms(IEnumerable<string> hosts)
     {
         try
         {
-            var view = ViewReader.View(await Http.GetByteArrayAsync(new Uri($"http://{host}:9631/view")));
+            var view = await ClusterNode.ClusterViewAtAsync(host, within: 2);
             return view with { Members = [.. view.Members.Select(WithoutTheHost)] };
         }
         catch (Exception e) when (e is HttpRequestException or TaskCanceledException)

@@ -31,13 +31,13 @@ internal static class ClusterTerminal
     /// <returns>Its password.</returns>
     public static async Task<string> AccountAsync(this Terminal terminal, string kind, string host, int port, params string[] more)
     {
-        var answer = await SandboxCluster.RunAsync("user", "add", Named(kind), "--for", kind, "--json");
+        var answer = await SandboxProgram.RunAsync("user", "add", Named(kind), "--for", kind, "--json");
         var password = JsonSerializer.Deserialize<JsonElement>(answer).GetProperty("password").GetString()!;
         terminal.Options($"{kind}.cnf", Named(kind), password, host, port, more);
         return password;
     }
 
-    public static Task RemoveAsync(string kind) => SandboxCluster.RunAsync("user", "remove", Named(kind));
+    public static Task RemoveAsync(string kind) => SandboxProgram.RunAsync("user", "remove", Named(kind));
 
     /// <summary>A switchover, then a kill of the new leader, which is never <see cref="Host"/>. Each ends with a healthy cluster.</summary>
     public static Func<Task>[] ChangesOfLeader(SandboxCluster cluster)
@@ -49,12 +49,12 @@ internal static class ClusterTerminal
             {
                 var leader = (await cluster.HealthyAsync(within: 60)).LeaderNumber;
                 next = SandboxCluster.Numbers.Last(n => n != leader);
-                await SandboxCluster.RunAsync("switchover", SandboxCluster.AddressOf(next));
+                await SandboxProgram.RunAsync("switchover", SandboxCluster.AddressOf(next));
                 _ = await cluster.HealthyAsync(within: 60);
             },
             async () =>
             {
-                await SandboxCluster.RunAsync("kill", SandboxCluster.AddressOf(next));
+                await SandboxProgram.RunAsync("kill", SandboxCluster.AddressOf(next));
                 _ = await cluster.OtherLeaderAsync(than: next, within: 60);
                 _ = await cluster.ReadyAsync(within: 120);
             },

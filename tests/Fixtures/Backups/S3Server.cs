@@ -55,20 +55,16 @@ public class S3Server : IAsyncLifetime, IDisposable
         _process.BeginErrorReadLine();
         using var client = new AmazonS3Client(
             KeyId, Secret, new AmazonS3Config { ServiceURL = $"{Address}", ForcePathStyle = true, MaxErrorRetry = 0 });
-        for (var deadline = Stopwatch.StartNew(); ; await Task.Delay(100))
+        await Eventually.HoldsAsync("the object store is up", CreateBucketAsync, seconds: 120, TimeSpan.FromMilliseconds(100), IsStarting);
+
+        async Task<bool> CreateBucketAsync()
         {
-            try
-            {
-                _ = await client.PutBucketAsync(Bucket);
-                await PrepareAsync(client);
-                return;
-            }
-            catch (Exception e)
-                when (e is HttpRequestException or AmazonS3Exception && !_process.HasExited && deadline.Elapsed < TimeSpan.FromMinutes(2))
-            {
-                // It is not up yet.
-            }
+            _ = await client.PutBucketAsync(Bucket);
+            await PrepareAsync(client);
+            return true;
         }
+
+        bool IsStarting(Exception e) => e is HttpRequestException or AmazonS3Exception && !_process.HasExited;
     }
 
     public ValueTask DisposeAsync()

@@ -113,7 +113,7 @@ internal sealed class OldServer : IAsyncDisposable
     }
 
     /// <summary>A session that no switch locks out.</summary>
-    public Task<DbConnection> ConnectAsync() => SandboxCluster.OpenAsync(MysqlDriver.Local(Socket, "rdsadmin", ""), within: 30);
+    public Task<DbConnection> ConnectAsync() => SqlClient.OpenAsync(MysqlDriver.Local(Socket, "rdsadmin", ""), within: 30);
 
     public async Task DoAsync(params string[] statements)
     {

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Text.Json;
+using MySqlHa.Tests.Support;
 using PuppeteerSharp;
 using PuppeteerSharp.Input;
 using Xunit;
@@ -76,20 +76,12 @@ internal sealed class Tab : IAsyncDisposable
         await ValueAsync($"Boolean({condition})") is { ValueKind: JsonValueKind.True };
 
     /// <summary>Waits until the condition holds; fails with what the page says then.</summary>
-    public async Task UntilAsync(string what, string condition, double within = 30)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (!await HoldsAsync(condition))
-        {
-            if (Stopwatch.GetElapsedTime(since).TotalSeconds >= within)
-            {
-                var page = await ValueAsync("document.body.innerText.slice(0, 1500)");
-                Assert.Fail($"not within {within} s: {what}\n{string.Join('\n', Complaints)}\n{page}");
-            }
-
-            await Task.Delay(30);
-        }
-    }
+    public Task UntilAsync(string what, string condition, double within = 30) => Eventually.HoldsAsync(
+        what,
+        () => HoldsAsync(condition),
+        within,
+        every: TimeSpan.FromMilliseconds(30),
+        explain: async () => $"{string.Join('\n', Complaints)}\n{await ValueAsync("document.body.innerText.slice(0, 1500)")}");
 
     public Task ShowsAsync(string selector, string words, double within = 30) =>
         UntilAsync(

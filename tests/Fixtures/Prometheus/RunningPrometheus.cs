@@ -40,30 +40,25 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
     public static async Task<RunningPrometheus> StartAsync(string address, IEnumerable<string> hosts, TimeSpan within)
     {
         var one = new RunningPrometheus(address, hosts);
-        var since = Stopwatch.GetTimestamp();
-        while (true)
+        try
         {
-            try
-            {
-                using var ready = await one._http.GetAsync(new Uri("/-/ready", UriKind.Relative));
-                if (ready.IsSuccessStatusCode)
-                {
-                    return one;
-                }
-            }
-            catch (HttpRequestException) when (!one._process.HasExited)
-            {
-                // Prometheus is not listening yet.
-            }
-
-            if (one._process.HasExited || Stopwatch.GetElapsedTime(since) > within)
-            {
-                await one.DisposeAsync();
-                throw new InvalidOperationException($"prometheus at {address} is not ready within {within.TotalSeconds} s");
-            }
-
-            await Task.Delay(100);
+            await Eventually.HoldsAsync(
+                $"prometheus at {address} is ready", IsReadyAsync, within.TotalSeconds, TimeSpan.FromMilliseconds(100), IsStarting);
+            return one;
         }
+        catch
+        {
+            await one.DisposeAsync();
+            throw;
+        }
+
+        async Task<bool> IsReadyAsync()
+        {
+            using var ready = await one._http.GetAsync(new Uri("/-/ready", UriKind.Relative));
+            return ready.IsSuccessStatusCode;
+        }
+
+        bool IsStarting(Exception e) => e is HttpRequestException && !one._process.HasExited;
     }
 
     /// <summary>Returns an expression's current labels and values. Throws Prometheus' error if the query fails.</summary>

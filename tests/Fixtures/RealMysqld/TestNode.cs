@@ -3,7 +3,7 @@ using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using Xunit;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Fixtures.RealMysqld;
 
@@ -83,31 +83,19 @@ internal sealed class TestNode : IAsyncDisposable
             ? answered.Status
             : throw new InvalidOperationException($"{Options.Host}: {await Server.ProbeAsync(Within(40))}");
 
-    public async Task<ServerStatus> UntilAsync(string what, Func<ServerStatus, bool> condition, double seconds = 30)
-    {
-        var deadline = Within(seconds);
-        ServerStatus status;
-        while (!condition(status = await StatusAsync()))
-        {
-            Assert.False(deadline.IsCancellationRequested, $"{Options.Host}: not within {seconds} s: {what}. Last seen: {status}");
-            await Task.Delay(5, CancellationToken.None);
-        }
-
-        return status;
-    }
+    public Task<ServerStatus> UntilAsync(string what, Func<ServerStatus, bool> condition, double seconds = 30) =>
+        Eventually.ReadAsync($"{Options.Host}: {what}", () => StatusAsync(), condition, seconds, every: TimeSpan.FromMilliseconds(5));
 
     public async Task<ServerStatus> UntilAsync(string what, Func<ServerStatus, Task<bool>> condition)
     {
-        ServerStatus? status = null;
-        _ = await UntilAsync(what, s => (status = s) is not null);
-        var deadline = Within(30);
-        while (!await condition(status!))
-        {
-            Assert.False(deadline.IsCancellationRequested, $"{Options.Host}: not within 30 s: {what}. Last seen: {status}");
-            status = await StatusAsync();
-        }
+        var last = await Eventually.ReadAsync($"{Options.Host}: {what}", LookAsync, look => look.Holds, seconds: 30, every: TimeSpan.Zero);
+        return last.Status;
 
-        return status!;
+        async Task<(ServerStatus Status, bool Holds)> LookAsync()
+        {
+            var status = await StatusAsync();
+            return (status, await condition(status));
+        }
     }
 
     /// <summary>An application's connection: TCP, TLS, the ordinary account.</summary>

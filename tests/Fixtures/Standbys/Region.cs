@@ -1,8 +1,7 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
@@ -12,23 +11,23 @@ using Xunit;
 namespace MySqlHa.Tests.Fixtures.Standbys;
 
 /// <summary>A sandbox that stands for the cluster of one region.</summary>
-internal sealed class Region(string baseIp)
+internal sealed class Region(string baseIp) : Cluster<ClusterNode>
 {
-    public const int LeaderPort = 6446;
-    public const int ReadOnlyError = 1290;
-
     /// <summary>Up to six nodes share the cores, so a shorter lease would expire without a fault.</summary>
     public const string Timing = "wan";
 
     public static readonly KillTargets WholeNode = new(Agent: true, Mysqld: true, Freeze: false);
 
+    private readonly ConcurrentDictionary<SandboxNode, ClusterNode> _nodes = new();
+
     public int CommandSeconds { get; init; } = 900;
 
     public SandboxPlace Place => SandboxPlace.At(baseIp, SandboxCluster.Home);
 
-    public IReadOnlyList<SandboxNode> Nodes => Place.Nodes;
+    /// <summary>As many as the sandbox has now. A node is the same object at each call.</summary>
+    internal override IReadOnlyList<ClusterNode> Nodes => [.. Place.Nodes.Select(NodeAt)];
 
-    public ClientAccount Account => ClientAccount.Of(Nodes) ?? throw new IOException($"{this} has no client.cnf yet");
+    public ClientAccount Account => ClientAccount.Of(Place.Nodes) ?? throw new IOException($"{this} has no client.cnf yet");
 
     /// <summary>Whether a server has refused something, or could not be reached.</summary>
     public static bool IsFailure(Exception e) => e is DbException or IOException or TimeoutException;
@@ -54,7 +53,7 @@ internal sealed class Region(string baseIp)
     public override string ToString() => $"the sandbox at {baseIp}";
 
     public Task<(int Exit, string Output, string Errors)> TryAsync(params string[] words) =>
-        SandboxCluster.TryAtAsync(baseIp, words, CommandSeconds);
+        SandboxProgram.TryAtAsync(baseIp, words, CommandSeconds);
 
     /// <summary>Runs <c>./sandbox</c>, which must succeed.</summary>
     public async Task<string> RunAsync(params string[] words)
@@ -100,10 +99,10 @@ internal sealed class Region(string baseIp)
     }
 
     /// <summary>Runs the code of <c>./sandbox kill-node</c> in this process, because the moment matters.</summary>
-    public async Task KillAsync(SandboxNode node, KillTargets what)
+    public async Task KillAsync(ClusterNode node, KillTargets what)
     {
         using var census = new SandboxCensus();
-        _ = await new SandboxFaults(Place, census, TextWriter.Null).KillAsync(node, what);
+        _ = await new SandboxFaults(Place, census, TextWriter.Null).KillAsync(node.Place, what);
     }
 
     public Task LoseAsync() => Task.WhenAll(Nodes.Select(node => KillAsync(node, WholeNode)));
@@ -117,30 +116,27 @@ internal sealed class Region(string baseIp)
         _ = await RunAsync("start", leader.Name, "--wait");
     }
 
-    public async Task<SandboxNode> LeaderAsync()
+    public async Task<ClusterNode> LeaderAsync()
     {
         await using var connection = await ConnectAsync();
-        return Place.Node((await QueryAsync(connection, "SELECT @@bind_address"))[0]);
+        return NodeAt(Place.Node((await QueryAsync(connection, "SELECT @@bind_address"))[0]));
     }
 
     /// <summary>Connects to the leader through a living node.</summary>
-    public Task<DbConnection> ConnectAsync() => ConnectAsync(Nodes.First(node => NodeProcesses.Of(node).AgentPid != 0), LeaderPort);
+    public Task<DbConnection> ConnectAsync() => ConnectAsync(Nodes.First(node => node.Processes.AgentPid != 0), ClusterNode.LeaderPort);
 
-    public Task<DbConnection> ConnectAsync(SandboxNode node, int port, ClientAccount? account = null)
-    {
-        var (user, password) = account ?? Account;
-        return SandboxCluster.OpenAsync(MysqlDriver.Remote(node.Ip, port, user, password), within: 15);
-    }
+    public Task<DbConnection> ConnectAsync(ClusterNode node, int port, ClientAccount? account = null) =>
+        node.ConnectAsync(port, within: 15, account ?? Account);
 
     /// <summary>Runs statements on the leader, once.</summary>
     public async Task DoAsync(string sql)
     {
         await using var connection = await ConnectAsync();
-        _ = await SandboxCluster.DoAsync(connection, sql, within: 300);
+        _ = await SqlClient.DoAsync(connection, sql, within: 300);
     }
 
     /// <summary>Asks a server directly, by default the first one.</summary>
-    public async Task<List<string>> ReadAsync(string sql, SandboxNode? node = null, ClientAccount? account = null)
+    public async Task<List<string>> ReadAsync(string sql, ClusterNode? node = null, ClientAccount? account = null)
     {
         node ??= Nodes[0];
         await using var connection = await ConnectAsync(node, node.MysqlPort, account);
@@ -151,7 +147,7 @@ internal sealed class Region(string baseIp)
         [.. (await ReadAsync(sql)).Select(row => long.Parse(row, CultureInfo.InvariantCulture))];
 
     /// <summary>Waits until each server answers the query with this one row.</summary>
-    public async Task UntilRowAsync(string sql, string row, double seconds = 180)
+    public async Task UntilRowAsync(string sql, string row, double seconds = UsualSeconds)
     {
         foreach (var node in Nodes)
         {
@@ -164,10 +160,10 @@ internal sealed class Region(string baseIp)
     public async Task<ClusterView> ViewAsync()
     {
         using var census = new SandboxCensus();
-        return SandboxCensus.Best(await census.AskAsync(Nodes, default)) ?? throw new IOException($"no agent of {this} answers");
+        return SandboxCensus.Best(await census.AskAsync(Place.Nodes, default)) ?? throw new IOException($"no agent of {this} answers");
     }
 
-    public Task UntilViewAsync(string what, Func<ClusterView, bool> condition, double seconds = 180) =>
+    public Task UntilViewAsync(string what, Func<ClusterView, bool> condition, double seconds = UsualSeconds) =>
         UntilAsync(what, async () => condition(await ViewAsync()), seconds);
 
     /// <summary>Waits until all nodes serve in the current epoch.</summary>
@@ -178,31 +174,7 @@ internal sealed class Region(string baseIp)
                 == Nodes.Count,
         seconds: 400);
 
-    /// <summary>A failure of the condition counts as false, because servers restart meanwhile.</summary>
-    public async Task UntilAsync(string what, Func<Task<bool>> condition, double seconds = 180)
-    {
-        var failure = "none";
-        for (var waited = Stopwatch.StartNew(); waited.Elapsed.TotalSeconds < seconds; await Task.Delay(250))
-        {
-            try
-            {
-                if (await condition())
-                {
-                    return;
-                }
-            }
-            catch (Exception e) when (IsFailure(e))
-            {
-                failure = e.Message;
-            }
-        }
+    private protected override async Task<string> DescribeAsync() => $"in {this}:\n{(await TryAsync("status")).Output}\n{LogTails()}";
 
-        var status = await TryAsync("status");
-        Assert.Fail($"not within {seconds} s in {this}: {what}; the last failure: {failure}\n{status.Output}\n{LogTails()}");
-    }
-
-    public string LogTails() => string.Join(
-        '\n',
-        Nodes.Where(node => File.Exists(node.LogFile))
-            .SelectMany(node => File.ReadLines(node.LogFile).TakeLast(30).Prepend($"--- {node.Ip}")));
+    private ClusterNode NodeAt(SandboxNode place) => _nodes.GetOrAdd(place, _ => new ClusterNode(place));
 }

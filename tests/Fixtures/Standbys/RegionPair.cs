@@ -147,7 +147,7 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
             TimeSpan.FromMinutes(10),
             "restore", "--backups", Bucket, "--key", Key, "--endpoint", $"{store!.Address}", "--credentials", Credentials,
             "--cluster", cluster, "--to", to, "--mysqld", MysqldOnThisMachine.Mysqld,
-            "--data", Path.Combine(Third.Nodes[0].DataDirectory, "mysql"));
+            "--data", Third.Nodes[0].MysqlDirectory);
         Assert.True(exit == 0, output + errors);
         await Third.StartAsync();
     }

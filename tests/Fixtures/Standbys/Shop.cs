@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Text.Json.Nodes;
 using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 
@@ -75,8 +74,8 @@ internal static class Shop
         foreach (var node in region.Nodes)
         {
             await using var connection = await region.ConnectAsync(node, port ?? node.MysqlPort);
-            var refusal = await Assert.ThrowsAnyAsync<DbException>(() => SandboxCluster.DoAsync(connection, Note("refused"), within: 60));
-            Assert.Equal(Region.ReadOnlyError, MysqlDriver.ErrorNumber(refusal));
+            var refusal = await Assert.ThrowsAnyAsync<DbException>(() => SqlClient.DoAsync(connection, Note("refused"), within: 60));
+            Assert.Equal(WriterGroup.ReadOnlyError, MysqlDriver.ErrorNumber(refusal));
         }
     }
 
@@ -98,7 +97,7 @@ internal static class Shop
         return rest.Count;
     }
 
-    private static async Task<List<string>> ChecksumsAsync(Region region, SandboxNode node)
+    private static async Task<List<string>> ChecksumsAsync(Region region, ClusterNode node)
     {
         var tables = await region.ReadAsync(
             "SELECT CONCAT('shop.', TABLE_NAME) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'shop' ORDER BY 1", node);

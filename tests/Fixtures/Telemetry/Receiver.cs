@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
@@ -7,7 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Hosting;
-using Xunit;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Fixtures.Telemetry;
 
@@ -48,21 +47,14 @@ internal sealed class Receiver : IAsyncDisposable
     /// <summary>Responses wait until this task completes.</summary>
     public Task Held { get; set; } = Task.CompletedTask;
 
-    public async Task<IReadOnlyList<Request>> UntilAsync(string what, Func<IReadOnlyList<Request>, bool> condition, double within = 20)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            var all = Requests.ToArray();
-            if (condition(all))
-            {
-                return all;
-            }
-
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < within, $"not within {within} s: {what}; {all.Length} arrived");
-            await Task.Delay(20);
-        }
-    }
+    public Task<IReadOnlyList<Request>> UntilAsync(string what, Func<IReadOnlyList<Request>, bool> condition, double within = 20) =>
+        Eventually.ReadAsync(
+            what,
+            () => Task.FromResult<IReadOnlyList<Request>>(Requests.ToArray()),
+            condition,
+            within,
+            every: TimeSpan.FromMilliseconds(20),
+            show: all => $"{all.Count} arrived");
 
     public async ValueTask DisposeAsync()
     {

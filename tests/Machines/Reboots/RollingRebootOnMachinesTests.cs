@@ -79,7 +79,7 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
         await using var firmware = new Firmware(_machines, _fixture.BootAsync);
         var clock = Stopwatch.StartNew();
         _ = await _fixture.ExecAsync(order[0], "sudo systemd-run mysqlha reboot --rolling");
-        Assert.True(await Shell.UntilAsync(() => Task.FromResult(firmware.Booted.Count > 0), TimeSpan.FromMinutes(3)), "nothing rebooted");
+        await Eventually.HoldsAsync("a machine reboots", () => firmware.Booted.Count > 0, seconds: 180);
         await UntilAsync(order[0], view => view.Rolling?.End?.Reason.Text == "3 rebooted; no machine needs a reboot");
         output.WriteLine($"three reboots: {clock.Elapsed.TotalSeconds:0} s");
 
@@ -164,21 +164,12 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
     private Task<string> RebootAsync(Machine on, string options = "") =>
         _fixture.ExecAsync(on, $"sudo mysqlha reboot --rolling {options} 2>&1; echo exit code $?");
 
-    private async Task UntilAsync(Machine on, Func<ClusterView, bool> condition)
-    {
-        var clock = Stopwatch.StartNew();
-        while (true)
-        {
-            var json = await _fixture.ExecAsync(on, "sudo mysqlha status --json || true");
-            if (json.StartsWith('{') && condition(ViewReader.View(Encoding.UTF8.GetBytes(json))))
-            {
-                return;
-            }
-
-            Assert.True(clock.Elapsed < TimeSpan.FromMinutes(8), $"the cluster does not reach the expected state: {json}");
-            await Task.Delay(TimeSpan.FromSeconds(4));
-        }
-    }
+    private async Task UntilAsync(Machine on, Func<ClusterView, bool> condition) => _ = await Eventually.ReadAsync(
+        "the cluster reaches the expected state",
+        () => _fixture.ExecAsync(on, "sudo mysqlha status --json || true"),
+        json => json.StartsWith('{') && condition(ViewReader.View(Encoding.UTF8.GetBytes(json))),
+        seconds: 8 * 60,
+        every: TimeSpan.FromSeconds(4));
 
     private static MemberView Member(ClusterView view, Machine machine) => view.Members.Single(m => m.Name == machine.Record.Name);
 

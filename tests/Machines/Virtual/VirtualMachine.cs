@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using MySqlHa.Machines.Hosts;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Machines.Virtual;
@@ -110,10 +111,11 @@ internal sealed class VirtualMachine(string folder, string image) : IDisposable
     /// <param name="times">Since it was switched on.</param>
     public async Task UntilBootedAsync(int times)
     {
-        for (var clock = Stopwatch.StartNew(); Console.AsSpan().Count("Datasource DataSourceNoCloud") < times; await Task.Delay(1000))
-        {
-            Assert.False(_qemu!.HasExited || clock.Elapsed > Patience, "cloud-init has not finished");
-        }
+        await Eventually.HoldsAsync(
+            "cloud-init finishes", () => HasBooted() || _qemu!.HasExited, Patience.TotalSeconds, every: TimeSpan.FromSeconds(1));
+        Assert.True(HasBooted(), "QEMU has ended before cloud-init finished");
+
+        bool HasBooted() => Console.AsSpan().Count("Datasource DataSourceNoCloud") >= times;
     }
 
     public void Dispose()

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
 using MySqlHa.Connections;
-using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -160,7 +159,7 @@ public sealed class VirtualMachineTests(VirtualStack stack) : IClassFixture<Virt
                 await WriteAsync(client);
             }
         });
-        Assert.True(await Shell.UntilAsync(() => Task.FromResult(stack.Rows >= enough), VirtualMachine.Patience));
+        await Eventually.HoldsAsync($"{enough} rows are written", () => stack.Rows >= enough, VirtualMachine.Patience.TotalSeconds);
 
         stack.Machine.CutPower();
         _ = await Assert.ThrowsAnyAsync<DbException>(() => writing);

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 using MySqlHa.Connections;
 using MySqlHa.Infra;
@@ -96,19 +95,13 @@ public sealed class VirtualStack : IDisposable
     {
         var user = (string)State.Outputs["clientUser"]!;
         var password = (string)State.Outputs["adminPassword"]!["secret"]!;
-        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(TimeSpan.FromSeconds(5)))
-        {
-            var connection = MysqlDriver.Remote(VirtualMachine.PublicAddress, 6450, user, password);
-            try
-            {
-                await MysqlDriver.OpenAsync(connection);
-                return connection;
-            }
-            catch (DbException) when (clock.Elapsed < VirtualMachine.Patience)
-            {
-                await connection.DisposeAsync();
-            }
-        }
+        return await Eventually.ReadAsync(
+            "the session port accepts a client",
+            () => SqlClient.OpenAsync(MysqlDriver.Remote(VirtualMachine.PublicAddress, 6450, user, password), within: 60),
+            _ => true,
+            VirtualMachine.Patience.TotalSeconds,
+            every: TimeSpan.FromSeconds(5),
+            tolerates: e => e is DbException);
     }
 
     /// <summary>The console and the logs, which are deleted with the machine.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
@@ -117,12 +118,19 @@ internal sealed class Attempts(Terminal terminal, ITestOutputHelper output) : IA
 
     private async Task WaitAsync(string name, Func<Task<bool>> condition)
     {
-        for (var since = Stopwatch.StartNew(); !await condition(); await Task.Delay(250))
+        await Eventually.HoldsAsync($"{name} makes progress", HoldsAsync, seconds: 120, TimeSpan.FromMilliseconds(250), explain: LogsAsync);
+
+        async Task<bool> HoldsAsync()
         {
-            if (_processes[name].HasExited || since.Elapsed.TotalSeconds > 120)
+            var holds = await condition();
+            if (!holds && _processes[name].HasExited)
             {
-                Assert.Fail($"{name} makes no progress:\n{await terminal.RunAsync("tail -n 20 *.log")}");
+                Assert.Fail($"{name} has ended:\n{await LogsAsync()}");
             }
+
+            return holds;
         }
+
+        Task<string> LogsAsync() => terminal.RunAsync("tail -n 20 *.log");
     }
 }

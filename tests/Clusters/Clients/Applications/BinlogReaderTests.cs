@@ -36,8 +36,8 @@ public sealed class BinlogReaderTests(SandboxCluster cluster, ITestOutputHelper 
             }).ToList();
             await using var probe = await WritersProbe.StartAsync(cluster, leader);
             probe.ScaleDown();
-            await ChangeLeaderAsync(probe, node => SandboxCluster.RunAsync("switchover", $"{(node % 3) + 1}"));
-            await ChangeLeaderAsync(probe, node => SandboxCluster.RunAsync("kill", $"{node}", "--machine"));
+            await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("switchover", $"{(node % 3) + 1}"));
+            await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("kill", $"{node}", "--machine"));
 
             // A reader of the leader itself shows that this partition does undo commits.
             leader = (await cluster.HealthyAsync(within: 60)).LeaderNumber;
@@ -46,7 +46,7 @@ public sealed class BinlogReaderTests(SandboxCluster cluster, ITestOutputHelper 
             var reading = onLeader.ReadAsync(leader, enough.Token);
             await Eventually.HoldsAsync("status names the reader", async () => await NoticeAsync() is not null, seconds: 30);
             Assert.Contains($"{ClusterTerminal.Named("cdc")}@", await NoticeAsync(), StringComparison.Ordinal);
-            await ChangeLeaderAsync(probe, node => SandboxCluster.RunAsync("partition", $"{node}"));
+            await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("partition", $"{node}"));
 
             await probe.EveryRowIsEverywhereAsync(cluster);
             var kept = await cluster.ReadAsync(leader, "SELECT id FROM t.probe ORDER BY id");

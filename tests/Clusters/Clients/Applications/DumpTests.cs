@@ -39,7 +39,7 @@ public sealed class DumpTests(SandboxCluster cluster)
         await terminal.ExpectAsync(OldEngines, "COUNT(*)\n0\n");
         await Eventually.HoldsAsync(
             "the tables converted to InnoDB are listed",
-            async () => string.Join(' ', await cluster.EventsAsync(leader, "engine-replaced"))
+            async () => string.Join(' ', await cluster[leader].EventsAsync("engine-replaced"))
                 .Contains("shop.old (MyISAM)", StringComparison.Ordinal));
 
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
@@ -78,13 +78,13 @@ public sealed class DumpTests(SandboxCluster cluster)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await using var dump = await cluster.ConnectAsync(leader, within: 10);
-        _ = await SandboxCluster.DoAsync(dump, "FLUSH TABLES WITH READ LOCK", within: 10);
+        _ = await SqlClient.DoAsync(dump, "FLUSH TABLES WITH READ LOCK", within: 10);
 
         _ = await cluster.DoAsync(leader, "DROP DATABASE IF EXISTS shop", within: 40);
 
         await Eventually.HoldsAsync(
             "an event names the session",
-            async () => (await cluster.EventsAsync(leader, "session-ended")).Any(e => e.Contains("read lock", StringComparison.Ordinal)));
+            async () => (await cluster[leader].EventsAsync("session-ended")).Any(e => e.Contains("read lock", StringComparison.Ordinal)));
     }
 
     [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]

@@ -41,9 +41,9 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
         {
             await WaitForOrdersAsync(programs);
             var second = SandboxCluster.Numbers.First(n => n != first);
-            await SandboxCluster.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
             await WaitForOrdersAsync(programs);
-            await SandboxCluster.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
             await WaitForOrdersAsync(programs);
         }
         finally

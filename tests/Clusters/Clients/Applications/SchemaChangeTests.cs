@@ -39,7 +39,7 @@ public sealed class SchemaChangeTests(SandboxCluster cluster, ITestOutputHelper 
             var tool = terminal.TryAsync($"{command} {Slowly} >tool.log 2>&1", within: 240);
             await UntilLoggedAsync(terminal, "Copying `t`.`probe`", tool);
             var began = Stopwatch.GetTimestamp();
-            await SandboxCluster.RunAsync(fault switch
+            await SandboxProgram.RunAsync(fault switch
             {
                 "switchover" => ["switchover", "1"], // the follower whose lag the tool watches
                 "crash" => ["kill", $"{leader}", "--mysqld"],
@@ -83,16 +83,16 @@ public sealed class SchemaChangeTests(SandboxCluster cluster, ITestOutputHelper 
         {
             var tool = terminal.TryAsync($"{command} {Slowly} >tool.log 2>&1", within: 240);
             await UntilLoggedAsync(terminal, "Copying `t`.`probe`", tool);
-            await SandboxCluster.RunAsync("switchover", "1");
+            await SandboxProgram.RunAsync("switchover", "1");
             _ = await cluster.HealthyAsync(within: 60);
             await using (var second = await cluster.ConnectAsync(2, within: 10))
             await using (var third = await cluster.ConnectAsync(3, within: 10))
             {
-                _ = await SandboxCluster.DoAsync(second, "LOCK TABLES t.probe READ", within: 20);
-                _ = await SandboxCluster.DoAsync(third, "LOCK TABLES t.probe READ", within: 20);
+                _ = await SqlClient.DoAsync(second, "LOCK TABLES t.probe READ", within: 20);
+                _ = await SqlClient.DoAsync(third, "LOCK TABLES t.probe READ", within: 20);
                 await UntilLoggedAsync(terminal, "Replica lag is", tool);
-                _ = await SandboxCluster.DoAsync(second, "UNLOCK TABLES", within: 20);
-                _ = await SandboxCluster.DoAsync(third, "UNLOCK TABLES", within: 20);
+                _ = await SqlClient.DoAsync(second, "UNLOCK TABLES", within: 20);
+                _ = await SqlClient.DoAsync(third, "UNLOCK TABLES", within: 20);
             }
 
             Assert.True((await tool).Exit == 0, await terminal.RunAsync("cat tool.log"));
@@ -112,7 +112,7 @@ public sealed class SchemaChangeTests(SandboxCluster cluster, ITestOutputHelper 
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE IF EXISTS t; CREATE DATABASE t; CREATE TABLE t.orders (id INT PRIMARY KEY)");
         await using var idle = await cluster.ConnectAsync(leader, within: 10);
         var session = (await Column.ReadAsync(idle, "SELECT CONNECTION_ID()", Convert.ToInt64)).Single();
-        _ = await SandboxCluster.DoAsync(idle, "START TRANSACTION; SELECT * FROM t.orders", within: 10);
+        _ = await SqlClient.DoAsync(idle, "START TRANSACTION; SELECT * FROM t.orders", within: 10);
         const string Alter = "ALTER TABLE t.orders ADD COLUMN note INT, ALGORITHM=INSTANT";
         var impatient = await terminal.TryAsync($"mysql --defaults-file=app.cnf -e 'SET SESSION lock_wait_timeout = 2; {Alter}'");
         Assert.Contains("ERROR 1205", impatient.Errors, StringComparison.Ordinal);
@@ -123,7 +123,7 @@ public sealed class SchemaChangeTests(SandboxCluster cluster, ITestOutputHelper 
         var writing = terminal.SqlAsync("app.cnf", "INSERT INTO t.orders (id) VALUES (1)");
         var notice = $"2 sessions wait for the table t.orders, which session {session} of ";
         await Eventually.HoldsAsync("status names the holder", () => StatusHasAsync(notice), seconds: 30);
-        Assert.Contains(await cluster.EventsAsync(leader, "table-blocked"), text => text.StartsWith(notice, StringComparison.Ordinal));
+        Assert.Contains(await cluster[leader].EventsAsync("table-blocked"), text => text.StartsWith(notice, StringComparison.Ordinal));
 
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("kill-session", $"{session}")).Exit);
         _ = await Task.WhenAll(altering, writing);
@@ -175,7 +175,7 @@ public sealed class SchemaChangeTests(SandboxCluster cluster, ITestOutputHelper 
     {
         if ((await cluster.ReadyAsync()).LeaderNumber == 1)
         {
-            await SandboxCluster.RunAsync("switchover", "2");
+            await SandboxProgram.RunAsync("switchover", "2");
         }
 
         return (await cluster.HealthyAsync(within: 60)).LeaderNumber;

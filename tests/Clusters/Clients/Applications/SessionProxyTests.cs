@@ -1,5 +1,4 @@
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Applications;
@@ -145,12 +144,12 @@ public sealed class SessionProxyTests(SandboxCluster cluster, ITestOutputHelper 
     }
 
     private static LiveProcess MysqldOf(int node) =>
-        NodeProcesses.Of(new SandboxNode(node, SandboxCluster.AddressOf(node), FaultCluster.FolderOf(node))).Mysqlds[0];
+        SandboxCluster.Node(node).Processes.Mysqlds[0];
 
     private async Task SwitchOverAsync(Attempts attempts)
     {
         var leader = (await cluster.HealthyAsync(within: 90)).LeaderNumber;
-        await SandboxCluster.RunAsync("switchover", SandboxCluster.AddressOf(1 + (leader % 3)));
+        await SandboxProgram.RunAsync("switchover", SandboxCluster.AddressOf(1 + (leader % 3)));
         await attempts.ProgressAsync();
     }
 

@@ -244,9 +244,9 @@ public sealed class ToolTests(SandboxCluster cluster)
             {
                 reading = reader.ReadAsync(second, enough.Token);
                 await UntilReadAsync(50);
-                await SandboxCluster.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
+                await SandboxProgram.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
                 await shop.WaitForMoreAsync(orders: 50, within: 60);
-                await SandboxCluster.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
+                await SandboxProgram.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
                 await shop.WaitForMoreAsync(orders: 50, within: 60);
                 _ = await reading.WaitAsync(TimeSpan.FromSeconds(30)); // its server is gone
                 reading = reader.ReadAsync(third, enough.Token);

@@ -39,9 +39,9 @@ public sealed class WebShopTests(SandboxCluster cluster)
         var customers = Enumerable.Range(0, taken.Length).Select(customer => OrderAsync(app, customer, taken, end.Token)).ToList();
         await WaitForOrdersAsync(taken, customers);
         var second = SandboxCluster.Numbers.First(n => n != first);
-        await SandboxCluster.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
+        await SandboxProgram.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
         await WaitForOrdersAsync(taken, customers);
-        await SandboxCluster.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
+        await SandboxProgram.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
         await WaitForOrdersAsync(taken, customers);
         await end.CancelAsync();
         await Task.WhenAll(customers);
@@ -81,15 +81,16 @@ public sealed class WebShopTests(SandboxCluster cluster)
     private static async Task WaitForOrdersAsync(long[] taken, List<Task> customers)
     {
         var until = taken.Select((_, customer) => Volatile.Read(ref taken[customer]) + 20).ToArray();
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (until.Select((wanted, customer) => Volatile.Read(ref taken[customer]) < wanted).Any(waits => waits))
+        await Eventually.HoldsAsync("each customer has ordered more", HaveOrderedAsync, seconds: 60, TimeSpan.FromMilliseconds(20));
+
+        async Task<bool> HaveOrderedAsync()
         {
             if (customers.Find(c => c.IsCompleted) is { } failed)
             {
                 await failed;
             }
 
-            await Task.Delay(20, deadline.Token);
+            return until.Index().All(wanted => Volatile.Read(ref taken[wanted.Index]) >= wanted.Item);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
@@ -36,15 +37,11 @@ internal sealed class WritingProgram : IAsyncDisposable
     /// <summary>Waits until this many more orders are committed.</summary>
     public async Task WaitForMoreAsync(int orders, double within)
     {
-        var (since, from) = (Stopwatch.GetTimestamp(), Last);
-        while (Last < from + orders)
-        {
-            Assert.False(_process.HasExited, $"{Shop} ended: {RecentOutput()}");
-            Assert.True(
-                Stopwatch.GetElapsedTime(since).TotalSeconds < within,
-                $"{Shop}: fewer than {orders} orders after {from} within {within} s: {RecentOutput()}");
-            await Task.Delay(20);
-        }
+        var goal = Last + orders;
+        _ = await Eventually.HoldsInTimeAsync(
+            () => Task.FromResult(Last >= goal || _process.HasExited), within, every: TimeSpan.FromMilliseconds(20));
+        var state = _process.HasExited ? "has ended" : $"has run for {within} s";
+        Assert.True(Last >= goal, $"{Shop} {state}, and is at order {Last} instead of {goal}: {RecentOutput()}");
     }
 
     public async ValueTask DisposeAsync()

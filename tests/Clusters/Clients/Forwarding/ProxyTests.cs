@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Diagnostics;
-using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
@@ -28,7 +27,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
         for (var time = 0; time < 4; time++)
         {
             var next = SandboxCluster.Numbers.First(n => n != leader);
-            await SandboxCluster.RunAsync("switchover", $"{next}");
+            await SandboxProgram.RunAsync("switchover", $"{next}");
             var switched = Stopwatch.GetTimestamp();
             await probe.ProgressAsync(switched, within: 15, notBy: leader);
             leader = (await cluster.HealthyAsync(within: 40)).LeaderNumber;
@@ -36,7 +35,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
                 + $"unanswered {probe.Unanswered(began)}");
         }
 
-        await SandboxCluster.RunAsync("kill", "leader", "--mysqld");
+        await SandboxProgram.RunAsync("kill", "leader", "--mysqld");
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30, notBy: leader);
         _ = await cluster.HealthyAsync(within: 40);
         await probe.EveryRowIsEverywhereAsync(cluster);
@@ -53,8 +52,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
             // Each node routes by the reports that it has received, and the status shows those of only one node.
             await Eventually.HoldsAsync($"node {node} sees only healthy members", async () =>
             {
-                var json = await cluster.ViewAsync(node);
-                var view = ViewReader.View(Encoding.UTF8.GetBytes(json.GetRawText()));
+                var view = await cluster[node].ClusterViewAsync();
                 return view.Members.All(member => member.Health == MemberHealth.Ok);
             });
             await using var writer = await cluster.ConnectThroughAsync(node, ReadWrite, within: 5);
@@ -84,7 +82,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
             }
         });
 
-        await SandboxCluster.RunAsync("switchover", $"{next}");
+        await SandboxProgram.RunAsync("switchover", $"{next}");
 
         var ended = await Record.ExceptionAsync(() => asking.WaitAsync(TimeSpan.FromSeconds(30)));
         Assert.True(ended is DbException or IOException, $"the connection was to end before the promotion: {ended}");
@@ -104,26 +102,21 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         foreach (var follower in SandboxCluster.Numbers.Where(n => n != leader))
         {
-            await SandboxCluster.RunAsync("kill", $"{follower}");
+            await SandboxProgram.RunAsync("kill", $"{follower}");
         }
 
         // The remaining node is fenced when its lease expires.
-        var (since, error) = (Stopwatch.GetTimestamp(), "");
-        while (!error.Contains("no writable leader for 2 s", StringComparison.Ordinal))
-        {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 60, $"last error: {error}");
-            try
-            {
-                _ = await MysqlClient.LinesAsync(
-                    SandboxCluster.AddressOf(leader), cluster.Client!.User, cluster.Client.Password, "SELECT 1", ReadWrite);
-            }
-            catch (IOException e)
-            {
-                error = e.Message;
-            }
-        }
-
+        var error = await Eventually.ReadAsync(
+            "the proxy gives up", ErrorAsync, text => text.Contains("no writable leader for 2 s", StringComparison.Ordinal), seconds: 60);
         Assert.Contains("ERROR 1053", error, StringComparison.Ordinal);
         _ = await cluster.ReadyAsync(within: 60);
+
+        async Task<string> ErrorAsync()
+        {
+            var (user, password) = cluster.Client!;
+            var host = cluster[leader].Host;
+            var thrown = await Record.ExceptionAsync(() => MysqlClient.LinesAsync(host, user, password, "SELECT 1", ReadWrite));
+            return thrown is null ? "" : Assert.IsType<IOException>(thrown, exactMatch: false).Message;
+        }
     }
 }

@@ -39,7 +39,7 @@ public sealed class DeadlyStatementTests(SandboxCluster cluster) : SessionStory(
         await UntilSuspectedAsync("two leaders died while it ran", "DO SLEEP(?)");
         await UntilSuspectedAsync("when the leader died", "SELECT @closes, SLEEP");
         await Eventually.HoldsAsync("they are counted", async () =>
-            $"{(await Cluster.ViewAsync(1)).GetProperty("proxy")}".Contains("not-sent-again", StringComparison.Ordinal));
+            $"{(await Cluster[1].ViewAsync()).GetProperty("proxy")}".Contains("not-sent-again", StringComparison.Ordinal));
         await HealthyAsync();
     }
 
@@ -51,7 +51,7 @@ public sealed class DeadlyStatementTests(SandboxCluster cluster) : SessionStory(
         const string Gigabyte = "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)"
             + " SELECT JSON_LENGTH(JSON_ARRAYAGG(REPEAT('secret', 170000 + i + SLEEP(0.01)))) FROM n";
         var first = Status.LeaderNumber;
-        var epoch = await Cluster.EpochAsync(1);
+        var epoch = await Cluster[1].EpochAsync();
         var bystander = await OpenAsync(node: 2);
         var greedy = await OpenAsync();
         using var limit1 = new MemoryLimit(Status.Nodes[0].MysqldPid, Room);
@@ -66,7 +66,7 @@ public sealed class DeadlyStatementTests(SandboxCluster cluster) : SessionStory(
         await UntilSuspectedAsync("when the leader ran out of memory", "WITH RECURSIVE n (i) AS (SELECT ? UNION");
         await HealthyAsync();
         Assert.Equal([first], SandboxCluster.Numbers.Where(node => limits[node - 1].HasKilled));
-        Assert.Equal(epoch + 1, await Cluster.EpochAsync(1));
+        Assert.Equal(epoch + 1, await Cluster[1].EpochAsync());
     }
 
     /// <summary>Waits for an event. A request without a token gets no quoted parts, so those are looked up in the agent's log.</summary>
@@ -78,9 +78,9 @@ public sealed class DeadlyStatementTests(SandboxCluster cluster) : SessionStory(
         {
             foreach (var node in SandboxCluster.Numbers)
             {
-                var events = await Cluster.EventsAsync(node, "statement-suspected");
+                var events = await Cluster[node].EventsAsync("statement-suspected");
                 var hasEvent = events.Any(text => text.EndsWith($"{reason}: ‹…›", StringComparison.Ordinal));
-                if (hasEvent && named.IsMatch(await File.ReadAllTextAsync(Path.Combine(DataOf(node), "..", "agent.log"))))
+                if (hasEvent && named.IsMatch(await File.ReadAllTextAsync(Cluster[node].LogFile)))
                 {
                     return true;
                 }

@@ -265,7 +265,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         await Admin.DoAsync("UPDATE changing SET n = 2", "DROP DATABASE sessions_gone");
         _ = await MysqlhaAsync("config", "set", "lc_time_names=de_DE", "transaction_isolation=READ-COMMITTED");
         await Eventually.HoldsAsync("the agent has listed what routines have left", async () =>
-            (await Cluster.ViewAsync(1)).GetProperty("proxy").GetProperty("sessions").GetProperty("pinned").GetInt32() >= 8);
+            (await Cluster[1].ViewAsync()).GetProperty("proxy").GetProperty("sessions").GetProperty("pinned").GetInt32() >= 8);
         await Task.Delay(2 * SessionProxy.Heartbeat); // and no longer the released lock
         await KeepsAnswersAsync(ResultCollations, "SELECT 'a'", change);
 

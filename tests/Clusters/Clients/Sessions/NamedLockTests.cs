@@ -101,7 +101,7 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         var leader = Status.LeaderNumber;
         var bystander = await OpenAsync(1 + (leader % 3), from: Other);
         var (_, worker) = await JobAsync(holderAt: leader);
-        await SandboxCluster.RunAsync("kill", $"{leader}");
+        await SandboxProgram.RunAsync("kill", $"{leader}");
         Assert.Equal((NotRun, Closed), (await worker.AskAsync("SELECT 1"), await worker.AskAsync("SELECT 1")));
         Assert.Equal("1", await bystander.AskAsync("SELECT 1"));
         _ = await Cluster.ReadyAsync(within: 120);
@@ -128,9 +128,9 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         await switchover;
         Assert.Equal(("1", "1"), (await holder.AskAsync(Holds), await worker.AskAsync("SELECT 1")));
 
-        async Task<int> AbandonedAsync() => (await Cluster.EventsAsync(1, "placement-abandoned")).Count;
+        async Task<int> AbandonedAsync() => (await Cluster[1].EventsAsync("placement-abandoned")).Count;
 
-        async Task<string?> TargetAsync() => (await Cluster.ViewAsync(Status.LeaderNumber)).GetProperty("switchover").GetString();
+        async Task<string?> TargetAsync() => (await Cluster[Status.LeaderNumber].ViewAsync()).GetProperty("switchover").GetString();
     }
 
     public override ValueTask DisposeAsync()

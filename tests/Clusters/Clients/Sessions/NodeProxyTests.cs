@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using MySqlConnector;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;
@@ -12,23 +11,22 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class NodeProxyTests : OwnAgents
+public sealed class NodeProxyTests : OwnCluster
 {
     [Fact]
     public async Task The_agent_reports_a_taken_port_and_keeps_a_proxy_with_the_owners_certificate_running()
     {
-        var (node, owner) = (new AgentNode(Home, 205, []), RingKey.Create("owner"));
+        var (node, owner) = (AddNode(205, []), RingKey.Create("owner"));
         var (certificate, authority) = (Path.Combine(Home, "own.pem"), Path.Combine(Home, "ca.pem"));
-        Nodes.Add(node);
         File.WriteAllText(certificate, MysqldCertificate.Mint(owner, [node.Host], DateTimeOffset.UtcNow).Pem);
         File.WriteAllText(authority, owner.AuthorityPem);
         node.Configure(
-            MysqldOnThisMachine.Mysqld, [], "topology: standalone",
+            "topology: standalone",
             $"settings: {{ssl_cert: {certificate}, ssl_key: {certificate}, ssl_ca: {authority}}}");
         using (var other = new TcpListener(IPAddress.Parse(node.Host), RawClient.Port))
         {
             other.Start();
-            _ = await AgentNode.StartAsync(Nodes);
+            _ = await StartAllAsync();
             await node.UntilPrintedAsync($"cannot listen on {node.Host}:{RawClient.Port}", within: 60);
         }
 

@@ -24,12 +24,12 @@ public sealed class PlannedChangeTests(SandboxCluster cluster) : SessionStory(cl
         await Eventually.HoldsAsync($"the dry run says '{named}'", async () =>
             (await MysqlhaAsync("switchover", "--dry-run")).Contains(named, StringComparison.Ordinal));
 
-        var epoch = await Cluster.EpochAsync(1);
+        var epoch = await Cluster[1].EpochAsync();
         var switchover = SwitchOverWithAsync("--wait", "5m");
         await Task.Delay(3000);
         await table.DoAsync("DROP TABLE x");
         await Task.Delay(2000);
-        Assert.Equal(epoch, await Cluster.EpochAsync(1));
+        Assert.Equal(epoch, await Cluster[1].EpochAsync());
         await reading.DoAsync("SELECT 1", "COMMIT");
         await switchover;
 

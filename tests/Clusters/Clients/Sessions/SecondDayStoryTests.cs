@@ -32,7 +32,7 @@ public sealed class SecondDayStoryTests(SandboxCluster cluster) : SessionStory(c
         Assert.NotEqual("1", await oldSession.AskAsync("SELECT 1"));
 
         var replaced = $"{(Status.LeaderNumber % 3) + 1}";
-        _ = await SandboxCluster.RunAsync("replace", replaced);
+        _ = await SandboxProgram.RunAsync("replace", replaced);
         await HealthyAsync();
         await Eventually.HoldsAsync("the new node leads", async () =>
             (await MysqlhaProgram.RunAsync("switchover", "--to", $"node{replaced}")).Exit == 0, seconds: 120);
@@ -52,7 +52,7 @@ public sealed class SecondDayStoryTests(SandboxCluster cluster) : SessionStory(c
     [Fact]
     public async Task Logins_without_TLS_are_counted_on_every_port_and_settings_that_hold_are_accepted()
     {
-        async Task<long> CountAsync() => (await Cluster.ViewAsync(1)).GetProperty("members").EnumerateArray()
+        async Task<long> CountAsync() => (await Cluster[1].ViewAsync()).GetProperty("members").EnumerateArray()
             .Sum(m => m.TryGetProperty("tlsRefusals", out var refusals) ? refusals.GetProperty("count").GetInt64() : 0);
         var expected = await CountAsync() + Ports.Length;
         foreach (var port in Ports)

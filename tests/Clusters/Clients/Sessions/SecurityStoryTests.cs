@@ -48,7 +48,7 @@ public sealed class SecurityStoryTests(SandboxCluster cluster) : SessionStory(cl
             var logs = folders.SelectMany(folder => Directory.GetFiles(folder, "*.log")).ToList();
             Assert.NotEmpty(logs);
             shown.AddRange(logs.Select(File.ReadAllText));
-            shown.Add((await Cluster.ViewAsync(node)).GetRawText());
+            shown.Add((await Cluster[node].ViewAsync()).GetRawText());
         }
 
         Assert.DoesNotContain(shown, text => text.Contains(App.Password, StringComparison.Ordinal));

@@ -150,7 +150,7 @@ public sealed class SessionLoadTests(SandboxCluster cluster, ITestOutputHelper o
         output.WriteLine($"{answers}");
         foreach (var node in SandboxCluster.Numbers)
         {
-            output.WriteLine($"{(await Cluster.ViewAsync(node)).GetProperty("proxy").GetProperty("sessions")}");
+            output.WriteLine($"{(await Cluster[node].ViewAsync()).GetProperty("proxy").GetProperty("sessions")}");
         }
 
         return answers;

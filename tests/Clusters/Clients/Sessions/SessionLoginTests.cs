@@ -104,15 +104,7 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
             crowd.Add(await OpenAsync(schema: "", account: php));
         }
 
-        for (var until = DateTime.UtcNow.AddMinutes(2); ids.Count - ids.Distinct().Count() < 5;)
-        {
-            Assert.True(DateTime.UtcNow < until, "no connection was reused");
-            await Task.WhenAll(crowd.Select(LoginInTurnAsync));
-            foreach (var client in crowd)
-            {
-                Assert.Equal(expected, await VisitAsync(client));
-            }
-        }
+        await Eventually.HoldsAsync("connections are reused", AreReusedAsync, seconds: 120, every: TimeSpan.Zero);
 
         await Admin.DoAsync("ALTER USER php ACCOUNT LOCK");
         var locked = await RefusalAsync(php, 3306);
@@ -137,6 +129,17 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
                 $"USE {Schema}", "SET ROLE ALL", "SET NAMES latin1, autocommit = 0, @a = GET_LOCK(UUID(), 0)", "INSERT t () VALUES ()");
             ids.Add(await client.AskAsync("SELECT CONNECTION_ID()"));
             return state;
+        }
+
+        async Task<bool> AreReusedAsync()
+        {
+            await Task.WhenAll(crowd.Select(LoginInTurnAsync));
+            foreach (var client in crowd)
+            {
+                Assert.Equal(expected, await VisitAsync(client));
+            }
+
+            return ids.Count - ids.Distinct().Count() >= 5;
         }
     }
 

@@ -31,7 +31,7 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
         foreach (var node in SandboxCluster.Numbers)
         {
             await Eventually.HoldsAsync("each node has a session proxy", async () =>
-                (await cluster.ViewAsync(node)).GetProperty("proxy").GetProperty("sessions")
+                (await cluster[node].ViewAsync()).GetProperty("proxy").GetProperty("sessions")
                     .ValueKind == System.Text.Json.JsonValueKind.Object);
         }
 
@@ -47,7 +47,7 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
         return ValueTask.CompletedTask;
     }
 
-    private protected static string DataOf(int node) => Path.Combine(SandboxCluster.Home, SandboxCluster.BaseIp, $"node{node}", "data");
+    private protected static string DataOf(int node) => SandboxCluster.Node(node).Data;
 
     private protected static List<LiveProcess> ProxiesOf(int node) => [.. LiveProcess.All().Where(p => p.IsProxyOf(DataOf(node)))];
 
@@ -89,7 +89,7 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
     /// <param name="unanswered">Begins commits that reach the followers, but are never answered.</param>
     private protected async Task CrashAsync(Func<Task>? unanswered = null)
     {
-        var epoch = await cluster.EpochAsync(1);
+        var epoch = await cluster[1].EpochAsync();
         var servers = Status.Nodes.Select(n => LiveProcess.Read(n.MysqldPid)!).ToList();
         var leader = servers[Status.LeaderNumber - 1];
         if (unanswered is not null)
@@ -121,7 +121,7 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
             _ = Signal.Send(leader, Signal.Kill);
             await Eventually.HoldsAsync("mysqld is gone", () => !leader.Alive);
             meanwhile();
-            epoch = await cluster.EpochAsync(Status.LeaderNumber);
+            epoch = await cluster[Status.LeaderNumber].EpochAsync();
             await Task.Delay(1000); // the proxies ask the leader's agent
         }
         finally
@@ -140,7 +140,7 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
 
     private async Task UntilAfterAsync(long epoch)
     {
-        await Eventually.HoldsAsync("a new epoch begins", async () => await cluster.EpochAsync(1) > epoch);
+        await Eventually.HoldsAsync("a new epoch begins", async () => await cluster[1].EpochAsync() > epoch);
         await HealthyAsync();
     }
 

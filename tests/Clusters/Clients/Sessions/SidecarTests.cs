@@ -4,7 +4,6 @@ using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;
@@ -14,7 +13,7 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 /// <summary>A proxy beside an application, which has only an address, the CA file and a token.</summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class SidecarTests : OwnAgents
+public sealed class SidecarTests : OwnCluster
 {
     private const string Address = "127.0.0.200";
     private readonly List<Process> _proxies = [];
@@ -78,16 +77,9 @@ public sealed class SidecarTests : OwnAgents
         var tokens = Path.Combine(Home, "tokens");
         await File.WriteAllLinesAsync(
             tokens, new[] { Caller.Proxy, Caller.Reader }.Select(role => TokenText.Line(role, role, $"mha_{role}")));
-        foreach (var last in lasts)
-        {
-            Nodes.Add(new AgentNode(Home, last, []));
-            Nodes[^1].Configure(
-                MysqldOnThisMachine.Mysqld, lasts.Except([last]), $"api: {{tokens: {tokens}}}", "proxy: {sessions: false}",
-                lasts.Length == 1 ? "topology: standalone" : "");
-        }
-
+        AddNodes(lasts, $"api: {{tokens: {tokens}}}", "proxy: {sessions: false}", lasts.Length == 1 ? "topology: standalone" : "");
         await File.WriteAllTextAsync(Path.Combine(Home, "ca.pem"), RingKeys.Load(Nodes[0].KeyFile).AuthorityPem);
-        return await AgentNode.StartAsync(Nodes);
+        return await StartAllAsync();
     }
 
     private Process Start(string role, params string[] flags)

@@ -2,7 +2,6 @@ using System.Text.Json;
 using MySqlHa.Cloud;
 using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cloud;
@@ -23,10 +22,10 @@ public sealed class LoginSecretTests(SandboxCluster cluster)
         await aws.StartAsync();
         var first = await StoreAndLogInAsync(aws);
 
-        _ = await StackAlarms.OfSandbox.QuietDuringAsync(SandboxCluster.RunAsync("switchover"));
+        _ = await StackAlarms.OfSandbox.QuietDuringAsync(SandboxProgram.RunAsync("switchover"));
         _ = await cluster.HealthyAsync(within: 60);
-        _ = await SandboxCluster.RunAsync("user", "rotate");
-        _ = await SandboxCluster.RunAsync("user", "rotate", "--finish");
+        _ = await SandboxProgram.RunAsync("user", "rotate");
+        _ = await SandboxProgram.RunAsync("user", "rotate", "--finish");
 
         Assert.True(first != await StoreAndLogInAsync(aws), "the secret still has the first password");
     }
@@ -35,7 +34,7 @@ public sealed class LoginSecretTests(SandboxCluster cluster)
     {
         using var folder = new TemporaryDirectory();
         var host = SandboxCluster.AddressOf(node);
-        var data = Path.Combine(FaultCluster.FolderOf(node), "data");
+        var data = Path.Combine(SandboxCluster.Node(node).Directory, "data");
         var settings = new WatchSettings("eu-central-1", $"node{node}", data, folder.Path, "shop", Login: new("arn", host));
         await File.WriteAllTextAsync(folder.File("watch.json"), JsonSerializer.Serialize(settings, WatchJson.Default.WatchSettings));
         var ran = await Shell.RunAsync("env",
@@ -58,7 +57,7 @@ public sealed class LoginSecretTests(SandboxCluster cluster)
 
         var login = aws.Login!;
         var password = $"{login["password"]}";
-        await using var client = await SandboxCluster.OpenAsync(
+        await using var client = await SqlClient.OpenAsync(
             MysqlDriver.Remote($"{login["host"]}", (int)login["port"]!, $"{login["username"]}", password), within: 30);
         Assert.Equal(leader, await SandboxCluster.NodeOfAsync(client));
         return password;

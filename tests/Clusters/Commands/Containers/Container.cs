@@ -45,7 +45,7 @@ internal sealed record Container(string Name)
             try
             {
                 await using var connection = await OpenAsync(port, user, password);
-                _ = await SandboxCluster.DoAsync(connection, sql, within: 10);
+                _ = await SqlClient.DoAsync(connection, sql, within: 10);
                 return true;
             }
             catch (Exception e) when (e is DbException or IOException or TimeoutException or System.Net.Sockets.SocketException)
@@ -61,5 +61,5 @@ internal sealed record Container(string Name)
     }
 
     private static Task<DbConnection> OpenAsync(int port, string user, string password) =>
-        SandboxCluster.OpenAsync(MysqlDriver.Remote(Host, port, user, password), within: 10);
+        SqlClient.OpenAsync(MysqlDriver.Remote(Host, port, user, password), within: 10);
 }

@@ -6,7 +6,6 @@ using MySqlHa.Machines.Hosts;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -19,7 +18,7 @@ namespace MySqlHa.Tests.Clusters.Emulated;
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
 [Trait(Lane.Name, Lane.Host)]
-public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output) : OwnAgents, IClassFixture<EmulatorFixture>
+public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output) : OwnCluster, IClassFixture<EmulatorFixture>
 {
     private const double Timeout = 300;
 
@@ -42,7 +41,7 @@ public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output
     [Fact(Skip = "needs root, x64 and Linux 6.7", SkipUnless = nameof(Has.Emulator), SkipType = typeof(Has))]
     public async Task Three_agents_keep_every_row_through_a_switchover_and_a_killed_leader()
     {
-        Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, [])));
+        AddNodes(Lasts);
         var native = Nodes[0].Program;
         Nodes.ForEach(node => Boot(node, native));
         var first = await AllHealthyAsync();
@@ -51,7 +50,7 @@ public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output
         // Through the proxies: epoll's events have a different layout on arm64.
         var (user, password) = first.Account();
         await using var writers = await WritersProbe.StartAsync(
-            (last, within) => SandboxCluster.OpenAsync(MysqlDriver.Remote(AgentNode.Address(last), 6446, user, password), within),
+            (last, within) => SqlClient.OpenAsync(MysqlDriver.Remote(AgentNode.Address(last), 6446, user, password), within),
             Lasts,
             first.Last,
             pause: TimeSpan.FromMilliseconds(50),
@@ -97,7 +96,7 @@ public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output
     private void Boot(AgentNode node, IReadOnlyList<string> guard)
     {
         // Code that runs for the first time has to be translated, which may take longer than a short lease.
-        node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(last => last != node.Last), "guard: service", "timing: wan");
+        node.Configure("guard: service", "timing: wan");
         _ = Directory.CreateDirectory(node.Data);
         _ = Start([.. guard, "guard", "--data", node.Data]);
         node.Program = fixture.Program;

@@ -14,7 +14,7 @@ public sealed class SandboxForwardingTests(SandboxCluster cluster)
     public async Task The_sandbox_passes_commands_on_while_its_first_node_is_down()
     {
         _ = await cluster.ReadyAsync();
-        _ = await SandboxCluster.RunAsync("kill-node", "1");
+        _ = await SandboxProgram.RunAsync("kill-node", "1");
         _ = await cluster.OtherLeaderAsync(than: 1, within: 40);
 
         Assert.True((bool)(await JsonAsync("wait", "--self"))["ready"]!);
@@ -31,12 +31,12 @@ public sealed class SandboxForwardingTests(SandboxCluster cluster)
         var follower = ((await cluster.ReadyAsync()).LeaderNumber % 3) + 1;
         var before = (await JsonAsync("status"))["nodes"]![follower - 1]!;
 
-        _ = await SandboxCluster.RunAsync("reinit", $"{follower}", "--wait");
+        _ = await SandboxProgram.RunAsync("reinit", $"{follower}", "--wait");
 
         Assert.Equal("follower", (string?)(await JsonAsync("role", "--address", $"{follower}"))["role"]);
         Assert.NotEqual((int)before["mysqldPid"]!, (int)(await JsonAsync("status"))["nodes"]![follower - 1]!["mysqldPid"]!);
     }
 
     private static async Task<JsonNode> JsonAsync(params string[] words) =>
-        JsonNode.Parse(await SandboxCluster.RunAsync([.. words, "--json"]))!;
+        JsonNode.Parse(await SandboxProgram.RunAsync([.. words, "--json"]))!;
 }

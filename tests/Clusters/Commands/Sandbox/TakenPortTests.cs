@@ -29,13 +29,13 @@ public sealed class TakenPortTests
         }
         finally
         {
-            _ = await SandboxCluster.TryAtAsync(BaseIp, ["down"], within: 120);
+            _ = await SandboxProgram.TryAtAsync(BaseIp, ["down"], within: 120);
         }
     }
 
     private static async Task<string> RunAsync(params string[] words)
     {
-        var (exit, output, errors) = await SandboxCluster.TryAtAsync(BaseIp, words, within: 900);
+        var (exit, output, errors) = await SandboxProgram.TryAtAsync(BaseIp, words, within: 900);
         Assert.True(exit == 0, output + errors);
         return output;
     }

@@ -134,7 +134,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 
         await using (var connection = await ConnectAsync())
         {
-            _ = await SandboxCluster.DoAsync(connection, "DROP TABLE kept.notes", within: 10);
+            _ = await SqlClient.DoAsync(connection, "DROP TABLE kept.notes", within: 10);
         }
 
         _ = await RunAsync(Source, "restore-schema", "kept", "--table", "notes", "--to", Text(last.At));
@@ -187,8 +187,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     {
         await using (var connection = await ConnectAsync())
         {
-            _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE kept", within: 10);
-            _ = await SandboxCluster.DoAsync(connection, "CREATE TABLE kept.notes (id INT PRIMARY KEY, note TEXT)", within: 10);
+            _ = await SqlClient.DoAsync(connection, "CREATE DATABASE kept", within: 10);
+            _ = await SqlClient.DoAsync(connection, "CREATE TABLE kept.notes (id INT PRIMARY KEY, note TEXT)", within: 10);
         }
 
         // The first one is due at once.
@@ -208,29 +208,28 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         return (at, to);
     }
 
-    private async Task WriteEachAsync(int from, int to, int step, Stopwatch? clock)
+    private Task WriteEachAsync(int from, int to, int step, Stopwatch? clock)
     {
-        var timeout = Stopwatch.StartNew();
-        for (var id = from; id <= to;)
-        {
-            try
-            {
-                await using var connection = await ConnectAsync();
-                for (; id <= to; id += step, timeout.Restart())
-                {
-                    if (TimeSpan.FromSeconds((double)id / Rate) - clock?.Elapsed is { Ticks: > 0 } early)
-                    {
-                        await Task.Delay(early);
-                    }
+        var id = from;
+        var sinceCommit = Stopwatch.StartNew();
+        return new Writer<DbConnection> { Connect = ConnectAsync, Write = CommitAsync, AfterFailure = RetryAsync }.RunAsync(() => id > to);
 
-                    _ = await SandboxCluster.DoAsync(
-                        connection, DependentWrites.Of(id, every: clock is null ? 10 : 200), within: 10);
-                }
-            }
-            catch (Exception e) when (e is DbException or TimeoutException or IOException && timeout.Elapsed < TimeSpan.FromSeconds(60))
+        async Task CommitAsync(DbConnection connection)
+        {
+            if (TimeSpan.FromSeconds((double)id / Rate) - clock?.Elapsed is { Ticks: > 0 } early)
             {
-                await Task.Delay(100); // a leader is being replaced
+                await Task.Delay(early);
             }
+
+            _ = await SqlClient.DoAsync(connection, DependentWrites.Of(id, every: clock is null ? 10 : 200), within: 10);
+            id += step;
+            sinceCommit.Restart();
+        }
+
+        Task RetryAsync(WriterFailure failure)
+        {
+            Assert.True(sinceCommit.Elapsed < TimeSpan.FromSeconds(60), $"row {id} is not committed within 60 s: {failure.Error}");
+            return Task.Delay(100); // a leader is being replaced
         }
     }
 
@@ -241,7 +240,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         {
             try
             {
-                return await SandboxCluster.OpenAsync(
+                return await SqlClient.OpenAsync(
                     MysqlDriver.Remote($"127.0.0.{node}", 6446, _client!.User, _client.Password), within: 10);
             }
             catch (Exception e) when (e is DbException or TimeoutException && node < 73)
@@ -253,7 +252,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 
     private static async Task<string> RunAsync(string baseIp, params string[] words)
     {
-        var (exit, output, errors) = await SandboxCluster.TryAtAsync(baseIp, words, within: 600);
+        var (exit, output, errors) = await SandboxProgram.TryAtAsync(baseIp, words, within: 600);
         return exit == 0 ? output
             : throw new InvalidOperationException($"./sandbox {string.Join(' ', words)} ended with {exit}: {output}{errors}");
     }
@@ -267,7 +266,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         async () =>
         {
             const int NoLeader = 3;
-            var (exit, output, errors) = await SandboxCluster.TryAtAsync(Source, words, within: 600);
+            var (exit, output, errors) = await SandboxProgram.TryAtAsync(Source, words, within: 600);
             Assert.True(exit is 0 or NoLeader || errors.Contains("[backup-runs]", StringComparison.Ordinal), output + errors);
             return exit == 0;
         },
@@ -276,22 +275,14 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     private static async Task<SandboxStatus> StatusAsync(string baseIp) =>
         JsonSerializer.Deserialize<SandboxStatus>(await RunAsync(baseIp, "status", "--json"), JsonSerializerOptions.Web)!;
 
-    private static async Task<Backups> UntilAsync(string what, Func<Backups, bool> condition)
+    private static async Task<Backups> UntilAsync(string what, Func<Backups, bool> condition) =>
+        (await Eventually.ReadAsync(what, ListAsync, list => list is not null && condition(list), seconds: 600, TimeSpan.FromSeconds(1)))!;
+
+    /// <summary>Null: the command has failed.</summary>
+    private static async Task<Backups?> ListAsync()
     {
-        var backups = new Backups(null, []);
-        await Eventually.HoldsAsync(
-            what,
-            async () =>
-            {
-                var (exit, output, _) = await SandboxCluster.TryAtAsync(Source, ["backup", "list", "--json"], within: 60);
-                backups = exit != 0 ? backups
-                    : JsonSerializer.Deserialize<JsonElement>(output).GetProperty("backups")
-                        .Deserialize<Backups>(JsonSerializerOptions.Web)!;
-                await Task.Delay(condition(backups) ? 0 : 1000); // each poll starts a process
-                return condition(backups);
-            },
-            seconds: 600);
-        return backups;
+        var (exit, output, _) = await SandboxProgram.TryAtAsync(Source, ["backup", "list", "--json"], within: 60);
+        return exit == 0 ? JsonElement.Parse(output).GetProperty("backups").Deserialize<Backups>(JsonSerializerOptions.Web) : null;
     }
 
     /// <summary>Restores a cluster to this point in time and returns its row count and highest id.</summary>
@@ -301,7 +292,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         {
             _ = await RunAsync(Restored, "up", "--nodes", "1", "--timing", Timing, "--restore-from", _backups, "--to", Text(moment));
             var client = (await StatusAsync(Restored)).Client!;
-            await using var connection = await SandboxCluster.OpenAsync(
+            await using var connection = await SqlClient.OpenAsync(
                 MysqlDriver.Remote(Restored, 3306, client.User, client.Password), within: 10);
             var found = await Column.ReadAsync(
                 connection, "SELECT COUNT(*) FROM kept.notes WHERE note = REPEAT('x', id % 1000) UNION ALL SELECT MAX(id) FROM kept.notes",

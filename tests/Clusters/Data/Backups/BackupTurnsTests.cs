@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using MySqlHa.Linux;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -28,7 +27,7 @@ public sealed class BackupTurnsTests
         var proving = cluster.Nodes.Last(node => node != leader);
 
         _ = await cluster.RunAsync("backup", "verify", "--queue", "--node", proving.Name);
-        var server = await FreezeTemporaryServerAsync(proving.DataDirectory);
+        var server = await FreezeTemporaryServerAsync(proving.Data);
 
         // Without its manifests the cluster has no base copy, so one is due. The proof has read its own already.
         Array.ForEach(Directory.GetFiles(regions.Folder, "manifest", SearchOption.AllDirectories), File.Delete);
@@ -42,7 +41,7 @@ public sealed class BackupTurnsTests
         var second = cluster.RunAsync("backup", "verify", "--wait", "--queue", "--node", other.Name);
         await cluster.UntilViewAsync(
             "the second proof waits", view => view.Members.Any(member => member.Activity == $"waiting for the proof on {proving.Name}"));
-        Assert.False(Directory.Exists(Path.Combine(other.DataDirectory, "backup-proof")));
+        Assert.False(Directory.Exists(Path.Combine(other.Data, "backup-proof")));
         _ = Signal.Send(server, Signal.Continue);
         Assert.Contains($"the proof on {other.Name} has ended", await second, StringComparison.Ordinal);
     }
@@ -50,12 +49,11 @@ public sealed class BackupTurnsTests
     private static async Task<LiveProcess> FreezeTemporaryServerAsync(string data)
     {
         var argument = $"--datadir={Path.Combine(data, "backup-proof", "data")}";
-        var pid = 0;
-        for (var limit = TestNode.Within(120); pid == 0; await Task.Delay(10, limit))
-        {
-            pid = LinuxProcess.All().FirstOrDefault(process => LinuxProcess.CommandLine(process).Contains(argument));
-        }
-
+        var pid = await Eventually.ReadAsync(
+            "the temporary server runs",
+            () => Task.FromResult(LinuxProcess.All().FirstOrDefault(process => LinuxProcess.CommandLine(process).Contains(argument))),
+            found => found != 0,
+            seconds: 120);
         var server = LiveProcess.Read(pid)!;
         _ = Signal.Send(server, Signal.Stop);
         return server;

@@ -3,17 +3,17 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MySqlHa.Backups;
-using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Backups;
 
 /// <summary>Three real nodes that back up to the bucket behind a proxy, and a client that writes a few rows a second.</summary>
-internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : IAsyncDisposable
+internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : OwnCluster
 {
     public const string FirstKey = S3Server.KeyId;
 
@@ -22,9 +22,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     private static readonly int[] Addresses = [61, 62, 63];
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(300);
 
-    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
     private readonly string _to = $"s3://{S3Server.Bucket}/t{Guid.NewGuid():N}";
-    private readonly List<AgentNode> _nodes = [];
     private DbConnection? _connection;
     private int _rows;
 
@@ -33,13 +31,13 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     public int LogObjects => proxy.Stored.Count(path => path.Contains("/log/", StringComparison.Ordinal));
 
     /// <summary>A folder that does not exist yet, and is deleted with the cluster.</summary>
-    public string SpareFolder => Path.Combine(_home, "spare");
+    public string SpareFolder => Path.Combine(Home, "spare");
 
-    private AgentNode Living => _nodes.First(n => n.IsRunning);
+    private AgentNode Living => Nodes.First(n => n.IsRunning);
 
-    private string Key => Path.Combine(_home, "backup.key");
+    private string Key => Path.Combine(Home, "backup.key");
 
-    private string Credentials => Path.Combine(_home, "credentials");
+    private string Credentials => Path.Combine(Home, "credentials");
 
     /// <summary>Returns when there is a base copy.</summary>
     /// <param name="release">The folder of a released agent; null: this build.</param>
@@ -49,16 +47,16 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         WriteCredentials(FirstKey);
         foreach (var last in Addresses)
         {
-            _nodes.Add(new AgentNode(_home, last, []));
-            _nodes[^1].Configure(
-                MysqldOnThisMachine.Mysqld, Addresses.Where(n => n != last), "timing: wan",
+            var node = AddNode(last, Addresses.Except([last]));
+            node.Configure(
+                "timing: wan",
                 "backup:", $"  to: {_to}", $"  key: {Key}", $"  endpoint: {proxy.Address}", $"  credentials: {Credentials}",
-                $"  scratch: {Path.Combine(_nodes[^1].Directory, "scratch")}");
-            _nodes[^1].Program = release is null ? TestedAgent.Command : TestedAgent.ByteCode(release);
-            _nodes[^1].Start();
+                $"  scratch: {Path.Combine(node.Directory, "scratch")}");
+            node.Program = release is null ? TestedAgent.Command : TestedAgent.ByteCode(release);
+            node.Start();
         }
 
-        await Living.UntilAsync("a leader is writable", async () => await Living.LeaderAsync() is { Length: > 0 }, within: 400);
+        _ = await LeaderKnownToAsync(Living, within: 400);
         await DoAsync("CREATE DATABASE IF NOT EXISTS kept");
         await DoAsync("CREATE TABLE IF NOT EXISTS kept.notes (id INT PRIMARY KEY, note TEXT)");
         await WriteUntilAsync("a base copy", async () => (await ViewAsync())?["backups"]?["copied"] is not null, within: 900);
@@ -70,28 +68,14 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     /// <summary>Writes some rows, and more until the condition holds.</summary>
     public async Task<Moment> WriteUntilAsync(string what, Func<Task<bool>> condition, double within)
     {
-        for (var since = Stopwatch.StartNew(); ;)
+        Moment? moment = null;
+        await Eventually.HoldsAsync(what, HoldsAfterWritesAsync, within, every: TimeSpan.Zero, explain: DescribeAsync);
+        return moment!;
+
+        async Task<bool> HoldsAfterWritesAsync()
         {
-            Moment moment;
-            do
-            {
-                _rows++;
-                await DoAsync(DependentWrites.Of(_rows, every: 4));
-                moment = new Moment(DateTimeOffset.UtcNow, _rows);
-                await Task.Delay(Pace);
-            }
-            while (_rows % 4 != 0);
-
-            if (await condition())
-            {
-                return moment;
-            }
-
-            if (since.Elapsed.TotalSeconds > within)
-            {
-                var printed = _nodes.SelectMany(n => n.Printed.Split('\n').TakeLast(25).Prepend($"--- {n.Host}"));
-                Assert.Fail($"not within {within} s: {what}; problems: {Problems(await ViewAsync())}\n{string.Join('\n', printed)}");
-            }
+            moment = await WriteSomeAsync();
+            return await condition();
         }
     }
 
@@ -103,7 +87,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         var since = Stopwatch.StartNew();
         var moment = await WriteUntilAsync($"'{words}' is reported", () => ReportsAsync(words), within: 120);
         output.WriteLine($"'{words}' is reported after {since.Elapsed.TotalSeconds:0} s");
-        await new StackAlarms(_nodes.Select(n => n.Host)).RaisesAsync("backups");
+        await new StackAlarms(Nodes.Select(n => n.Host)).RaisesAsync("backups");
         return moment;
     }
 
@@ -111,7 +95,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     public async Task<Moment> UntilCaughtUpAsync()
     {
         var since = Stopwatch.StartNew();
-        var moment = await WriteUntilAsync("rows are written", () => Task.FromResult(true), within: 0);
+        var moment = await WriteSomeAsync();
         await WriteUntilAsync(
             "all is archived, and no problem is left",
             async () => await ViewAsync() is { } view && (DateTimeOffset?)view["backups"]?["archivedUntil"] > moment.At
@@ -128,7 +112,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     /// <summary>Starts the nodes that are down with this build.</summary>
     public void StartLost()
     {
-        foreach (var node in _nodes.Where(n => !n.IsRunning))
+        foreach (var node in Nodes.Where(n => !n.IsRunning))
         {
             node.Program = TestedAgent.Command;
             node.Start();
@@ -137,14 +121,13 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
 
     public async Task LoseLeaderAsync()
     {
-        var leader = "";
-        await Living.UntilAsync("a leader is writable", async () => (leader = await Living.LeaderAsync()).Length > 0, within: 60);
-        await _nodes.Single(n => n.Host == leader).KillAsync();
+        var leader = await LeaderKnownToAsync(Living, within: 60);
+        await leader.KillAsync();
     }
 
     public async Task LoseAllAsync()
     {
-        foreach (var node in _nodes)
+        foreach (var node in Nodes)
         {
             await node.KillAsync();
             Assert.DoesNotContain(Secret, node.Printed, StringComparison.Ordinal);
@@ -154,8 +137,8 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     /// <summary>Restores a new node from only the bucket and the key, and checks its rows.</summary>
     public async Task RestoresExactlyAsync(Moment moment)
     {
-        await using var node = new AgentNode(Path.Combine(_home, $"r{moment.Rows}"), 64, []);
-        node.Configure(MysqldOnThisMachine.Mysqld, [], "timing: wan", "topology: standalone", "adopt: true");
+        await using var node = new AgentNode(Path.Combine(Home, $"r{moment.Rows}"), 64, []);
+        node.Configure("timing: wan", "topology: standalone", "adopt: true");
         _ = Directory.CreateDirectory(node.Data);
         var to = moment.At.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
         var estimate = (long)(await RestoreAsync(to, "--dry-run"))["estimatedSeconds"]!;
@@ -163,12 +146,8 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         _ = await RestoreAsync(to, "--data", node.MysqlDirectory);
         since.Stop();
         node.Start();
-        List<string> found = [];
-        await node.UntilAsync(
-            "the restored rows can be read",
-            async () => (found = await node.ReadAsync(
-                "SELECT CONCAT_WS(' ', COUNT(*), MAX(id), SUM(note = REPEAT('x', id % 1000))) FROM kept.notes")).Count > 0,
-            within: 300);
+        const string Rows = "SELECT CONCAT_WS(' ', COUNT(*), MAX(id), SUM(note = REPEAT('x', id % 1000))) FROM kept.notes";
+        var found = await node.UntilAsync("the restored rows can be read", () => node.ReadAsync(Rows), rows => rows.Count > 0, within: 300);
         Assert.Equal($"{moment.Rows} {moment.Rows} {moment.Rows}", found[0]);
         output.WriteLine($"exactly {moment.Rows} rows are restored in {since.Elapsed.TotalSeconds:0} s; estimated: {estimate} s");
     }
@@ -186,17 +165,15 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         return JsonNode.Parse(printed)!;
     }
 
-    public async ValueTask DisposeAsync()
+    public override ValueTask DisposeAsync()
     {
         Disconnect();
-        foreach (var node in _nodes)
-        {
-            await node.DisposeAsync();
-        }
-
-        await proxy.DisposeAsync();
-        Directory.Delete(_home, recursive: true);
+        return base.DisposeAsync();
     }
+
+    private protected override async ValueTask ReleaseAsync() => await proxy.DisposeAsync();
+
+    private protected override async Task<string> DescribeAsync() => $"problems: {Problems(await ViewAsync())}\n{LogTails()}";
 
     private static string Problems(JsonNode? view) => string.Join(
         '\n',
@@ -218,21 +195,36 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         }
     }
 
-    private async Task DoAsync(string sql)
+    private async Task<Moment> WriteSomeAsync()
     {
-        for (var since = Stopwatch.StartNew(); ; await Task.Delay(Pace))
+        Moment moment;
+        do
         {
-            try
-            {
-                var (user, password) = Living.Account();
-                _connection ??= await SandboxCluster.OpenAsync(MysqlDriver.Remote(Living.Host, 6446, user, password), within: 10);
-                _ = await SandboxCluster.DoAsync(_connection, sql, within: 30);
-                return;
-            }
-            catch (Exception e) when (e is DbException or TimeoutException or IOException && since.Elapsed < TimeSpan.FromMinutes(2))
-            {
-                Disconnect(); // a leader is being replaced
-            }
+            _rows++;
+            await DoAsync(DependentWrites.Of(_rows, every: 4));
+            moment = new Moment(DateTimeOffset.UtcNow, _rows);
+            await Task.Delay(Pace);
+        }
+        while (_rows % 4 != 0);
+
+        return moment;
+    }
+
+    /// <summary>Repeats a statement until it is acknowledged, because a leader may be replaced meanwhile.</summary>
+    private Task DoAsync(string sql) => UntilAsync($"{sql} is acknowledged", () => TryOnceAsync(sql), seconds: 120, Pace);
+
+    private async Task<bool> TryOnceAsync(string sql)
+    {
+        try
+        {
+            _connection ??= await Living.ConnectAsync(ClusterNode.LeaderPort, within: 10);
+            _ = await SqlClient.DoAsync(_connection, sql, within: 30);
+            return true;
+        }
+        catch
+        {
+            Disconnect();
+            throw;
         }
     }
 
@@ -240,7 +232,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     {
         if (_connection is not null)
         {
-            SandboxCluster.Abandon(_connection);
+            SqlClient.Abandon(_connection);
             _connection = null;
         }
     }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Connections;
@@ -14,51 +13,51 @@ namespace MySqlHa.Tests.Clusters.Links;
 internal sealed class Customers : WriterGroup
 {
     private const int Writers = 10;
-    private readonly ConcurrentQueue<(long Token, TimeSpan At)> _acknowledged = new();
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly long _started = Stopwatch.GetTimestamp();
     private long _token;
 
-    public Customers(int perSecond) =>
-        StartWriters(Writers + 2, writer => WriteAsync(writer, TimeSpan.FromSeconds((double)Writers / perSecond)));
+    public Customers(int perSecond)
+    {
+        var every = TimeSpan.FromSeconds((double)Writers / perSecond);
+        StartWriters(Writers + 2, writer => WriterOf(writer, every), stagger: every / Writers);
+    }
 
-    public IEnumerable<long> Acknowledged => _acknowledged.Select(a => a.Token);
-
-    public TimeSpan Now => _clock.Elapsed;
+    public TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     /// <summary>The longest time without an acknowledged write.</summary>
     public TimeSpan LongestPause(TimeSpan since)
     {
-        var times = _acknowledged.Select(a => a.At).Where(at => at > since).Append(since).Append(Now).Order().ToList();
+        var ends = Acknowledged.Select(write => Stopwatch.GetElapsedTime(_started, write.Ended));
+        var times = ends.Where(at => at > since).Append(since).Append(Now).Order().ToList();
         return times.Zip(times.Skip(1), (before, after) => after - before).Max();
     }
 
-    private async Task WriteAsync(int writer, TimeSpan every)
+    private static string Order(long token, int writer)
     {
-        await Task.Delay(every * writer / Writers);
-        using var pace = new PeriodicTimer(every);
-        for (var turn = writer; !IsStopped; turn++)
+        var dependent = $"INSERT orders (token) VALUES (-{token}); INSERT items VALUES (-{token}), ({token});"
+            + $" DELETE FROM orders WHERE token = -{token};"
+            + $" UPDATE keyless SET hits = hits + 1 WHERE n = {token / 20 % 128};";
+        return $"USE my_shop; BEGIN; INSERT orders (token, writer) VALUES ({token}, {writer});{(token % 20 == 0 ? dependent : "")} COMMIT";
+    }
+
+    private Writer<DbConnection> WriterOf(int writer, TimeSpan every)
+    {
+        var turn = writer;
+        var usesProxy = writer < Writers;
+        return new() { Connect = ConnectAsync, Every = every, Write = OrderAsync, AfterFailure = _ => Task.Delay(usesProxy ? 50 : 200) };
+
+        // The driver's own timeout, which is shorter, ends an attempt.
+        Task<DbConnection> ConnectAsync()
         {
-            var host = writer == Writers ? OldServer.Host : SandboxCluster.AddressOf(1 + (turn % 3));
-            try
-            {
-                await using var connection = MysqlDriver.Remote(host, writer < Writers ? 6446 : 3306, "shop", "shop");
-                await connection.OpenAsync();
-                while (!IsStopped && await pace.WaitForNextTickAsync())
-                {
-                    var token = Interlocked.Increment(ref _token);
-                    await connection.ExecuteAsync(
-                        $"USE my_shop; BEGIN; INSERT orders (token, writer) VALUES ({token}, {writer});" + (token % 20 != 0 ? ""
-                            : $"INSERT orders (token) VALUES (-{token}); INSERT items VALUES (-{token}), ({token});"
-                            + $" DELETE FROM orders WHERE token = -{token};"
-                            + $" UPDATE keyless SET hits = hits + 1 WHERE n = {token / 20 % 128};")
-                        + " COMMIT");
-                    _acknowledged.Enqueue((token, Now));
-                }
-            }
-            catch (Exception e) when (e is DbException or IOException or System.Net.Sockets.SocketException or InvalidOperationException)
-            {
-                await Task.Delay(writer < Writers ? 50 : 200);
-            }
+            var host = writer == Writers ? OldServer.Host : SandboxCluster.AddressOf(1 + (turn++ % 3));
+            return SqlClient.OpenAsync(MysqlDriver.Remote(host, usesProxy ? ClusterNode.LeaderPort : 3306, "shop", "shop"), within: 60);
+        }
+
+        // The tokens have no gaps, so that each twentieth order has dependent statements.
+        Task OrderAsync(DbConnection connection)
+        {
+            var write = NewWrite(writer) with { Id = Interlocked.Increment(ref _token) };
+            return AttemptAsync(write, () => connection.ExecuteAsync(Order(write.Id, writer)));
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Model;
@@ -35,7 +36,7 @@ public sealed class LargeCopyTests(LinkCluster cluster, ITestOutputHelper output
             Assert.Equal(LinkPhase.Copying, link.Phase);
             var status = await Cluster.ExpectAsync("a node leads", 600, status => status.LeaderNumber > 0);
             SayMemory(status);
-            await SandboxCluster.RunAsync("kill", $"{status.LeaderNumber}", "--machine");
+            await SandboxProgram.RunAsync("kill", $"{status.LeaderNumber}", "--machine");
             _ = await Cluster.OtherLeaderAsync(status.LeaderNumber, within: 600);
             await Cluster.StartAsync(status.LeaderNumber);
         }
@@ -80,13 +81,16 @@ public sealed class LargeCopyTests(LinkCluster cluster, ITestOutputHelper output
         ]);
     }
 
-    private async Task WriteAsync(List<string> tables, CancellationToken done)
+    private Task WriteAsync(List<string> tables, CancellationToken done)
     {
-        await using var source = await Old.ConnectAsync();
         var random = new Random(1);
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         var sinceTruncation = Stopwatch.StartNew();
-        for (var tick = 0; !done.IsCancellationRequested && await pace.WaitForNextTickAsync(CancellationToken.None); tick++)
+        var tick = 0;
+        var every = TimeSpan.FromMilliseconds(50);
+        var writer = new Writer<DbConnection> { Connect = () => Old.ConnectAsync(), Every = every, Write = OnceAsync };
+        return writer.RunAsync(() => done.IsCancellationRequested);
+
+        async Task OnceAsync(DbConnection source)
         {
             if (sinceTruncation.Elapsed >= TimeSpan.FromSeconds(5))
             {
@@ -97,6 +101,7 @@ public sealed class LargeCopyTests(LinkCluster cluster, ITestOutputHelper output
             await source.ExecuteAsync(
                 $"BEGIN; UPDATE s.{tables[random.Next(tables.Count)]} SET v = v + 1 WHERE id = {random.Next(RowsOfSmallTable)};"
                 + $" REPLACE s.large VALUES ({random.Next(tables.Count * RowsOfSmallTable)}, {tick}); INSERT s.hot () VALUES (); COMMIT");
+            tick++;
         }
     }
 }

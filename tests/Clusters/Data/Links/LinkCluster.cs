@@ -9,7 +9,7 @@ public sealed class LinkCluster : SandboxCluster
     /// <summary>A fourth server and the copy keep the cores busy.</summary>
     protected override string Timing => "wan";
 
-    public override async ValueTask InitializeAsync() => await BuildAsync();
+    public override async ValueTask InitializeAsync() => await SandboxProgram.BuildAsync();
 }
 
 [CollectionDefinition(Name, DisableParallelization = true)]

@@ -70,7 +70,7 @@ public sealed class LinkEventTests(LinkCluster cluster, ITestOutputHelper output
 
     private static async Task<string> InClusterAsync(string sql)
     {
-        await using var connection = await SandboxCluster.OpenAsync(
+        await using var connection = await SqlClient.OpenAsync(
             MysqlDriver.Remote(SandboxCluster.AddressOf(1), 6446, "shop", "shop"), within: 30);
         return await connection.QueryAsync(sql) is [var row] ? row.First : "";
     }
@@ -102,7 +102,7 @@ public sealed class LinkEventTests(LinkCluster cluster, ITestOutputHelper output
 
     private async Task ChangeLeaderAsync()
     {
-        await SandboxCluster.RunAsync("switchover");
+        await SandboxProgram.RunAsync("switchover");
         _ = await Cluster.HealthyAsync(within: 120);
     }
 }

@@ -23,7 +23,7 @@ public sealed class LinkSessionTests(LinkCluster cluster, ITestOutputHelper outp
         using var writers = new SessionWriters(TimeSpan.FromMilliseconds(20));
         using var master = await RawClient.OpenAsync(SandboxCluster.AddressOf(2), new("admin", OldServer.Password), "d");
         using var pinned = await OpenAsync("CREATE TEMPORARY TABLE x SELECT 1");
-        await SandboxCluster.RunAsync("switchover");
+        await SandboxProgram.RunAsync("switchover");
         var status = await Cluster.HealthyAsync(within: 120);
         _ = Signal.Send(LiveProcess.Read(status.Nodes[status.LeaderNumber - 1].MysqldPid)!, Signal.Kill);
         _ = await Cluster.OtherLeaderAsync(status.LeaderNumber, within: 120);
@@ -40,7 +40,7 @@ public sealed class LinkSessionTests(LinkCluster cluster, ITestOutputHelper outp
             Assert.Equal(verb == "back", await late.AskAsync(Place) == OldServer.Host);
         }
 
-        await SandboxCluster.RunAsync("switchover");
+        await SandboxProgram.RunAsync("switchover");
         await writers.AssertExactAsync(Old);
         _ = await LinkAsync(0, "end", "--yes");
         Assert.Equal(("1", RawClient.Closed), (await master.AskAsync("SELECT 1"), await pinned.AskAsync("TABLE x")));

@@ -34,7 +34,7 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
 
     private protected async Task<(int Exit, string Said)> LinkAsync(params string[] words)
     {
-        var (exit, said, errors) = await SandboxCluster.TryAsync(["link", .. words]);
+        var (exit, said, errors) = await SandboxProgram.TryAsync(["link", .. words]);
         Say($"link {words[0]}: {said}{errors}".TrimEnd());
         return (exit, said + errors);
     }
@@ -51,7 +51,7 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
     {
         for (var (deadline, last, leastLag) = (DateTime.MaxValue, "", double.MaxValue); ; await Task.Delay(250))
         {
-            var json = (await cluster.ViewAsync(1)).GetProperty("link");
+            var json = (await cluster[1].ViewAsync()).GetProperty("link");
             var link = json.Deserialize(ViewJson.Default.LinkView);
             if (link is not null && holds(link))
             {
@@ -98,7 +98,7 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
     {
         await customers.StopAsync();
         await using (var writable =
-            await SandboxCluster.OpenAsync(MysqlDriver.Remote(SandboxCluster.AddressOf(1), 6446, "shop", "shop"), 30))
+            await SqlClient.OpenAsync(MysqlDriver.Remote(SandboxCluster.AddressOf(1), 6446, "shop", "shop"), 30))
         {
             await writable.ExecuteAsync("ALTER EVENT my_shop.tick DISABLE; DO SLEEP(1); INSERT my_shop.ticks (server) VALUES ('last')");
         }
@@ -108,15 +108,15 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
         await using var old = await Old.ConnectAsync();
         var expected = await OldShop.ReadAsync(old);
         var orders = (await old.QueryAsync("SELECT token FROM my_shop.orders")).Select(r => r.Number("token")).ToList();
-        Say($"{customers.Acknowledged.Count()} orders acknowledged in {(int)customers.Now.TotalSeconds} s, {orders.Count} stored");
+        Say($"{customers.Count} orders acknowledged in {(int)customers.Now.TotalSeconds} s, {orders.Count} stored");
         Assert.NotEmpty(customers.Acknowledged);
-        Assert.Empty(customers.Acknowledged.Except(orders));
+        Assert.Empty(customers.Acknowledged.Select(write => write.Id).Except(orders));
         Assert.Equal($"{orders.Count}", await Old.AskAsync("SELECT SUM(n) FROM my_shop.counters"));
         Assert.Equal("0", await Old.AskAsync("SELECT COUNT(*) FROM my_shop.ticks WHERE server = 'disabled'"));
         foreach (var node in SandboxCluster.Numbers)
         {
             await using var copy =
-                await SandboxCluster.OpenAsync(MysqlDriver.Remote(SandboxCluster.AddressOf(node), 3306, "shop", "shop"), 30);
+                await SqlClient.OpenAsync(MysqlDriver.Remote(SandboxCluster.AddressOf(node), 3306, "shop", "shop"), 30);
             await Support.Eventually.HoldsAsync("the node has the last row", async () => (await copy.RowAsync(Last)).First == "1");
             Assert.Equal(expected, await OldShop.ReadAsync(copy));
         }

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Failover;
-using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;
@@ -47,8 +46,8 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
 
         // The former leader's data, with what is left of its channel, goes into a clone.
         var former = (await Cluster.HealthyAsync(within: 120)).LeaderNumber;
-        await SandboxCluster.RunAsync("switchover");
-        await SandboxCluster.RunAsync("reinit", $"{6 - former - (await Cluster.OtherLeaderAsync(former, within: 120)).LeaderNumber}");
+        await SandboxProgram.RunAsync("switchover");
+        await SandboxProgram.RunAsync("reinit", $"{6 - former - (await Cluster.OtherLeaderAsync(former, within: 120)).LeaderNumber}");
         _ = await Cluster.HealthyAsync(within: 180);
         await using (var slow = await Old.ConnectAsync())
         {
@@ -59,7 +58,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         await ChangeAsync("switch", customers);
         const string Create = "CREATE TABLE my_shop.twice (id INT PRIMARY KEY)";
         await Old.DoAsync("SET sql_log_bin = 0", Create);
-        await SandboxCluster.RunAsync("mysql", "--", "-e", Create);
+        await SandboxProgram.RunAsync("mysql", "--", "-e", Create);
         await SkipAsync();
         _ = await ReadyAsync();
         await AssertEqualAsync(customers);
@@ -85,7 +84,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         _ = await LinkAsync(0, "end", "--abandon", "--yes");
         Assert.Equal(256, await Cluster.DoAsync((await Cluster.HealthyAsync(within: 60)).LeaderNumber, "DELETE FROM my_shop.kinds"));
 
-        await SandboxCluster.RunAsync("mysql", "--", "--default-character-set=utf8mb4", "-e", "DROP SCHEMA my_shop; DROP SCHEMA `bulk é`");
+        await SandboxProgram.RunAsync("mysql", "--", "--default-character-set=utf8mb4", "-e", "DROP SCHEMA my_shop; DROP SCHEMA `bulk é`");
         _ = await LinkAsync(0, ["start", .. Source]);
         _ = await UntilAsync("the rows are equal", link => link is { EqualAt: not null, WaitsFor.Length: 1 });
         _ = await LinkAsync(0, "switch", "--no-way-back");
@@ -110,7 +109,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
 
         _ = await ReadyAsync();
         await Old.DoAsync("CALL mysql.rds_stop_replication", "SET sql_log_bin = 0", "INSERT s.t VALUES (2)");
-        await SandboxCluster.RunAsync("mysql", "--", "-e", "INSERT s.t VALUES (1); INSERT s.t VALUES (2); INSERT s.t VALUES (3)");
+        await SandboxProgram.RunAsync("mysql", "--", "-e", "INSERT s.t VALUES (1); INSERT s.t VALUES (2); INSERT s.t VALUES (3)");
         await SkipAsync();
         await Eventually.HoldsAsync("the source has all rows", async () => await Old.AskAsync("SELECT SUM(n) FROM s.t") == "6");
         await Old.DoAsync("STOP REPLICA");
@@ -151,7 +150,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
     private async Task AssertLimitedAsync()
     {
         await using var admin =
-            await SandboxCluster.OpenAsync(MysqlDriver.Remote(SandboxCluster.AddressOf(1), 6450, "admin", OldServer.Password), 30);
+            await SqlClient.OpenAsync(MysqlDriver.Remote(SandboxCluster.AddressOf(1), 6450, "admin", OldServer.Password), 30);
         await admin.ExecuteAsync("CREATE SCHEMA more");
         foreach (var statement in (string[])["FLUSH LOGS", "DELETE FROM mysqlha.marker", "UPDATE mysql.user SET Super_priv = 'Y'"])
         {
@@ -159,7 +158,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         }
 
         var own = await Old.AskAsync("SELECT User FROM mysql.user WHERE User LIKE 'mysqlha%'");
-        await using var rescue = await SandboxCluster.OpenAsync(MysqlDriver.Remote(OldServer.Host, 3306, own, OldServer.Password), 30);
+        await using var rescue = await SqlClient.OpenAsync(MysqlDriver.Remote(OldServer.Host, 3306, own, OldServer.Password), 30);
         Assert.Equal("Y", (await rescue.RowAsync("SELECT account_locked FROM mysql.user WHERE User = 'admin'")).First);
     }
 
@@ -193,7 +192,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         const string Applies = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'copy to tmp table'";
         const string Exists = "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'my_shop' AND TABLE_NAME = 'slow'";
         var before = await Cluster.HealthyAsync(within: 60);
-        var data = Path.Combine(FaultCluster.FolderOf(before.LeaderNumber), "data", "mysql");
+        var data = Path.Combine(SandboxCluster.Node(before.LeaderNumber).Directory, "data", "mysql");
         await using var leader = (await RewindStoryTests.ConnectAsAgentAsync(data)).Connection;
         await Old.DoAsync(
             "CREATE TABLE my_shop.slow (id INT PRIMARY KEY)", "INSERT my_shop.slow SELECT id FROM my_shop.kinds",
@@ -206,9 +205,9 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         Assert.Contains("the applier", $"{refusal}", StringComparison.Ordinal);
 
         // The ALTER may end during this one's wait. The followers then begin it, and no epoch may fail for that.
-        var epoch = await Cluster.EpochAsync(before.LeaderNumber);
+        var epoch = await Cluster[before.LeaderNumber].EpochAsync();
         var patient = await MysqlhaProgram.RunAsync("switchover");
-        Assert.Equal(epoch + (patient.Exit == 0 ? 1 : 0), await Cluster.EpochAsync(before.LeaderNumber));
+        Assert.Equal(epoch + (patient.Exit == 0 ? 1 : 0), await Cluster[before.LeaderNumber].EpochAsync());
         await Eventually.HoldsAsync(
             "the table is dropped", async () => await Column.ReadAsync(leader, Exists, value => $"{value}") is ["0"], seconds: 300);
         foreach (var node in SandboxCluster.Numbers)

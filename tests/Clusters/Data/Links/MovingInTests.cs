@@ -33,12 +33,11 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
             var leader = status.Nodes[status.LeaderNumber - 1];
             var victim = LiveProcess.Read(round % 2 == 0 ? leader.MysqldPid : leader.AgentPid)!;
             var changing = LinkAsync(link.ReadOnly ? "switch" : "back");
-            while (!changing.IsCompleted && (await Cluster.ViewAsync(status.LeaderNumber)).GetProperty("link").GetProperty("phase")
-                .GetString() is not ("switching" or "returning"))
-            {
-                await Task.Delay(5, TestContext.Current.CancellationToken);
-            }
-
+            await Eventually.HoldsAsync(
+                "the link changes its direction",
+                async () => changing.IsCompleted || await PhaseAsync(Cluster[status.LeaderNumber]) is "switching" or "returning",
+                seconds: 180,
+                every: TimeSpan.FromMilliseconds(5));
             await Task.Delay(round % 3 * 40, TestContext.Current.CancellationToken);
             _ = Signal.Send(victim, Signal.Kill);
             await Cluster.StartAsync(status.LeaderNumber);
@@ -48,15 +47,15 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
             await (round == 2 && (await ReadyAsync()).ReadOnly ? ChangeAsync("switch", customers) : Task.CompletedTask);
         }
 
-        await SandboxCluster.RunAsync("switchover");
+        await SandboxProgram.RunAsync("switchover");
         _ = await Cluster.HealthyAsync(within: 180);
         await AssertEqualAsync(customers);
     }
 
     private static Task WritesGoOnAsync(Customers customers)
     {
-        var before = customers.Acknowledged.Count();
-        return Eventually.HoldsAsync("clients write", () => Task.FromResult(customers.Acknowledged.Count() > before + 20));
+        var before = customers.Count;
+        return Eventually.HoldsAsync("clients write", () => Task.FromResult(customers.Count > before + 20));
     }
 
     private async Task MoveAsync(string mysqld, bool gtids)
@@ -71,9 +70,9 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
             "USE my_shop", "ALTER TABLE `bulk é`.`a``b` ADD later INT DEFAULT 7", "ALTER TABLE kinds ADD KEY (c0), FORCE",
             "CREATE TABLE late SELECT id, c6 FROM kinds");
         _ = await UntilAsync("the cluster follows", link => link is { Phase: LinkPhase.Following, LagSeconds: not null });
-        Assert.NotEqual(0, (await SandboxCluster.TryAsync("mysql", "--", "-e", "DELETE FROM my_shop.kinds")).Exit);
+        Assert.NotEqual(0, (await SandboxProgram.TryAsync("mysql", "--", "-e", "DELETE FROM my_shop.kinds")).Exit);
 
-        await SandboxCluster.RunAsync("kill", "leader");
+        await SandboxProgram.RunAsync("kill", "leader");
         _ = await Cluster.ReadyAsync(within: 600);
         await Old.DoAsync("CREATE USER late IDENTIFIED BY 'late'", "CREATE DEFINER = shop PROCEDURE my_shop.late() DO 1");
         for (var round = 0; round < 10; round++)
@@ -85,6 +84,9 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
         }
 
         await AssertEqualAsync(customers);
-        await SandboxCluster.RunAsync("mysql", "--", "-ulate", "-plate", "-e", "DO 1");
+        await SandboxProgram.RunAsync("mysql", "--", "-ulate", "-plate", "-e", "DO 1");
     }
+
+    private static async Task<string?> PhaseAsync(ClusterNode node) =>
+        (await node.ViewAsync()).GetProperty("link").GetProperty("phase").GetString();
 }

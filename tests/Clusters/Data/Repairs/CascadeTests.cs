@@ -7,6 +7,7 @@ using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 
@@ -31,14 +32,14 @@ public sealed class CascadeTests(SandboxCluster cluster)
         }
         else
         {
-            _ = await SandboxCluster.RunAsync("kill", $"{follower}", "--machine");
+            _ = await SandboxProgram.RunAsync("kill", $"{follower}", "--machine");
         }
 
         await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
         var began = DateTime.UtcNow;
         await cluster.StartAsync(follower);
         await AssertCascadedAsync(leader, follower, began);
-        Assert.Equal(adoptedInItsStart, Processes(follower).MysqldPid == starting);
+        Assert.Equal(adoptedInItsStart, Node(follower).Processes.MysqldPid == starting);
     }
 
     [Fact]
@@ -46,7 +47,7 @@ public sealed class CascadeTests(SandboxCluster cluster)
     {
         var former = (await cluster.ReadyAsync()).LeaderNumber;
         _ = await cluster.DoAsync(former, $"{RelatedTables.Drop}; {RelatedTables.Create}", Patience);
-        _ = await SandboxCluster.RunAsync("kill", $"{former}", "--machine");
+        _ = await SandboxProgram.RunAsync("kill", $"{former}", "--machine");
         var leader = (await cluster.OtherServingLeaderAsync(former, Patience)).LeaderNumber;
 
         await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
@@ -63,9 +64,9 @@ public sealed class CascadeTests(SandboxCluster cluster)
         var follower = (leader % 3) + 1;
         _ = await cluster.DoAsync(leader, $"{RelatedTables.Drop}; {RelatedTables.Create}", Patience);
         await Task.WhenAll(SandboxCluster.Numbers.Select(node => CatchUpAsync(leader, node)));
-        var recipient = Processes(follower).Mysqlds.Single();
+        var recipient = Node(follower).Processes.Mysqlds.Single();
         var began = DateTime.UtcNow;
-        var cloning = SandboxCluster.RunAsync("reinit", $"{follower}");
+        var cloning = SandboxProgram.RunAsync("reinit", $"{follower}");
         await Eventually.HoldsAsync("the clone has ended", () => !recipient.Alive, Patience);
 
         await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
@@ -78,7 +79,7 @@ public sealed class CascadeTests(SandboxCluster cluster)
     {
         await CatchUpAsync(leader, follower);
         Assert.Equal("", await AskAsync(follower, RelatedTables.Orphans));
-        var archives = new DirectoryInfo(FolderOf(follower)).GetFiles("*replaced-rows*", SearchOption.AllDirectories);
+        var archives = new DirectoryInfo(Node(follower).Directory).GetFiles("*replaced-rows*", SearchOption.AllDirectories);
         Assert.DoesNotContain(archives, file => file.LastWriteTimeUtc > began); // a repair would hide the fault
         _ = await cluster.DoAsync(leader, RelatedTables.Drop, Patience);
     }
@@ -86,12 +87,12 @@ public sealed class CascadeTests(SandboxCluster cluster)
     /// <summary>Returns the process id of the mysqld that is left.</summary>
     private static async Task<int> KillAgentInStartAsync(int node)
     {
-        var before = Processes(node);
+        var before = Node(node).Processes;
         _ = Signal.Send(before.Mysqlds.Single(), Signal.Kill);
         await Eventually.HoldsAsync("the next mysqld has opened its data", () =>
-            Processes(node).MysqldPid is > 0 and var pid && pid != before.MysqldPid && HasThreads(pid));
+            Node(node).Processes.MysqldPid is > 0 and var pid && pid != before.MysqldPid && HasThreads(pid));
         _ = Signal.Send(before.Agents.Single(), Signal.Kill);
-        return Processes(node).MysqldPid;
+        return Node(node).Processes.MysqldPid;
 
         static bool HasThreads(int pid) => Directory.GetDirectories($"/proc/{pid}/task").Length > 1;
     }

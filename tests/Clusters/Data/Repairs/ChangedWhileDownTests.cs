@@ -4,6 +4,7 @@ using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
 using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 
@@ -43,7 +44,7 @@ public sealed class ChangedWhileDownTests(ITestOutputHelper output) : IAsyncLife
         await _cluster.AllHaveAsync(contents, "shop");
 
         // With much data a pass comes days later. Here it never comes.
-        await File.AppendAllTextAsync(Path.Combine(FolderOf(changed), "agent.yaml"), "\ncheck-percent: 0\n");
+        await File.AppendAllTextAsync(Path.Combine(Node(changed).Directory, "agent.yaml"), "\ncheck-percent: 0\n");
         await ChangeAsync(changed);
 
         // The other nodes may still show its report from before the kill.

@@ -1,10 +1,11 @@
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
 using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 
@@ -86,7 +87,7 @@ public sealed class DamagedFilesTests(RepairCluster cluster)
         if (damage == "log_zeroed")
         {
             Overwrite(log, new FileInfo(log).Length - 500_000, new byte[20_000]);
-            _ = Signal.Send(Processes(g).Mysqlds.Single(), Signal.Kill);
+            _ = Signal.Send(Node(g).Processes.Mysqlds.Single(), Signal.Kill);
         }
         else
         {

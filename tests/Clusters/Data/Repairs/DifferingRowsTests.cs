@@ -1,12 +1,12 @@
 using MySqlHa.Connections;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
 using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 
@@ -97,7 +97,7 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
     {
         var (l, f, _) = await cluster.RolesAsync();
         await StopAppliersAsync(cluster, l, "resort");
-        Processes(l).All.ToList().ForEach(process => Signal.Send(process, Signal.Kill));
+        Node(l).Processes.All.ToList().ForEach(process => Signal.Send(process, Signal.Kill));
         var advice = "";
         await cluster.UntilAsync(
             "the status has an advice", f, view => (advice = view.Reasons.First(r => r.Code == "way-out").Text).Length > 0);
@@ -128,7 +128,7 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
         Assert.Contains("no histograms, so plans may differ for words.t;", words.Output, StringComparison.Ordinal);
         await cluster.SqlAsync(l, "DROP SCHEMA words");
 
-        var (contents, server) = (await cluster.ContentsAsync(l, schemas), Processes(f).Mysqlds.Single().Pid);
+        var (contents, server) = (await cluster.ContentsAsync(l, schemas), Node(f).Processes.Mysqlds.Single().Pid);
         _ = await CommandAsync("pause");
         await PlantAsync(f, PlantedDifference.OfTables);
 
@@ -148,7 +148,7 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
 
         _ = await CommandAsync("resume");
         await cluster.AllHaveAsync(contents, schemas);
-        Assert.Equal(server, Processes(f).Mysqlds.Single().Pid);
+        Assert.Equal(server, Node(f).Processes.Mysqlds.Single().Pid);
         await cluster.SqlAsync(l, string.Concat(schemas.Select(s => $"DROP SCHEMA `{s}`;")));
     }
 

@@ -1,10 +1,10 @@
 using System.Data.Common;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.Repairs;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
-using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
 using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 
@@ -37,9 +37,9 @@ public sealed class FalseAlarmTests(RepairCluster cluster, ITestOutputHelper out
         _ = await cluster.FillAsync(l, "mixed");
         await cluster.SqlAsync(l, "USE mixed; CREATE TABLE p (id INT PRIMARY KEY); CREATE TABLE keyless (at DATETIME(6), v DOUBLE);"
             + " CREATE TABLE c (id SERIAL, p INT, j JSON, FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE)");
-        var logs = Numbers.Select(n => Path.Combine(FolderOf(n), "agent.log")).ToDictionary(log => log, log => File.ReadLines(log).Count());
+        var logs = Numbers.Select(n => Node(n).LogFile).ToDictionary(log => log, log => File.ReadLines(log).Count());
         using var over = new CancellationTokenSource(Scale.Minutes(nightly: 4, soak: 10));
-        var (clients, epoch, equal) = (Task.WhenAll(Workloads.Select(w => WriteAsync(w, over.Token))), await cluster.EpochAsync(l), 0);
+        var (clients, epoch, equal) = (Task.WhenAll(Workloads.Select(w => WriteAsync(w, over.Token))), await cluster[l].EpochAsync(), 0);
         for (var round = 0; !over.IsCancellationRequested; round++)
         {
             (l, var f, _) = await cluster.RolesAsync();
@@ -59,7 +59,7 @@ public sealed class FalseAlarmTests(RepairCluster cluster, ITestOutputHelper out
         (l, _, _) = await cluster.RolesAsync();
         await cluster.SqlAsync(l, "DROP VIEW IF EXISTS mixed.w");
         await cluster.AllHaveAsync(await cluster.ContentsAsync(l, "mixed"), "mixed");
-        var changes = await cluster.EpochAsync(l) - epoch;
+        var changes = await cluster[l].EpochAsync() - epoch;
         output.WriteLine($"{statements} statements, {changes} changes of leader, {equal} complete comparisons");
         Assert.DoesNotContain(logs.SelectMany(log => File.ReadLines(log.Key).Skip(log.Value)), line =>
             line.Contains("the defect was", StringComparison.Ordinal));
@@ -69,24 +69,23 @@ public sealed class FalseAlarmTests(RepairCluster cluster, ITestOutputHelper out
     private async Task<int> WriteAsync(string[] statements, CancellationToken over)
     {
         var (next, done) = (0, 0);
-        while (!over.IsCancellationRequested)
+        var writer = new Writer<DbConnection>
         {
-            try
+            Connect = async () =>
             {
-                await using var client = await cluster.ConnectThroughAsync(Random.Shared.Next(1, 4), 6446, within: 10);
+                var client = await cluster.ConnectThroughAsync(Random.Shared.Next(1, 4), ClusterNode.LeaderPort, within: 10);
                 await client.ExecuteAsync("USE mixed");
-                for (; !over.IsCancellationRequested; done++)
-                {
-                    await client.ExecuteAsync($"SET @r = {Random.Shared.Next(2000)}; {statements[next++ % statements.Length]}");
-                    await Task.Delay(30, CancellationToken.None);
-                }
-            }
-            catch (Exception e) when (e is DbException or TimeoutException or IOException)
+                return client;
+            },
+            Write = async client =>
             {
-                await Task.Delay(200, CancellationToken.None);
-            }
-        }
-
+                await client.ExecuteAsync($"SET @r = {Random.Shared.Next(2000)}; {statements[next++ % statements.Length]}");
+                done++;
+            },
+            Pause = () => Task.Delay(30, CancellationToken.None),
+            AfterFailure = _ => Task.Delay(200, CancellationToken.None),
+        };
+        await writer.RunAsync(() => over.IsCancellationRequested);
         return done;
     }
 }

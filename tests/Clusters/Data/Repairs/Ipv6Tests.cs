@@ -36,7 +36,7 @@ public sealed class Ipv6Tests
     public async Task A_node_is_cloned_and_compared_over_IPv6()
     {
         using var folder = new TemporaryDirectory();
-        _ = await SandboxCluster.TryAtAsync(SandboxCluster.BaseIp, ["--help"], within: 900);
+        _ = await SandboxProgram.TryAtAsync(SandboxCluster.BaseIp, ["--help"], within: 900);
         var output = await MySqlHa.Machines.Hosts.Shell.MustAsync(
             "unshare", "--net", "--pid", "--fork", "--mount-proc", "sh", "-ec", Script, "sh", folder.Path,
             TestedAgent.OfSandbox, MysqldOnThisMachine.Mysqld);

@@ -1,8 +1,10 @@
+using System.Data.Common;
 using System.Text.Json;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 
@@ -64,7 +66,7 @@ public sealed class ManyTablesTests : IAsyncLifetime
     private async Task AssertReasonIsShownAsync(int node)
     {
         const string reason = "belongs to no proof; move it away";
-        var scratch = Directory.CreateDirectory(Path.Combine(FolderOf(node), "data", "backup-proof"));
+        var scratch = Directory.CreateDirectory(Path.Combine(Node(node).Data, "backup-proof"));
         await File.WriteAllTextAsync(Path.Combine(scratch.FullName, "notes"), "");
 
         var (exit, _, errors) = await MysqlhaProgram.RunAsync(Longest, "backup", "verify", "--wait", "--queue", "--node", $"{node}");
@@ -78,14 +80,16 @@ public sealed class ManyTablesTests : IAsyncLifetime
     }
 
     /// <summary>Definitions that change while the catalog is read must not show as differences.</summary>
-    private async Task WriteUntilAsync(int leader, Task done)
+    private Task WriteUntilAsync(int leader, Task done)
     {
-        await using var connection = await _cluster.ConnectAsync(leader, Patience);
-        for (var round = 0; !done.IsCompleted; round++)
+        var round = 0;
+        return new Writer<DbConnection>
         {
-            var definition = round % 5 == 0 ? $"; CREATE OR REPLACE VIEW busy.newest AS SELECT {round} AS round" : "";
-            _ = await SandboxCluster.DoAsync(connection, $"INSERT busy.log VALUES (){definition}", Patience);
-            await Task.Delay(50);
-        }
+            Connect = () => _cluster.ConnectAsync(leader, Patience),
+            Write = connection => SqlClient.DoAsync(connection, $"INSERT busy.log VALUES (){Definition(round++)}", Patience),
+            Pause = () => Task.Delay(50),
+        }.RunAsync(() => done.IsCompleted);
+
+        static string Definition(int round) => round % 5 == 0 ? $"; CREATE OR REPLACE VIEW busy.newest AS SELECT {round} AS round" : "";
     }
 }

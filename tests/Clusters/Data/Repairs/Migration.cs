@@ -34,7 +34,7 @@ internal static class Migration
         await cluster.UntilAsync("all tables are compared", leader, view => view.Member(view.Self)!.Checks!.Altered.IsEmpty);
         Assert.Equal(1, await CountAsync("zz.t"));
         await cluster.SqlAsync(leader, "DROP SCHEMA zz");
-        await cluster.UntilAsync("a switchover succeeds", async () => (await SandboxCluster.TryAsync("switchover", $"{next}")).Exit == 0);
+        await cluster.UntilAsync("a switchover succeeds", async () => (await SandboxProgram.TryAsync("switchover", $"{next}")).Exit == 0);
 
         async Task<long> CountAsync(string table) => (await cluster.ReadAsync(marked, $"SELECT COUNT(*) FROM {table}")).Single();
     }
@@ -49,7 +49,7 @@ internal static class Migration
 
     private static async Task<DataChecks> ChecksAsync(RepairCluster cluster, int node)
     {
-        var view = await cluster.SeenByAsync(node);
+        var view = await cluster[node].ClusterViewAsync();
         return view.Member(view.Self)!.Checks!;
     }
 

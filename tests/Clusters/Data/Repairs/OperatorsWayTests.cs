@@ -5,13 +5,13 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
 using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 
@@ -25,7 +25,7 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
     {
         var (l, f, _) = await cluster.RolesAsync();
         _ = await CommandAsync("config", "set", "max_connections=60");
-        var (server, leaked) = (Processes(l).Mysqlds.Single().Pid, new List<DbConnection>());
+        var (server, leaked) = (Node(l).Processes.Mysqlds.Single().Pid, new List<DbConnection>());
         using var done = new CancellationTokenSource();
         var full = new TaskCompletionSource();
         var pool = Task.Run(async () =>
@@ -50,9 +50,9 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
         _ = await CommandAsync("switchover", $"{f}");
         await done.CancelAsync();
         await pool;
-        leaked.ForEach(connection => Abandon(connection));
+        leaked.ForEach(connection => SqlClient.Abandon(connection));
         _ = await CommandAsync("config", "unset", "max_connections");
-        Assert.Equal(server, Processes(l).Mysqlds.Single().Pid);
+        Assert.Equal(server, Node(l).Processes.Mysqlds.Single().Pid);
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
     {
         var (l, f, g) = await cluster.RolesAsync();
         _ = await RunAsync("kill", $"{g}", "--machine");
-        int[] Servers() => [.. new[] { l, f }.SelectMany(n => Processes(n).Mysqlds).Select(p => p.Pid).Order()];
+        int[] Servers() => [.. new[] { l, f }.SelectMany(n => Node(n).Processes.Mysqlds).Select(p => p.Pid).Order()];
         var servers = Servers();
         await using var writers = await WritersProbe.StartAsync(cluster, l);
         writers.Slow(TimeSpan.FromMilliseconds(20));

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
@@ -15,13 +13,11 @@ namespace MySqlHa.Tests.Clusters.Repairs;
 public sealed class RepairCluster : SandboxCluster
 {
     /// <summary>In seconds, for everything that has to happen eventually.</summary>
-    internal const int Patience = 180;
+    internal const int Patience = UsualSeconds;
 
-    internal static string FolderOf(int node) => Path.Combine(Home, BaseIp, $"node{node}");
+    private protected override TimeSpan PollPause => TimeSpan.FromMilliseconds(300);
 
-    internal static string DataFile(int node, string name) => Path.Combine(FolderOf(node), "data", "mysql", name);
-
-    internal static NodeProcesses Processes(int node) => NodeProcesses.Of(SandboxPlace.At(BaseIp, Home).Nodes[node - 1]);
+    internal static string DataFile(int node, string name) => Path.Combine(Node(node).MysqlDirectory, name);
 
     internal static void Overwrite(string path, long at, byte[] bytes)
     {
@@ -40,14 +36,14 @@ public sealed class RepairCluster : SandboxCluster
 
     internal static async Task AsAgentAsync(int node, string sql)
     {
-        await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(Path.Combine(FolderOf(node), "data", "mysql"))).Item1;
+        await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(Node(node).MysqlDirectory)).Item1;
         await connection.ExecuteAsync(sql);
     }
 
     /// <summary>The agent is frozen meanwhile, because it kills a follower that it finds writable.</summary>
     internal static async Task PlantAsync(int node, IEnumerable<PlantedDifference> differences)
     {
-        var agent = Processes(node).Agents.Single();
+        var agent = Node(node).Processes.Agents.Single();
         _ = Signal.Send(agent, Signal.Stop);
         await AsAgentAsync(node, string.Join("; ", differences.Select(d => d.PlantOnFollower)));
         _ = Signal.Send(agent, Signal.Continue);
@@ -63,28 +59,12 @@ public sealed class RepairCluster : SandboxCluster
 
     internal Task SqlAsync(int node, string sql) => DoAsync(node, sql, Patience);
 
-    internal async Task<ClusterView> SeenByAsync(int node) => ViewReader.View(Encoding.UTF8.GetBytes((await ViewAsync(node)).GetRawText()));
-
     internal Task UntilAsync(string what, int node, Func<ClusterView, bool> condition) =>
-        UntilAsync(what, async () => condition(await SeenByAsync(node)));
-
-    /// <summary>An agent or a server that does not answer counts as not yet.</summary>
-    internal async Task UntilAsync(string what, Func<Task<bool>> condition)
-    {
-        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(300))
-        {
-            await AssertAsync(waited.Elapsed.TotalSeconds < Patience, $"not within {Patience} s: {what}");
-            var attempt = condition();
-            if (await Task.WhenAny(attempt) is { IsCompletedSuccessfully: true } && await attempt)
-            {
-                return;
-            }
-        }
-    }
+        UntilAsync(what, async () => condition(await Node(node).ClusterViewAsync()));
 
     internal Task UntilEventAsync(int node, string code, string words) => UntilAsync(
         $"node {node} reports {code}: {words}", async () =>
-            (await EventsAsync(node, code)).Any(e => e.Contains(words, StringComparison.Ordinal)));
+            (await Node(node).EventsAsync(code)).Any(e => e.Contains(words, StringComparison.Ordinal)));
 
     internal async Task<List<string>> ContentsAsync(int node, params IEnumerable<string> schemas)
     {
@@ -101,7 +81,7 @@ public sealed class RepairCluster : SandboxCluster
     /// <summary>Waits until each node is healthy and has exactly these contents.</summary>
     internal Task AllHaveAsync(List<string> contents, params IEnumerable<string> schemas) =>
         UntilAsync("all nodes have the rows", async () =>
-        (await SeenByAsync(1)).Members.All(m => m.Health == MemberHealth.Ok)
+        (await Node(1).ClusterViewAsync()).Members.All(m => m.Health == MemberHealth.Ok)
         && (await Task.WhenAll(Numbers.Select(n => ContentsAsync(n, schemas)))).All(contents.SequenceEqual));
 
     /// <summary>Creates the table t with 2 MB, and returns its contents when they are in the files of all nodes.</summary>
@@ -127,11 +107,14 @@ public sealed class RepairCluster : SandboxCluster
     /// <summary>Kills a node, changes its files, and starts it.</summary>
     internal async Task WhileDownAsync(int node, Action damage)
     {
-        _ = await RunAsync("kill", $"{node}", "--machine");
+        _ = await SandboxProgram.RunAsync("kill", $"{node}", "--machine");
         Array.ForEach(Directory.GetFiles(DataFile(node, ""), "*.dblwr"), File.Delete);
         damage();
         await StartAsync(node);
     }
+
+    /// <summary>Conditions here also run commands, which fail while a node is repaired.</summary>
+    private protected override bool IsNotYet(Exception e) => true;
 }
 
 [CollectionDefinition(Name, DisableParallelization = true)]

@@ -1,6 +1,7 @@
 using MySqlHa.Cloud;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
@@ -81,14 +82,14 @@ public sealed class CutOffRegionTests(MinioServer server) : IClassFixture<MinioS
     {
         await pair.Primary.DoAsync(Shop.Note($"promoted {Guid.NewGuid():N}"));
         await writers.UntilMoreAsync(40);
-        Assert.All(writers.Attempts, entry => Assert.Equal(EntryOutcome.Acknowledged, entry.Outcome));
+        Assert.All(writers.Writes, entry => Assert.Equal(WriteOutcome.Acknowledged, entry.Outcome));
 
         pair.Connect(cutOff);
         await pair.Standby.UntilRowAsync("SELECT @@global.read_only", "1", seconds: 60);
         var closedAt = DateTimeOffset.UtcNow;
         Assert.InRange(await Shop.AssertListsLostAsync(pair.Standby, pair.Primary), 40, int.MaxValue);
         await writers.StopAsync();
-        Assert.DoesNotContain(writers.Acknowledged, entry => entry.Begun > closedAt);
+        Assert.DoesNotContain(writers.Acknowledged, entry => entry.SentAt > closedAt);
         await writers.AssertKeptAsync(pair.Standby);
 
         await pair.RejoinAsync();

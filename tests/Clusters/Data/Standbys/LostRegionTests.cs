@@ -75,15 +75,15 @@ public sealed class LostRegionTests(MinioServer server, ITestOutputHelper output
         await pair.Primary.DoAsync(Shop.Note($"first {loss}"));
         var firstCommit = DateTimeOffset.UtcNow;
         var found = await pair.Primary.NumbersAsync(Shop.Entries);
-        Assert.InRange(until, writers.Acknowledged.First().Ended, lostAt);
-        Assert.DoesNotContain(writers.Acknowledged, entry => entry.Ended < until && !found.Contains(entry.Id));
-        Assert.DoesNotContain(writers.Attempts, entry => entry.Begun > until && found.Contains(entry.Id));
+        Assert.InRange(until, writers.Acknowledged.First().EndedAt, lostAt);
+        Assert.DoesNotContain(writers.Acknowledged, entry => entry.EndedAt < until && !found.Contains(entry.Id));
+        Assert.DoesNotContain(writers.Writes, entry => entry.SentAt > until && found.Contains(entry.Id));
 
         pair.Connect(lost);
         await lost.StartAsync();
         var rest = await Shop.AssertListsLostAsync(lost, pair.Primary);
         await writers.StopAsync();
-        Assert.DoesNotContain(writers.Acknowledged, entry => entry.Begun > lostAt);
+        Assert.DoesNotContain(writers.Acknowledged, entry => entry.SentAt > lostAt);
         await writers.AssertKeptAsync(lost);
         Assert.Equal(found, await pair.Primary.NumbersAsync(Shop.Entries));
         output.WriteLine($"loss {loss}: the standby lacks {rest} commits of the last {(lostAt - until).TotalSeconds:0.00} s");

@@ -83,10 +83,10 @@ public sealed class NewCopyTests(MinioServer server) : IClassFixture<MinioServer
     /// <summary>No account of a user can change a standby's rows, so this takes the agent's.</summary>
     private static async Task PlantAsync(Region standby, string sql)
     {
-        var (connection, _) = await RewindStoryTests.ConnectAsAgentAsync(Path.Combine(standby.Nodes[0].DataDirectory, "mysql"));
+        var (connection, _) = await RewindStoryTests.ConnectAsAgentAsync(standby.Nodes[0].MysqlDirectory);
         await using (connection)
         {
-            _ = await SandboxCluster.DoAsync(connection, $"SET sql_log_bin = 0; {sql}", within: 30);
+            _ = await SqlClient.DoAsync(connection, $"SET sql_log_bin = 0; {sql}", within: 30);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
@@ -27,7 +26,7 @@ public sealed class StandbyDrillTests
         // The drill's copy has left backups in the place, so 'auto' no longer tells the primary.
         var replaced = pair.Standby.Nodes.Except([await pair.Standby.LeaderAsync()]).First();
         _ = await pair.Standby.RunAsync("kill-node", replaced.Name);
-        Directory.Delete(replaced.DataDirectory, recursive: true);
+        Directory.Delete(replaced.Data, recursive: true);
         var lines = await File.ReadAllLinesAsync(replaced.ConfigFile, TestContext.Current.CancellationToken);
         await File.WriteAllLinesAsync(replaced.ConfigFile, lines.Select(WithAuto), TestContext.Current.CancellationToken);
         _ = await pair.Standby.RunAsync("start", replaced.Name, "--wait");
@@ -79,7 +78,7 @@ public sealed class StandbyDrillTests
         _ = await pair.Third.RunAsync("down");
 
         await writers.StopAsync();
-        Assert.All(writers.Attempts, entry => Assert.Equal(EntryOutcome.Acknowledged, entry.Outcome));
+        Assert.All(writers.Writes, entry => Assert.Equal(WriteOutcome.Acknowledged, entry.Outcome));
         Assert.Equal(["0"], await pair.Primary.ReadAsync(Shop.CountOf("only in the drill")));
         Assert.Equal(StandbyPhase.Following, (await pair.Standby.ViewAsync()).Standby?.Phase);
     }
@@ -88,7 +87,8 @@ public sealed class StandbyDrillTests
     private static async Task FollowWritesAsync(RegionPair pair)
     {
         using var home = new TemporaryDirectory();
-        var servers = pair.Primary.Nodes.Concat(pair.Standby.Nodes).Select(node => $"    server {node.Ip} {node.Ip}:3306 check port 9631");
+        var servers = pair.Primary.Nodes.Concat(pair.Standby.Nodes)
+            .Select(node => $"    server {node.Host} {node.Host}:3306 check port 9631");
         var example = Repository.Lines("docs/haproxy.cfg").TakeWhile(line => !line.Contains("server node1", StringComparison.Ordinal));
         var local = example.Select(line => line.Replace("bind *:", $"bind {Balancer}:", StringComparison.Ordinal));
         await File.WriteAllLinesAsync(home.File("haproxy.cfg"), local.Concat(servers));
@@ -113,8 +113,8 @@ public sealed class StandbyDrillTests
     private static Task UntilWritesReachPrimaryAsync(RegionPair pair, string note) => pair.Primary.UntilAsync(note, async () =>
     {
         var (user, password) = pair.Primary.Account;
-        await using var connection = await SandboxCluster.OpenAsync(MysqlDriver.Remote(Balancer, Region.LeaderPort, user, password), 5);
+        await using var connection = await SqlClient.OpenAsync(MysqlDriver.Remote(Balancer, ClusterNode.LeaderPort, user, password), 5);
         var address = await Region.QueryAsync(connection, $"REPLACE shop.notes VALUES ('{note}'); SELECT @@bind_address");
-        return address is [var found] && found == (await pair.Primary.LeaderAsync()).Ip;
+        return address is [var found] && found == (await pair.Primary.LeaderAsync()).Host;
     });
 }

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Text.Json.Nodes;
-using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
@@ -57,7 +56,7 @@ public sealed class StandbyStoryTests
         }
 
         await Shop.AssertReadOnlyAsync(pair.Standby);
-        await Shop.AssertReadOnlyAsync(pair.Standby, Region.LeaderPort);
+        await Shop.AssertReadOnlyAsync(pair.Standby, ClusterNode.LeaderPort);
         await Shop.AssertReadOnlyAsync(pair.Standby, port: 6450);
     }
 
@@ -106,14 +105,14 @@ public sealed class StandbyStoryTests
     private static async Task AssertWritersLeaveAsync(Region former)
     {
         var leader = await former.LeaderAsync();
-        await using var reader = await former.ConnectAsync(leader, Region.LeaderPort);
-        await Task.WhenAll(new[] { leader.MysqlPort, Region.LeaderPort, 6450 }.Select(async port =>
+        await using var reader = await former.ConnectAsync(leader, ClusterNode.LeaderPort);
+        await Task.WhenAll(new[] { leader.MysqlPort, ClusterNode.LeaderPort, 6450 }.Select(async port =>
         {
             await using var writer = await former.ConnectAsync(leader, port);
             await former.UntilAsync($"the writer of port {port} is disconnected", async () =>
             {
                 var failure = await Assert.ThrowsAnyAsync<Exception>(() => Region.QueryAsync(writer, Shop.Note("refused")));
-                return failure is not DbException error || MysqlDriver.ErrorNumber(error) != Region.ReadOnlyError;
+                return failure is not DbException error || MysqlDriver.ErrorNumber(error) != WriterGroup.ReadOnlyError;
             });
         }));
         Assert.Equal(["1"], await Region.QueryAsync(reader, "SELECT 1"));
@@ -131,7 +130,7 @@ public sealed class StandbyStoryTests
     {
         var leader = await pair.Primary.LeaderAsync();
         await pair.Standby.UntilRowAsync("SELECT COUNT(*) >= 2 FROM clock.ticks", "1");
-        Assert.Equal([leader.Ip], await pair.Standby.ReadAsync("SELECT DISTINCT address FROM clock.ticks"));
+        Assert.Equal([leader.Host], await pair.Standby.ReadAsync("SELECT DISTINCT address FROM clock.ticks"));
         await pair.Standby.UntilRowAsync("SELECT @@global.event_scheduler", "OFF", seconds: 10);
     }
 
@@ -155,7 +154,7 @@ public sealed class StandbyStoryTests
         await lost.StartAsync();
         Assert.InRange(await Shop.AssertListsLostAsync(lost, pair.Primary), 20, int.MaxValue);
         await writers.StopAsync();
-        Assert.DoesNotContain(writers.Acknowledged, entry => entry.Begun > lostAt);
+        Assert.DoesNotContain(writers.Acknowledged, entry => entry.SentAt > lostAt);
         await writers.AssertKeptAsync(lost);
 
         await pair.RejoinAsync();

@@ -54,12 +54,12 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
         var (leader, epoch, probe) = await BeginAsync();
         await using var writers = probe;
         var cut = Stopwatch.GetTimestamp();
-        await SandboxCluster.RunAsync("partition", Text(leader));
+        await SandboxProgram.RunAsync("partition", Text(leader));
         var next = (await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber;
         await probe.ProgressAsync(cut + (2 * Stopwatch.Frequency), within: 30);
         // Clients still reach the isolated leader, but it must acknowledge nothing.
         await Assert.ThrowsAnyAsync<Exception>(() => cluster.DoAsync(leader, "INSERT INTO t.probe (id) VALUES (-2)", within: 1));
-        await SandboxCluster.RunAsync("heal");
+        await SandboxProgram.RunAsync("heal");
         await ExpectRejoinAsync(probe, leader, epoch, within: 40);
         Assert.NotEqual(leader, next);
     }
@@ -72,13 +72,13 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
         await using var writers = probe;
         var follower = SandboxCluster.Numbers.First(n => n != leader);
         var cut = Stopwatch.GetTimestamp();
-        await SandboxCluster.RunAsync("partition", Text(follower));
+        await SandboxProgram.RunAsync("partition", Text(follower));
         _ = await cluster.ExpectAsync("the cut-off node is seen to be missing", 40, s => s.Nodes[follower - 1].Health != "ok");
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
-        await SandboxCluster.RunAsync("heal");
+        await SandboxProgram.RunAsync("heal");
         var whole = await cluster.HealthyAsync(within: 40);
         await cluster.AssertAsync(leader == whole.LeaderNumber, $"node {leader} still leads, not node {whole.LeaderNumber}");
-        Assert.Equal(epoch, await cluster.EpochAsync(leader));
+        Assert.Equal(epoch, await cluster[leader].EpochAsync());
         Assert.True(probe.LargestGap(cut).TotalSeconds < 3, $"a follower's absence cost the writers {probe.LargestGap(cut)}");
         await probe.EveryRowIsEverywhereAsync(cluster);
     }
@@ -89,11 +89,11 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     {
         var (leader, _, probe) = await BeginAsync();
         await using var writers = probe;
-        await Task.WhenAll(SandboxCluster.Numbers.Select(n => SandboxCluster.RunAsync("kill", Text(n), "--machine")));
+        await Task.WhenAll(SandboxCluster.Numbers.Select(n => SandboxProgram.RunAsync("kill", Text(n), "--machine")));
         var dead = Stopwatch.GetTimestamp();
         foreach (var node in SandboxCluster.Numbers.Where(n => n != leader).Reverse().Append(leader))
         {
-            await SandboxCluster.RunAsync("start", Text(node));
+            await SandboxProgram.RunAsync("start", Text(node));
         }
 
         _ = await cluster.HealthyAsync(within: 60);
@@ -109,14 +109,14 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
         await using var writers = probe;
         var before = await cluster.StatusAsync();
         var restart = Stopwatch.GetTimestamp();
-        await SandboxCluster.RunAsync("restart", Text(leader));
+        await SandboxProgram.RunAsync("restart", Text(leader));
         var after = await cluster.ExpectAsync(
             "a whole cluster with a new agent", 40, s => s.Whole && s.Nodes[leader - 1].AgentPid != before.Nodes[leader - 1].AgentPid);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
         var gap = probe.LargestGap(restart);
         await cluster.AssertAsync(leader == after.LeaderNumber, $"node {leader} still leads, not node {after.LeaderNumber}");
         Assert.Equal(before.Nodes[leader - 1].MysqldPid, after.Nodes[leader - 1].MysqldPid);
-        Assert.Equal(epoch, await cluster.EpochAsync(leader));
+        Assert.Equal(epoch, await cluster[leader].EpochAsync());
         Assert.True(gap.TotalSeconds <= 1.5, $"the writers waited {gap}");
         await probe.EveryRowIsEverywhereAsync(cluster);
     }
@@ -131,7 +131,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
         _ = await cluster.DoAsync(
             leader, "CREATE EVENT clock.tick ON SCHEDULE EVERY 1 SECOND DO INSERT INTO clock.ticks (server) VALUES (@@server_id)");
         await WaitForTicksAsync(leader);
-        await SandboxCluster.RunAsync("kill", Text(leader), "--mysqld");
+        await SandboxProgram.RunAsync("kill", Text(leader), "--mysqld");
         var next = (await cluster.OtherServingLeaderAsync(leader, within: 40)).LeaderNumber;
         await WaitForTicksAsync(next);
         _ = await cluster.HealthyAsync(within: 40);
@@ -150,7 +150,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     private async Task<(int Leader, long Epoch, WritersProbe Probe)> BeginAsync()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        return (leader, await cluster.EpochAsync(leader), await WritersProbe.StartAsync(cluster, leader));
+        return (leader, await cluster[leader].EpochAsync(), await WritersProbe.StartAsync(cluster, leader));
     }
 
     /// <summary>
@@ -162,12 +162,12 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
         await using var writers = probe;
         string[] words = fault == "--freeze" ? ["kill", Text(leader), "--machine", "--freeze"] : ["kill", Text(leader), fault];
         var injected = Stopwatch.GetTimestamp();
-        await SandboxCluster.RunAsync(words);
+        await SandboxProgram.RunAsync(words);
         _ = await cluster.OtherLeaderAsync(leader, within: 40);
         await probe.ProgressAsync(injected + Stopwatch.Frequency, within: 30);
         if (startAgain)
         {
-            await SandboxCluster.RunAsync("start", Text(leader));
+            await SandboxProgram.RunAsync("start", Text(leader));
         }
 
         await ExpectRejoinAsync(probe, leader, epoch, within: 40);
@@ -177,7 +177,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     {
         var whole = await cluster.HealthyAsync(within);
         await cluster.AssertAsync(old != whole.LeaderNumber, $"node {old} follows when it is back");
-        Assert.True(await cluster.EpochAsync(whole.LeaderNumber) > epoch, "a new leader without a new epoch");
+        Assert.True(await cluster[whole.LeaderNumber].EpochAsync() > epoch, "a new leader without a new epoch");
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
         await probe.EveryRowIsEverywhereAsync(cluster);
     }

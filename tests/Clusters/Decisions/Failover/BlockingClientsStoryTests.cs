@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Applications;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Applications;
@@ -32,22 +31,22 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
                 await UntilAsync("the follower has the table", async () => (await cluster.ReadAsync(
                     follower,
                     "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'forgotten' AND table_name = 'orders'"))[0] == 1);
-                _ = await SandboxCluster.DoAsync(reader, "START TRANSACTION", within: 10);
+                _ = await SqlClient.DoAsync(reader, "START TRANSACTION", within: 10);
                 _ = await Column.ReadAsync(reader, "SELECT COUNT(*) FROM forgotten.orders", value => value);
             }
 
             _ = await cluster.DoAsync(leader, "ALTER TABLE forgotten.orders ADD note TEXT", within: 30);
             await UntilAsync("explain names the blocking session", async () =>
                 (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
-            await SandboxCluster.RunAsync("kill", $"{leader}");
+            await SandboxProgram.RunAsync("kill", $"{leader}");
             var next = (await cluster.OtherServingLeaderAsync(than: leader, within: 25)).LeaderNumber;
             Assert.Equal([1], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM information_schema.columns"
                 + " WHERE table_schema = 'forgotten' AND column_name = 'note'"));
         }
         finally
         {
-            readers.ForEach(r => SandboxCluster.Abandon(r));
-            await SandboxCluster.RunAsync("start", $"{leader}");
+            readers.ForEach(r => SqlClient.Abandon(r));
+            await SandboxProgram.RunAsync("start", $"{leader}");
         }
 
         _ = await cluster.HealthyAsync(within: 60);
@@ -74,7 +73,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
             _ = await cluster.DoAsync(leader, "INSERT INTO dumped.orders VALUES (2, 1)", within: 20);
             await UntilAsync("explain names the blocking session", async () =>
                 (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
-            await SandboxCluster.RunAsync("kill", $"{leader}");
+            await SandboxProgram.RunAsync("kill", $"{leader}");
             var next = (await cluster.OtherServingLeaderAsync(than: leader, within: 25)).LeaderNumber;
             Assert.Equal([2], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM dumped.orders"));
 
@@ -84,7 +83,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         finally
         {
             dumps.ForEach(d => d.Dispose());
-            await SandboxCluster.RunAsync("start", $"{leader}");
+            await SandboxProgram.RunAsync("start", $"{leader}");
         }
 
         _ = await cluster.HealthyAsync(within: 60);
@@ -95,17 +94,17 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     {
         const string Held = "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_NAME = 'columns_priv'";
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var epoch = await cluster.EpochAsync(leader);
+        var epoch = await cluster[leader].EpochAsync();
         await using var client = await cluster.ConnectAsync(leader, within: 10);
         var followers = SandboxCluster.Numbers.Where(n => n != leader);
-        var kills = Task.WhenAll(followers.Select(n => SandboxCluster.RunAsync("kill", $"{n}", "--mysqld")));
+        var kills = Task.WhenAll(followers.Select(n => SandboxProgram.RunAsync("kill", $"{n}", "--mysqld")));
         await UntilAsync("account statements wait", async () => await Column.ReadAsync(client, Held, value => value) is [> 0L]);
 
-        _ = await SandboxCluster.DoAsync(client, "CREATE USER patient", within: 90);
+        _ = await SqlClient.DoAsync(client, "CREATE USER patient", within: 90);
         _ = await kills;
         _ = await cluster.HealthyAsync(within: 60);
-        _ = await SandboxCluster.DoAsync(client, "DROP USER patient", within: 20);
-        Assert.Equal(epoch, await cluster.EpochAsync(leader));
+        _ = await SqlClient.DoAsync(client, "DROP USER patient", within: 20);
+        Assert.Equal(epoch, await cluster[leader].EpochAsync());
     }
 
     [Fact]
@@ -115,7 +114,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await MakeTableAsync(leader, "busy");
         var writer = await cluster.ConnectAsync(leader, within: 10);
-        var running = SandboxCluster.DoAsync(writer, "UPDATE busy.orders SET n = 4711 WHERE SLEEP(600) = 0", within: 600);
+        var running = SqlClient.DoAsync(writer, "UPDATE busy.orders SET n = 4711 WHERE SLEEP(600) = 0", within: 600);
         await UntilAsync("a dry run names the statement", async () => await MysqlhaProgram.RunAsync("switchover", "--dry-run") is var asked
             && asked.Exit == 4 && asked.Errors.Contains("UPDATE", StringComparison.Ordinal)
             && !asked.Errors.Contains("4711", StringComparison.Ordinal));
@@ -135,7 +134,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         var forced = await MysqlhaProgram.RunAsync("switchover", "--force");
         await cluster.AssertAsync(forced.Exit == 0, $"forced, it ended with {forced.Exit}: {forced.Errors}");
         _ = await Record.ExceptionAsync(() => running);
-        SandboxCluster.Abandon(writer);
+        SqlClient.Abandon(writer);
         Assert.NotEqual(leader, (await cluster.HealthyAsync(within: 40)).LeaderNumber);
         var uptime = (await cluster.ReadAsync(
             leader, "SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Uptime'"))[0];
@@ -153,7 +152,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         {
             foreach (var statement in (string[])["XA START 't1'", "UPDATE branches.orders SET n = 2", "XA END 't1'", "XA PREPARE 't1'"])
             {
-                _ = await SandboxCluster.DoAsync(manager, statement, within: 10);
+                _ = await SqlClient.DoAsync(manager, statement, within: 10);
             }
         }
 
@@ -175,7 +174,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         var follower = SandboxCluster.Numbers.First(n => n != leader);
         var address = SandboxCluster.AddressOf(follower);
         var reader = await cluster.ConnectAsync(follower, within: 10);
-        _ = await SandboxCluster.DoAsync(reader, "START TRANSACTION WITH CONSISTENT SNAPSHOT", within: 10);
+        _ = await SqlClient.DoAsync(reader, "START TRANSACTION WITH CONSISTENT SNAPSHOT", within: 10);
         var named = $"session {(await Column.ReadAsync(reader, "SELECT CONNECTION_ID()", value => value))[0]} of";
         await UntilAsync("a dry run names it", async () =>
             (await MysqlhaProgram.RunAsync("restart", "--rolling", "--all", "--dry-run")).Output.Contains(named, StringComparison.Ordinal));
@@ -183,10 +182,10 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         await AssertOutputAsync(4, named, "restart", address, "--wait", "0s");
         await AssertOutputAsync(4, named, "reinit", address, "--wait", "1s");
         await AssertOutputAsync(4, $"the restart waits for {named}", "restart", "--rolling", "--all", "--wait", "1s");
-        _ = await SandboxCluster.DoAsync(reader, "DO 1", within: 10);
+        _ = await SqlClient.DoAsync(reader, "DO 1", within: 10);
 
         await AssertOutputAsync(0, $"The restart ended {named}", "restart", address);
-        SandboxCluster.Abandon(reader);
+        SqlClient.Abandon(reader);
         _ = await cluster.HealthyAsync(within: 60);
     }
 
@@ -207,13 +206,5 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         _ = await cluster.DoAsync(leader, $"CREATE TABLE {schema}.others (id INT AUTO_INCREMENT PRIMARY KEY, n INT)", within: 20);
     }
 
-    private async Task UntilAsync(string what, Func<Task<bool>> holds)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (!await holds())
-        {
-            await cluster.AssertAsync(Stopwatch.GetElapsedTime(since).TotalSeconds < 40, $"not within 40 s: {what}");
-            await Task.Delay(200);
-        }
-    }
+    private Task UntilAsync(string what, Func<Task<bool>> holds) => cluster.ExpectAsync(what, within: 40, holds);
 }

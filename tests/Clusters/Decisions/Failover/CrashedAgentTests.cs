@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -13,26 +12,20 @@ namespace MySqlHa.Tests.Clusters.Failover;
 /// </summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
-public sealed class CrashedAgentTests : OwnAgents
+public sealed class CrashedAgentTests : OwnCluster
 {
     private static readonly int[] Lasts = [167, 168, 169];
 
     public override ValueTask InitializeAsync()
     {
-        foreach (var last in Lasts)
-        {
-            var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
-            node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), "timing: {lease: 8s}");
-            Nodes.Add(node);
-        }
-
+        AddNodes(Lasts, "timing: {lease: 8s}");
         return ValueTask.CompletedTask;
     }
 
     [Fact]
     public async Task A_leaders_mysqld_is_not_touched_by_a_crash_of_its_agent_that_is_shorter_than_the_lease()
     {
-        var leader = await AgentNode.StartAsync(Nodes);
+        var leader = await StartAllAsync();
         var before = await MysqldAsync(leader);
         var epoch = await leader.EpochAsync();
 

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Failover;
 /// <summary>Writes that MySQL allows on read-only nodes, as made by transaction managers and reporting jobs.</summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class ErrantStoryTests : OwnAgents
+public sealed class ErrantStoryTests : OwnCluster
 {
     private const double Timeout = 120; // on a busy machine
     private static readonly int[] Lasts = [181, 182, 183];
@@ -18,8 +18,8 @@ public sealed class ErrantStoryTests : OwnAgents
 
     public override async ValueTask InitializeAsync()
     {
-        Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
-        _leader = await AgentNode.StartAsync(Nodes);
+        AddNodes(Lasts);
+        _leader = await StartAllAsync();
         await DoAsync(_leader, "CREATE DATABASE t", "CREATE TABLE t.xa (n INT PRIMARY KEY)", "INSERT INTO t.xa VALUES (0)");
     }
 
@@ -162,9 +162,7 @@ public sealed class ErrantStoryTests : OwnAgents
 
     private static async Task DoAsync(AgentNode node, params string[] statements)
     {
-        var (user, password) = node.Account();
-        await using var connection = MysqlDriver.Remote(node.Host, 3306, user, password);
-        await MysqlDriver.OpenAsync(connection).WaitAsync(TimeSpan.FromSeconds(10));
+        await using var connection = await node.ConnectAsync(3306, within: 10);
         foreach (var sql in statements)
         {
             await connection.ExecuteAsync(sql).WaitAsync(TimeSpan.FromSeconds(20));
@@ -205,17 +203,11 @@ public sealed class ErrantStoryTests : OwnAgents
     {
         foreach (var node in Nodes)
         {
-            var held = "";
-            try
-            {
-                await node.UntilAsync("it has the rows", async () =>
-                    (held = string.Join(' ', await node.ReadAsync("SELECT CAST(n AS CHAR) FROM t.xa ORDER BY n"))) == rows, Timeout / 2);
-            }
-            catch (Xunit.Sdk.XunitException e)
-            {
-                Assert.Fail($"wanted: {rows}\nheld: {held}\n{e.Message}");
-            }
+            _ = await node.UntilAsync($"it has the rows {rows}", () => RowsAsync(node), held => held == rows, Timeout / 2);
         }
+
+        static async Task<string> RowsAsync(AgentNode node) =>
+            string.Join(' ', await node.ReadAsync("SELECT CAST(n AS CHAR) FROM t.xa ORDER BY n"));
     }
 
     private async Task<bool> FollowAsync() => await Nodes[1].FollowersAsync() == 2;

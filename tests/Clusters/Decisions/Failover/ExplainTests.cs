@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Tests.Clusters.Harness;
@@ -26,36 +25,26 @@ public sealed class ExplainTests(SandboxCluster cluster)
         }
 
         var follower = SandboxCluster.Numbers.First(n => n != leader);
-        await SandboxCluster.RunAsync("kill", Text(follower));
+        await SandboxProgram.RunAsync("kill", Text(follower));
         var alone = await UntilAsync(leader, e => !e.GetProperty("failoverPossible").GetBoolean()
             && Codes(e.GetProperty("obstacles")).Contains("no-quorum-left"));
         Assert.Contains("waiting-for-promises", Codes(alone.GetProperty("obstacles")));
         var lost = alone.GetProperty("members").EnumerateArray()
             .Single(m => m.GetProperty("address").GetString() == SandboxCluster.AddressOf(follower));
         Assert.Equal(["not-heard"], Codes(lost.GetProperty("reasons")));
-        await SandboxCluster.RunAsync("start", Text(follower));
+        await SandboxProgram.RunAsync("start", Text(follower));
         _ = await cluster.HealthyAsync(within: 40);
 
         var before = await UntilAsync(leader, e => e.GetProperty("failoverPossible").GetBoolean());
         Assert.True(before.GetProperty("promisesPossible").GetInt32() >= before.GetProperty("promisesNeeded").GetInt32());
     }
 
-    private async Task<JsonElement> UntilAsync(int node, Func<JsonElement, bool> condition)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            var explained = (await cluster.ViewAsync(node)).GetProperty("explanation");
-            if (condition(explained))
-            {
-                return explained;
-            }
-
-            var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < 20;
-            await cluster.AssertAsync(soon, $"node {node} explains something else: {explained}");
-            await Task.Delay(50);
-        }
-    }
+    private Task<JsonElement> UntilAsync(int node, Func<JsonElement, bool> condition) => cluster.ExpectAsync(
+        $"node {node} gives the expected explanation",
+        within: 20,
+        async () => (await cluster[node].ViewAsync()).GetProperty("explanation"),
+        condition,
+        every: TimeSpan.FromMilliseconds(50));
 
     private static List<string?> Codes(JsonElement reasons) =>
         [.. reasons.EnumerateArray().Select(r => r.GetProperty("code").GetString())];

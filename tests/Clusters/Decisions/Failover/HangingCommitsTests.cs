@@ -62,9 +62,9 @@ public sealed partial class HangingCommitsTests(SandboxCluster cluster)
     {
         var status = await cluster.ReadyAsync(within: 120);
         await using var client = await cluster.ConnectAsync(status.LeaderNumber, within: 30);
-        _ = await SandboxCluster.DoAsync(client, "CREATE SCHEMA hanging; CREATE TABLE hanging.t (id INT PRIMARY KEY)", within: 30);
+        _ = await SqlClient.DoAsync(client, "CREATE SCHEMA hanging; CREATE TABLE hanging.t (id INT PRIMARY KEY)", within: 30);
         await harm(status);
-        var commit = SandboxCluster.DoAsync(client, "INSERT hanging.t VALUES (1)", within: 180);
+        var commit = SqlClient.DoAsync(client, "INSERT hanging.t VALUES (1)", within: 180);
         try
         {
             await AllReportAsync(alarm: true);
@@ -76,7 +76,7 @@ public sealed partial class HangingCommitsTests(SandboxCluster cluster)
         }
 
         Assert.Equal(1, await commit);
-        _ = await SandboxCluster.DoAsync(client, "DROP SCHEMA hanging", within: 30);
+        _ = await SqlClient.DoAsync(client, "DROP SCHEMA hanging", within: 30);
         _ = await cluster.HealthyAsync(within: 120);
         await AllReportAsync(alarm: false);
     }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Clusters.Harness;
@@ -17,7 +18,7 @@ public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper o
     public async Task Thousands_of_accounts_are_created_600_at_a_time_and_survive_a_failover()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var (epoch, killed) = (await cluster.EpochAsync(leader), new KilledServers());
+        var (epoch, killed) = (await cluster[leader].EpochAsync(), new KilledServers());
         var accounts = Scale.Of(nightly: 3_000, soak: 10_000);
         foreach (var numbers in Enumerable.Range(1, accounts).Chunk(600))
         {
@@ -28,9 +29,9 @@ public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper o
 
         _ = await cluster.HealthyAsync(within: 300);
         Repository.None(killed.All());
-        Assert.Equal(epoch, await cluster.EpochAsync(leader));
+        Assert.Equal(epoch, await cluster[leader].EpochAsync());
 
-        _ = await SandboxCluster.RunAsync("kill", "leader", "--machine");
+        _ = await SandboxProgram.RunAsync("kill", "leader", "--machine");
         _ = await cluster.OtherLeaderAsync(leader, within: 120);
         var next = (await cluster.ReadyAsync(within: 120)).LeaderNumber;
         _ = await cluster.DoAsync(next, $"DROP USER tenant1, tenant{accounts}", within: 60);
@@ -67,7 +68,7 @@ public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper o
         }
 
         await Eventually.HoldsAsync("the delay ends", async () => await DelayAsync() == 0, seconds: 120);
-        Assert.NotEmpty(await cluster.EventsAsync(leader, "flow-control"));
+        Assert.NotEmpty(await cluster[leader].EventsAsync("flow-control"));
         await probe.EveryRowIsEverywhereAsync(cluster);
         Repository.None(killed.All());
 
@@ -76,12 +77,9 @@ public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper o
         async Task<double> LagAsync() => (await Task.WhenAll(SandboxCluster.Numbers.Where(n => n != leader).Select(probe.LagAsync))).Min();
     }
 
-    private async Task UpdateAsync(int leader, CancellationToken enough)
+    private Task UpdateAsync(int leader, CancellationToken enough) => new Writer<DbConnection>
     {
-        await using var connection = await cluster.ConnectAsync(leader, within: 10);
-        while (!enough.IsCancellationRequested)
-        {
-            _ = await SandboxCluster.DoAsync(connection, "UPDATE t.slow SET n = n + 1 WHERE id + 0 = 39999", within: 60);
-        }
-    }
+        Connect = () => cluster.ConnectAsync(leader, within: 10),
+        Write = connection => SqlClient.DoAsync(connection, "UPDATE t.slow SET n = n + 1 WHERE id + 0 = 39999", within: 60),
+    }.RunAsync(() => enough.IsCancellationRequested);
 }

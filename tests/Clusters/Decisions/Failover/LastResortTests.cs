@@ -12,42 +12,29 @@ namespace MySqlHa.Tests.Clusters.Failover;
 /// <summary>The commands of the runbooks after which no other test could use the cluster.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
-public sealed class LastResortTests : IAsyncLifetime
+public sealed class LastResortTests : OwnCluster
 {
     private const string Password = "a new one";
-    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
-    private readonly List<AgentNode> _nodes = [];
 
-    public ValueTask InitializeAsync()
+    public override ValueTask InitializeAsync()
     {
-        int[] all = [61, 62, 63];
-        _nodes.AddRange(all.Select(last => new AgentNode(_home, last, all.Where(n => n != last))));
+        AddNodes([61, 62, 63]);
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var node in _nodes)
-        {
-            await node.DisposeAsync();
-        }
-
-        Directory.Delete(_home, recursive: true);
-    }
-
     [Fact]
-    public async Task A_password_is_changed_a_loss_is_accepted_and_all_nodes_are_stopped()
+    public async Task A_password_is_changed_a_loss_is_accepted_and_allNodes_are_stopped()
     {
-        var leader = await AgentNode.StartAsync(_nodes);
-        var (behind, other) = (_nodes.First(n => n != leader), _nodes.Last(n => n != leader));
-        var (user, known) = leader.Account();
-        await using (var client = await SandboxCluster.OpenAsync(MysqlDriver.Remote(leader.Host, 6446, user, known), within: 20))
+        var leader = await StartAllAsync();
+        var (behind, other) = (Nodes.First(n => n != leader), Nodes.Last(n => n != leader));
+        var user = leader.Account().User;
+        await using (var client = await leader.ConnectAsync(ClusterNode.LeaderPort, within: 20))
         {
             await client.ExecuteAsync("CREATE DATABASE shop; CREATE TABLE shop.orders (id INT); INSERT INTO shop.orders VALUES (1)");
             await client.ExecuteAsync($"ALTER USER USER() IDENTIFIED BY '{Password}'");
         }
 
-        foreach (var node in _nodes)
+        foreach (var node in Nodes)
         {
             await UntilRowsAsync(node, "1");
             Assert.Equal(1045, MysqlDriver.ErrorNumber(await Assert.ThrowsAnyAsync<DbException>(() => node.ReadAsync("SELECT 1"))));

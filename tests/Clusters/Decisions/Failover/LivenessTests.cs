@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Fixtures.Acceptance;
@@ -29,19 +28,13 @@ public sealed class LivenessTests(FaultCluster cluster)
     private async Task UntilAsync(int node, HttpStatusCode wanted)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(5) };
-        var since = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            using var answer = await http.GetAsync(new Uri($"http://{SandboxCluster.AddressOf(node)}:9631/liveness"));
-            if (answer.StatusCode == wanted)
-            {
-                return;
-            }
+        _ = await cluster.ExpectAsync(
+            $"/liveness of node {node} is {wanted}", within: 40, AskAsync, said => said.Status == wanted, TimeSpan.FromMilliseconds(100));
 
-            var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < 40;
-            var said = await answer.Content.ReadAsStringAsync();
-            await cluster.AssertAsync(soon, $"node {node}: /liveness is {answer.StatusCode}, not {wanted}: {said}");
-            await Task.Delay(100);
+        async Task<(HttpStatusCode Status, string Text)> AskAsync()
+        {
+            using var answer = await http.GetAsync(new Uri($"http://{cluster[node].Host}:9631/liveness"));
+            return (answer.StatusCode, await answer.Content.ReadAsStringAsync());
         }
     }
 }

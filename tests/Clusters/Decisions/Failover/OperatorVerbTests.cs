@@ -16,7 +16,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
     public async Task A_switchover_begins_at_its_time_unless_it_was_cancelled()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var epoch = await cluster.EpochAsync(leader);
+        var epoch = await cluster[leader].EpochAsync();
         var target = SandboxCluster.Numbers.First(n => n != leader);
 
         await cluster.AssertAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 4, "--cancel succeeded without a plan");
@@ -25,7 +25,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
             planned.Exit == 0 && planned.Output.Contains("is planned", StringComparison.Ordinal), $"not planned: {planned}");
         var headline = (await MysqlhaAsync("status")).Output.Split('\n')[0];
         Assert.Contains("is planned", headline, StringComparison.Ordinal);
-        var group = (await cluster.CensusAsync(leader)).GetProperty("census_groups").EnumerateObject().Single().Value;
+        var group = (await cluster[leader].CensusAsync()).GetProperty("census_groups").EnumerateObject().Single().Value;
         Assert.Equal(JsonValueKind.Null, group.GetProperty("planned_switchover").GetProperty("to").ValueKind);
         await cluster.AssertAsync((await MysqlhaAsync("switchover", "--at", "+1m")).Exit == 4, "two were planned");
         await cluster.AssertAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 0, "the plan was not cancelled");
@@ -36,7 +36,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         _ = await cluster.ExpectAsync("the target leads", 30, s => s.LeaderNumber == target);
         Assert.True(Stopwatch.GetElapsedTime(asked).TotalSeconds >= 3, "it began before its time");
         await cluster.HealthyAsync(within: 30);
-        Assert.Equal(epoch + 1, await cluster.EpochAsync(target));
+        Assert.Equal(epoch + 1, await cluster[target].EpochAsync());
         var history = (await MysqlhaAsync("history")).Output;
         Assert.Contains("was cancelled", history, StringComparison.Ordinal);
         Assert.Contains("an operator planned a switchover for", history, StringComparison.Ordinal);
@@ -49,12 +49,12 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         // Right after a failover, the drill would be refused because the followers have only just attached.
-        _ = await UntilAsync(async () => (await MysqlhaAsync("explain")).Output.Contains("would lead next", StringComparison.Ordinal));
-        var refused = await SandboxCluster.TryAsync("drill", "--kind", kind);
+        await UntilSuccessorIsNamedAsync();
+        var refused = await SandboxProgram.TryAsync("drill", "--kind", kind);
         await cluster.AssertAsync(
             refused.Exit == 4 && refused.Errors.Contains("pass --yes", StringComparison.Ordinal), $"began without --yes: {refused}");
 
-        var (exit, output, errors) = await SandboxCluster.TryAsync("drill", "--yes", "--json", "--kind", kind);
+        var (exit, output, errors) = await SandboxProgram.TryAsync("drill", "--yes", "--json", "--kind", kind);
         await cluster.AssertAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
         var report = JsonDocument.Parse(output).RootElement;
         Assert.Equal(0, report.GetProperty("lost").GetInt32());
@@ -86,16 +86,16 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
     [Trait(Lane.Name, Lane.Alone)]
     public async Task A_repeated_drill_through_the_session_proxies_gets_only_true_answers(string kind)
     {
-        var epoch = await cluster.EpochAsync((await cluster.ReadyAsync()).LeaderNumber);
-        _ = await UntilAsync(async () => (await MysqlhaAsync("explain")).Output.Contains("would lead next", StringComparison.Ordinal));
+        var epoch = await cluster[(await cluster.ReadyAsync()).LeaderNumber].EpochAsync();
+        await UntilSuccessorIsNamedAsync();
 
-        var (exit, output, errors) = await SandboxCluster.TryAsync("drill", "--yes", "--json", "--kind", kind, "--sessions", "--repeat=2");
+        var (exit, output, errors) = await SandboxProgram.TryAsync("drill", "--yes", "--json", "--kind", kind, "--sessions", "--repeat=2");
 
         await cluster.AssertAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
         var report = JsonDocument.Parse(output).RootElement;
         Assert.Equal(64, report.GetProperty("clients").GetInt32());
         Assert.True(report.GetProperty("sessions").GetProperty("ok").GetInt32() >= 64);
-        Assert.True(await cluster.EpochAsync((await cluster.HealthyAsync(within: 30)).LeaderNumber) >= epoch + 2);
+        Assert.True(await cluster[(await cluster.HealthyAsync(within: 30)).LeaderNumber].EpochAsync() >= epoch + 2);
     }
 
     [Fact]
@@ -103,13 +103,15 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await using var connection = await cluster.ConnectThroughAsync(leader, 6446, 10);
-        _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE mysqlha_drill; CREATE TABLE mysqlha_drill.t (n INT PRIMARY KEY)", 10);
+        _ = await SqlClient.DoAsync(connection, "CREATE DATABASE mysqlha_drill; CREATE TABLE mysqlha_drill.t (n INT PRIMARY KEY)", 10);
 
-        _ = await UntilAsync(
-            async () => (await SandboxCluster.TryAsync("drill", "--yes")).Errors.Contains("is left alone", StringComparison.Ordinal));
+        await cluster.ExpectAsync(
+            "the drill leaves the schema alone",
+            within: 40,
+            async () => (await SandboxProgram.TryAsync("drill", "--yes")).Errors.Contains("is left alone", StringComparison.Ordinal));
 
         Assert.Equal([0], await cluster.ReadAsync(leader, "SELECT COUNT(*) FROM mysqlha_drill.t"));
-        _ = await SandboxCluster.DoAsync(connection, "DROP DATABASE mysqlha_drill", 10);
+        _ = await SqlClient.DoAsync(connection, "DROP DATABASE mysqlha_drill", 10);
     }
 
     [Fact]
@@ -118,42 +120,30 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await cluster.AssertAsync((await MysqlhaAsync("pause")).Exit == 0, "not paused");
         var follower = SandboxCluster.Numbers.First(n => n != leader);
-        await SandboxCluster.RunAsync("kill", $"{follower}");
+        await SandboxProgram.RunAsync("kill", $"{follower}");
         try
         {
-            var reasons = await UntilAsync(async () =>
-            {
-                var (exit, _, errors) = await SandboxCluster.TryAsync("drill", "--yes");
-                return exit == 4 && errors.Contains("1 followers are attached and ready", StringComparison.Ordinal) ? errors : null;
-            });
+            var (_, _, reasons) = await cluster.ExpectAsync(
+                "the drill is refused for the missing follower",
+                within: 40,
+                () => SandboxProgram.TryAsync("drill", "--yes"),
+                drill => drill.Exit == 4 && drill.Errors.Contains("1 followers are attached and ready", StringComparison.Ordinal));
             Assert.Contains("automatic failover is paused", reasons, StringComparison.Ordinal);
             Assert.Equal(leader, (await cluster.StatusAsync()).LeaderNumber);
         }
         finally
         {
             _ = await MysqlhaAsync("resume");
-            await SandboxCluster.RunAsync("start", $"{follower}");
+            await SandboxProgram.RunAsync("start", $"{follower}");
         }
 
         _ = await cluster.HealthyAsync(within: 40);
     }
 
-    private static async Task<string> UntilAsync(Func<Task<string?>> ask)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            if (await ask() is { } answer)
-            {
-                return answer;
-            }
-
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 40, "not within 40 s");
-            await Task.Delay(200);
-        }
-    }
-
-    private static async Task<bool> UntilAsync(Func<Task<bool>> ask) => await UntilAsync(async () => await ask() ? "yes" : null) == "yes";
+    private Task UntilSuccessorIsNamedAsync() => cluster.ExpectAsync(
+        "explain names the next leader",
+        within: 40,
+        async () => (await MysqlhaAsync("explain")).Output.Contains("would lead next", StringComparison.Ordinal));
 
     private static Task<(int Exit, string Output, string Errors)> MysqlhaAsync(params string[] words) => MysqlhaProgram.RunAsync(words);
 }

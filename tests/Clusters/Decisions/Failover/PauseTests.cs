@@ -1,7 +1,5 @@
-using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Tests.Clusters.Faults;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -43,7 +41,7 @@ public sealed class PauseTests(FaultCluster cluster) : IAsyncDisposable
     {
         var fault = InjectedFault.OrSkip(name);
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var epoch = await cluster.EpochAsync(leader);
+        var epoch = await cluster[leader].EpochAsync();
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
         _isPaused = true;
         await RunCliAsync("pause");
@@ -102,7 +100,7 @@ public sealed class PauseTests(FaultCluster cluster) : IAsyncDisposable
     {
         try
         {
-            return await cluster.ViewAsync(node);
+            return await cluster[node].ViewAsync();
         }
         catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
         {
@@ -111,13 +109,6 @@ public sealed class PauseTests(FaultCluster cluster) : IAsyncDisposable
     }
 
     /// <summary>Retries, because the cluster may briefly have no controller after a fault.</summary>
-    private static async Task RunCliAsync(string verb)
-    {
-        var asked = Stopwatch.GetTimestamp();
-        while (await MysqlhaProgram.RunAsync(verb) is { Exit: not 0 } refused)
-        {
-            Assert.True(Stopwatch.GetElapsedTime(asked).TotalSeconds < 60, $"'{verb}' was not accepted within 60 s: {refused.Errors}");
-            await Task.Delay(200);
-        }
-    }
+    private static async Task RunCliAsync(string verb) => _ = await Eventually.ReadAsync(
+        $"'{verb}' is accepted", () => MysqlhaProgram.RunAsync(verb), run => run.Exit == 0, seconds: 60, TimeSpan.FromMilliseconds(200));
 }

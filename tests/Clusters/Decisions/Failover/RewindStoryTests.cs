@@ -51,19 +51,15 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
             var (agent, accounts) = await ConnectAsAgentAsync(data);
             await using var connection = agent;
             _ = await Leading.LockOutAsync(agent, [.. before.Nodes.Select(n => accounts.Replication(NodeId.Parse(n.Id!)).User)]);
-            commit = SandboxCluster.DoAsync(client, $"INSERT INTO t.tail (word) VALUES ('{_unacknowledged}')", within: 60);
-            var since = Stopwatch.GetTimestamp();
-            while (!IsLogged(data))
-            {
-                Assert.True(!commit.IsCompleted && Stopwatch.GetElapsedTime(since).TotalSeconds < 30, "the row is not in the binary log");
-                await Task.Delay(10);
-            }
+            commit = SqlClient.DoAsync(client, $"INSERT INTO t.tail (word) VALUES ('{_unacknowledged}')", within: 60);
+            await Eventually.HoldsAsync("the row is in the binary log", () => IsLogged(data) || commit.IsCompleted, seconds: 30);
+            Assert.True(IsLogged(data), "the commit has ended, and the row is not in the binary log");
         }
         finally
         {
             // Kill the leader in any case: the next test cannot use one that locks out its followers.
             killed = Stopwatch.GetTimestamp();
-            await SandboxCluster.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture), fault);
+            await SandboxProgram.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture), fault);
         }
 
         _ = await Assert.ThrowsAnyAsync<DbException>(() => commit);
@@ -71,7 +67,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         var started = Stopwatch.GetTimestamp();
         if (fault == "--machine")
         {
-            await SandboxCluster.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
         }
 
         var whole = await cluster.HealthyAsync(within: 60);
@@ -90,12 +86,12 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
     /// <summary>The history and the census name the archive, and mysqlbinlog reads it.</summary>
     private async Task AssertArchiveAsync(SandboxStatus whole, string node)
     {
-        var view = await cluster.ViewAsync(whole.LeaderNumber);
+        var view = await cluster[whole.LeaderNumber].ViewAsync();
         var tail = view.GetProperty("history").EnumerateArray().SelectMany(e => e.GetProperty("archived").EnumerateArray())
             .Last(a => a.GetProperty("node").GetString() == node);
         var path = tail.GetProperty("path").GetString()!;
         Assert.Contains("epoch-", path, StringComparison.Ordinal);
-        var census = (await cluster.CensusAsync(whole.LeaderNumber)).GetProperty("census_groups").EnumerateObject().Single().Value;
+        var census = (await cluster[whole.LeaderNumber].CensusAsync()).GetProperty("census_groups").EnumerateObject().Single().Value;
         Assert.Contains(path, census.GetProperty("archived").EnumerateArray().Select(a => a.GetProperty("path").GetString()));
 
         var log = Assert.Single(Directory.GetFiles(path, "binlog.*"));

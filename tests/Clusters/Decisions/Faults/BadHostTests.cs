@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -25,7 +24,7 @@ public sealed class BadHostTests(FaultCluster cluster, ITestOutputHelper output)
         output.WriteLine($"TEST_SEED={Scale.Seed}");
         var random = new Random(Scale.Seed);
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var epoch = await cluster.EpochAsync(leader);
+        var epoch = await cluster[leader].EpochAsync();
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
         await cluster.Packets.LoseAsync(LossPercent, clientsToo: true);
         var began = Stopwatch.GetTimestamp();
@@ -41,9 +40,9 @@ public sealed class BadHostTests(FaultCluster cluster, ITestOutputHelper output)
                 var node = 1 + random.Next(SandboxCluster.Numbers.Count);
                 var what = random.Next(3);
                 var (agent, mysqld, guard) = (what != 1, what != 0, what == 2);
-                cluster.SendSignal(node, Signal.Stop, agent, mysqld, guard);
+                cluster[node].SendSignal(Signal.Stop, agent, mysqld, guard);
                 await Task.Delay(Pause);
-                cluster.SendSignal(node, Signal.Continue, agent, mysqld, guard);
+                cluster[node].SendSignal(Signal.Continue, agent, mysqld, guard);
                 pauses++;
                 output.WriteLine($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  paused"
                     + $" {(what == 0 ? "agent" : what == 1 ? "mysqld" : "all")} of node {node}{(node == leader ? ", the leader" : "")};"
@@ -59,7 +58,7 @@ public sealed class BadHostTests(FaultCluster cluster, ITestOutputHelper output)
         output.WriteLine($"{pauses} pauses of {Pause.TotalSeconds} s, {LossPercent} % of packets lost: {probe.Count} rows"
             + $" acknowledged by node {string.Join(", ", led)}; longest gap {probe.LargestGap(began).TotalSeconds:0.00} s");
         _ = await cluster.ReadyAsync(within: 90);
-        var after = await cluster.EpochAsync(leader);
+        var after = await cluster[leader].EpochAsync();
         await probe.EveryRowIsEverywhereAsync(cluster, within: 60);
         Assert.True(led is [var only] && only == leader, $"node {leader} led, and then acknowledged: {string.Join(", ", led)}");
         Assert.Equal(epoch, after);

@@ -1,5 +1,4 @@
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using static MySqlHa.Tests.Clusters.Faults.ExpectedAlarm;
 
 namespace MySqlHa.Tests.Clusters.Faults;
@@ -32,7 +31,7 @@ internal static class DiskFaults
         {
             cluster.Disk(leader).Stall();
             await Task.Delay(TimeSpan.FromSeconds(1));
-            cluster.SendSignal(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
+            cluster[leader].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
         }),
         new("a follower's disk is full", Member, (cluster, _, followers) => Task.Run(cluster.Disk(followers[0]).Fill)),
         new("a follower's disk is read-only", Member, (cluster, _, followers) => Task.Run(cluster.Disk(followers[0]).Break)),
@@ -41,7 +40,7 @@ internal static class DiskFaults
         {
             cluster.Disk(followers[0]).Fill();
             await Task.Delay(TimeSpan.FromSeconds(3));
-            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+            cluster[leader].SendSignal(Signal.Kill, mysqld: true);
         }),
     ];
 
@@ -67,7 +66,7 @@ internal static class DiskFaults
             await FaultCluster.ReactionAsync("a leader has handed over for its disk", within: 120, async () =>
             {
                 await Task.Delay(500);
-                return (await cluster.ViewAsync(followers[0])).GetProperty("history").GetRawText().Contains(
+                return (await cluster[followers[0]].ViewAsync()).GetProperty("history").GetRawText().Contains(
                     "far slower", StringComparison.Ordinal);
             });
         }) { NeedsRepair = true },
@@ -75,7 +74,7 @@ internal static class DiskFaults
         new("the leader is killed while a follower's disk is slow", SlowDisk, async (cluster, leader, followers) =>
         {
             await SlowAsync(cluster, followers[0]);
-            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+            cluster[leader].SendSignal(Signal.Kill, mysqld: true);
         }),
     ];
 

@@ -1,10 +1,10 @@
 using System.Data.Common;
 using System.Diagnostics;
-using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Faults;
 
@@ -35,7 +35,7 @@ public sealed class FaultCluster : SandboxCluster
         {
             foreach (var node in Numbers)
             {
-                _disks[node] = new LoopDisk(Path.Combine(FolderOf(node), "data"));
+                _disks[node] = new LoopDisk(Node(node).Data);
             }
         }
 
@@ -46,7 +46,7 @@ public sealed class FaultCluster : SandboxCluster
             await RunAsync("down", "--keep-data");
             foreach (var node in Numbers)
             {
-                _clocks[node] = new NodeClock(Path.Combine(FolderOf(node), "clock"));
+                _clocks[node] = new NodeClock(Path.Combine(Node(node).Directory, "clock"));
                 await StartAsync(node);
             }
 
@@ -82,8 +82,7 @@ public sealed class FaultCluster : SandboxCluster
 
     internal override async Task HealAsync()
     {
-        _holds.ForEach(h => Abandon(h));
-        _holds.Clear();
+        UnblockAppliers();
         foreach (var node in Numbers)
         {
             SignalProxy(node, Signal.Continue);
@@ -102,7 +101,7 @@ public sealed class FaultCluster : SandboxCluster
                 // The first scan can miss a process that was in the middle of an exec when its agent was killed.
                 await Eventually.HoldsAsync("nothing runs on the disk", async () =>
                 {
-                    await KillNodeAsync(node);
+                    await Node(node).KillAsync();
                     return disk.TryUnmount();
                 });
                 disk.Repair();
@@ -130,13 +129,13 @@ public sealed class FaultCluster : SandboxCluster
     /// <summary>Starts a dead agent that has its own clock, and does not wait for it.</summary>
     internal void Launch(int node)
     {
-        if (Processes(node).Agents.Count == 0 && _clocks.TryGetValue(node, out var clock))
+        if (Node(node).Processes.Agents.Count == 0 && _clocks.TryGetValue(node, out var clock))
         {
-            var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = FolderOf(node) };
+            var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = Node(node).Directory };
             var program = OtherAgent ?? TestedAgent.OfSandbox;
             foreach (var word in (string[])["-c", "log=$1; shift; exec setsid env \"$@\" </dev/null >>\"$log\" 2>&1", "sh",
-                Path.Combine(FolderOf(node), "agent.log"), .. InItsBoot(node), .. clock.Environment, program, "agent", "--config",
-                Path.Combine(FolderOf(node), "agent.yaml")])
+                Node(node).LogFile, .. InItsBoot(node), .. clock.Environment, program, "agent", "--config",
+                Node(node).ConfigFile])
             {
                 start.ArgumentList.Add(word);
             }
@@ -147,13 +146,13 @@ public sealed class FaultCluster : SandboxCluster
 
     internal override async Task RestartAsync(int node)
     {
-        var agents = Processes(node).Agents;
+        var agents = Node(node).Processes.Agents;
         foreach (var agent in agents)
         {
             _ = Signal.Send(agent, Signal.Terminate);
         }
 
-        await WaitForExitAsync(agents, within: 10);
+        await ClusterNode.UntilEndedAsync(agents);
         await StartAsync(node);
     }
 
@@ -162,98 +161,58 @@ public sealed class FaultCluster : SandboxCluster
     /// </summary>
     internal void CutPower(params int[] nodes)
     {
-        Array.ForEach(nodes, node => SendSignal(node, Signal.Stop, agent: true, mysqld: true, guard: true));
+        Array.ForEach(nodes, node => Node(node).SendSignal(Signal.Stop, agent: true, mysqld: true, guard: true));
         foreach (var node in nodes)
         {
             Disk(node).CutPower();
-            SendSignal(node, Signal.Kill, agent: true, mysqld: true, guard: true);
-            File.WriteAllText(Path.Combine(FolderOf(node), "boot-id"), $"{Guid.NewGuid()}\n");
-        }
-    }
-
-    /// <summary>Signals the node's processes directly, without the delay of a command.</summary>
-    internal void SendSignal(int node, int signal, bool agent = false, bool mysqld = false, bool guard = false)
-    {
-        var processes = Processes(node);
-        foreach (var process in (IEnumerable<LiveProcess>)[
-            .. agent ? processes.Agents : [], .. guard ? processes.Guards : [], .. mysqld ? processes.Mysqlds : [],
-            .. agent && mysqld ? processes.Proxies : []])
-        {
-            _ = Signal.Send(process, signal);
+            Node(node).SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
+            File.WriteAllText(Path.Combine(Node(node).Directory, "boot-id"), $"{Guid.NewGuid()}\n");
         }
     }
 
     internal static void SignalProxy(int node, int signal)
     {
-        foreach (var proxy in Processes(node).Proxies)
+        foreach (var proxy in Node(node).Processes.Proxies)
         {
             _ = Signal.Send(proxy, signal);
         }
     }
 
     /// <summary>Waits until the other nodes report the leader of a later epoch. Polls rapidly so that the caller can act in time.</summary>
-    internal async Task<int> SuccessorAsync(int leader, long epoch, double within)
+    internal static async Task<int> SuccessorAsync(int leader, long epoch, double within)
     {
-        var since = Stopwatch.GetTimestamp();
-        while (true)
+        var successor = 0;
+        await ReactionAsync($"a node replaces node {leader}", within, IsReportedAsync, every: TimeSpan.FromMilliseconds(2));
+        return successor;
+
+        async Task<bool> IsReportedAsync()
         {
             foreach (var node in Numbers.Where(n => n != leader))
             {
-                try
+                successor = await TryViewAsync(node) is { } view ? LeaderAfter(epoch, view) : 0;
+                if (successor > 0)
                 {
-                    var view = await ViewAsync(node);
-                    if (view.GetProperty("epoch").GetInt64() > epoch && view.TryGetProperty("leader", out var id)
-                        && Member(view, id.GetString()) is { ValueKind: JsonValueKind.Object } member
-                        && member.GetProperty("address").GetProperty("host").GetString() is var host
-                        && Numbers.FirstOrDefault(n => AddressOf(n) == host) is > 0 and var found)
-                    {
-                        return found;
-                    }
-                }
-                catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
-                {
-                    // Another one may answer.
+                    return true;
                 }
             }
 
-            RequireTimeLeft(since, within, $"a node replaces node {leader}");
-            await Task.Delay(2);
+            return false;
         }
     }
 
-    /// <summary>Waits for a reaction of the cluster that a fault builds on.</summary>
-    internal static async Task ReactionAsync(string what, double within, Func<Task<bool>> condition)
+    /// <summary>Waits for a reaction that a fault builds on. This is no assertion: an earlier fault of a storm may prevent it.</summary>
+    internal static async Task ReactionAsync(string what, double within, Func<Task<bool>> condition, TimeSpan? every = null)
     {
-        var since = Stopwatch.GetTimestamp();
-        while (!await condition())
-        {
-            RequireTimeLeft(since, within, what);
-            await Task.Delay(10);
-        }
-    }
-
-    /// <summary>This is no assertion, because an earlier fault of a storm may prevent the reaction.</summary>
-    private static void RequireTimeLeft(long since, double within, string what)
-    {
-        if (Stopwatch.GetElapsedTime(since).TotalSeconds >= within)
+        if (!await Eventually.HoldsInTimeAsync(condition, within, every))
         {
             throw new TimeoutException($"not within {within} s: {what}");
         }
     }
 
     /// <summary>Waits until a requested clone is running.</summary>
-    internal Task CloningAsync(int node) => ReactionAsync($"node {node} clones", within: 60, async () =>
-    {
-        try
-        {
-            var view = await ViewAsync(node);
-            return Member(view, view.GetProperty("self").GetString()).GetProperty("mysqld").ValueEquals("cloning");
-        }
-        catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
-        {
-            return false;
-        }
-    });
+    internal static Task CloningAsync(int node) => ReactionAsync($"node {node} clones", within: 60, async () =>
+        await TryViewAsync(node) is { } view
+        && Member(view, view.GetProperty("self").GetString()).GetProperty("mysqld").ValueEquals("cloning"));
 
     /// <summary>The table that is written to, for <see cref="BlockApplierAsync"/>.</summary>
     internal string LockedTable { get; set; } = "t.probe";
@@ -265,13 +224,13 @@ public sealed class FaultCluster : SandboxCluster
     internal async Task BlockApplierAsync(int follower)
     {
         var connection = await ConnectAsync(follower, within: 5);
-        _ = await DoAsync(connection, $"LOCK TABLES {LockedTable} READ", within: 5);
+        _ = await SqlClient.DoAsync(connection, $"LOCK TABLES {LockedTable} READ", within: 5);
         _holds.Add(connection);
     }
 
     internal void UnblockAppliers()
     {
-        _holds.ForEach(h => Abandon(h));
+        _holds.ForEach(h => SqlClient.Abandon(h));
         _holds.Clear();
     }
 
@@ -279,22 +238,45 @@ public sealed class FaultCluster : SandboxCluster
     internal async Task SetClockAsync(int node, TimeSpan offset)
     {
         _clocks[node].Shift(offset);
-        var since = Stopwatch.GetTimestamp();
-        while (!Near(await MysqldTimeAsync(node), offset) || !Near(await AgentTimeAsync(node), offset))
-        {
-            RequireTimeLeft(since, 10, $"the clock of node {node} is set");
-            await Task.Delay(100);
-        }
+        await ReactionAsync($"the clock of node {node} is set", within: 10, IsSetAsync, every: TimeSpan.FromMilliseconds(100));
+
+        async Task<bool> IsSetAsync() => Near(await MysqldTimeAsync(node), offset) && Near(await AgentTimeAsync(node), offset);
     }
 
     /// <summary>The node's mount namespace must keep no other node's disk mounted, or that could not be repaired.</summary>
-    private static string[] InItsBoot(int node) => !File.Exists(Path.Combine(FolderOf(node), "boot-id")) ? [] :
+    private static string[] InItsBoot(int node) => !File.Exists(Path.Combine(Node(node).Directory, "boot-id")) ? [] :
     [
         "unshare", "--mount", "sh", "-c",
         string.Concat(Numbers.Where(n => n != node).Select(n => $"umount --lazy ../node{n}/data; "))
             + "mount --bind boot-id /proc/sys/kernel/random/boot_id && exec env \"$@\"",
         "sh",
     ];
+
+    /// <summary>Null: the agent does not answer.</summary>
+    private static async Task<JsonElement?> TryViewAsync(int node)
+    {
+        try
+        {
+            return await Node(node).ViewAsync();
+        }
+        catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>0: the view names no leader of a later epoch.</summary>
+    private static int LeaderAfter(long epoch, JsonElement view)
+    {
+        if (view.GetProperty("epoch").GetInt64() <= epoch || !view.TryGetProperty("leader", out var id))
+        {
+            return 0;
+        }
+
+        var leader = Member(view, id.GetString());
+        var host = leader.ValueKind == JsonValueKind.Object ? leader.GetProperty("address").GetProperty("host").GetString() : null;
+        return Numbers.FirstOrDefault(node => AddressOf(node) == host);
+    }
 
     private static JsonElement Member(JsonElement view, string? id) =>
         view.GetProperty("members").EnumerateArray().FirstOrDefault(m => m.GetProperty("id").GetString() == id);
@@ -311,29 +293,4 @@ public sealed class FaultCluster : SandboxCluster
         using var answer = await Http.SendAsync(request);
         return answer.Headers.Date;
     }
-
-    /// <summary>Kills all processes of a node and waits until they have exited.</summary>
-    internal async Task KillNodeAsync(int node)
-    {
-        for (var left = Processes(node).All.ToList(); left.Count > 0; left = [.. Processes(node).All])
-        {
-            left.ForEach(p => Signal.Send(p, Signal.Kill));
-            await WaitForExitAsync(left, within: 10);
-        }
-    }
-
-    private static async Task WaitForExitAsync(IReadOnlyList<LiveProcess> processes, double within)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (processes.Any(p => p.Alive))
-        {
-            RequireTimeLeft(since, within, "the processes end");
-            await Task.Delay(20);
-        }
-    }
-
-    private static NodeProcesses Processes(int node) => NodeProcesses.Of(SandboxPlace.At(BaseIp, Home).Nodes[node - 1]);
-
-    internal static string FolderOf(int node) =>
-        Path.Combine(Home, BaseIp, string.Create(CultureInfo.InvariantCulture, $"node{node}"));
 }

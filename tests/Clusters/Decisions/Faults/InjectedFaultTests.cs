@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -48,7 +47,7 @@ public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper o
     private async Task SurviveAsync(IReadOnlyList<InjectedFault> faults, Random random)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var epoch = await cluster.EpochAsync(leader);
+        var epoch = await cluster[leader].EpochAsync();
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
         var first = true;
         var began = Stopwatch.GetTimestamp();
@@ -91,7 +90,7 @@ public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper o
             if (fault.Harmless)
             {
                 Assert.Equal([leader], probe.Leaders(began));
-                Assert.Equal(epoch, await cluster.EpochAsync(leader));
+                Assert.Equal(epoch, await cluster[leader].EpochAsync());
             }
 
             if (fault.Unfit >= 0)

@@ -12,7 +12,7 @@ internal sealed partial class KilledServers
     /// <param name="folderOf">The folder of a node; if null, the tests' own sandbox is used.</param>
     public KilledServers(Func<int, string>? folderOf = null)
     {
-        _folderOf = folderOf ?? FaultCluster.FolderOf;
+        _folderOf = folderOf ?? (node => SandboxCluster.Node(node).Directory);
         _linesBefore = SandboxCluster.Numbers.ToDictionary(node => node, node => Log(node).Count());
     }
 

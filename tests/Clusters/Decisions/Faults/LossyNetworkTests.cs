@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -33,7 +32,7 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
     private async Task LoseAsync(int percent, TimeSpan duration, double written, bool mayChange = false)
     {
         var leader = (await cluster.ReadyAsync(within: 90)).LeaderNumber;
-        var (epoch, killed) = (await cluster.EpochAsync(leader), new KilledServers());
+        var (epoch, killed) = (await cluster[leader].EpochAsync(), new KilledServers());
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
         var (began, busy, seconds) = (Stopwatch.GetTimestamp(), 0, 0);
         await _packets.LoseAsync(percent, clientsToo: false);
@@ -44,7 +43,7 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
         var gap = probe.LargestGap(began);
         await _packets.ClearAsync();
         _ = await cluster.ReadyAsync(within: 90);
-        var epochs = await cluster.EpochAsync(leader) - epoch;
+        var epochs = await cluster[leader].EpochAsync() - epoch;
         var summary = string.Create(
             CultureInfo.InvariantCulture,
             $"{percent} % lost for {duration.TotalMinutes} minutes: {epochs} changes of leader, led by"

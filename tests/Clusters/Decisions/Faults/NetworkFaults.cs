@@ -82,17 +82,17 @@ internal static class NetworkFaults
         new("the leader's mysqld is killed while the link between the followers is cut", Member, async (cluster, leader, followers) =>
         {
             await cluster.Packets.CutBothWaysAsync([followers[0]], [followers[1]]);
-            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+            cluster[leader].SendSignal(Signal.Kill, mysqld: true);
         }),
         new("the leader's mysqld is killed while a follower is cut off", Member, async (cluster, leader, followers) =>
         {
             await cluster.Packets.CutBothWaysAsync([followers[0]], [leader, followers[1]]);
-            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+            cluster[leader].SendSignal(Signal.Kill, mysqld: true);
         }),
         new("all but the leader's node lose each other while it is killed", Outage, async (cluster, leader, followers) =>
         {
             await cluster.Packets.CutBothWaysAsync([followers[0]], [followers[1]]);
-            cluster.SendSignal(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
+            cluster[leader].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
         }) { NeedsRepair = true },
     ];
 

@@ -18,23 +18,23 @@ internal static class ProcessFaults
         new("the leader's guard is killed", None, (_, leader, _) => KillAsync(leader, "--guard")),
         new("the leader's node is killed", Member, (_, leader, _) => KillAsync(leader, "--machine")),
         new("the leader's agent and guard are killed together", Member, (cluster, leader, _) =>
-            Now(() => cluster.SendSignal(leader, Signal.Kill, agent: true, guard: true))),
+            Now(() => cluster[leader].SendSignal(Signal.Kill, agent: true, guard: true))),
         new("the leader's mysqld is frozen", None, (_, leader, _) => KillAsync(leader, "--mysqld", "--freeze")),
         new("the leader's agent is frozen", Member, (_, leader, _) => KillAsync(leader, "--agent", "--freeze")),
         new("the leader's node is frozen", Member, (_, leader, _) => KillAsync(leader, "--machine", "--freeze")),
         new("the leader's node is frozen, its guard too", Member, (cluster, leader, _) =>
-            Now(() => cluster.SendSignal(leader, Signal.Stop, agent: true, mysqld: true, guard: true))),
+            Now(() => cluster[leader].SendSignal(Signal.Stop, agent: true, mysqld: true, guard: true))),
         new("the leader's agent is frozen and its guard killed", Member, (cluster, leader, _) =>
             Now(() =>
             {
-                cluster.SendSignal(leader, Signal.Stop, agent: true);
-                cluster.SendSignal(leader, Signal.Kill, guard: true);
+                cluster[leader].SendSignal(Signal.Stop, agent: true);
+                cluster[leader].SendSignal(Signal.Kill, guard: true);
             })),
         new("the leader's mysqld is killed three times", None, async (cluster, leader, _) =>
         {
             for (var times = 0; times < 3; times++)
             {
-                cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+                cluster[leader].SendSignal(Signal.Kill, mysqld: true);
                 await Task.Delay(TimeSpan.FromSeconds(1.5));
             }
         }),
@@ -50,49 +50,49 @@ internal static class ProcessFaults
         new("a follower's agent is frozen", Member, (_, _, followers) => KillAsync(followers[0], "--agent", "--freeze")),
         new("a follower's node is frozen", Member, (_, _, followers) => KillAsync(followers[0], "--machine", "--freeze")),
         new("the mysqlds of the leader and a follower are killed together", None, (cluster, leader, followers) =>
-            Now(() => Together([leader, followers[0]], n => cluster.SendSignal(n, Signal.Kill, mysqld: true)))),
+            Now(() => Together([leader, followers[0]], n => cluster[n].SendSignal(Signal.Kill, mysqld: true)))),
         new("the leader's mysqld and a follower's agent are killed together", Member, (cluster, leader, followers) =>
             Now(() =>
             {
-                cluster.SendSignal(leader, Signal.Kill, mysqld: true);
-                cluster.SendSignal(followers[0], Signal.Kill, agent: true);
+                cluster[leader].SendSignal(Signal.Kill, mysqld: true);
+                cluster[followers[0]].SendSignal(Signal.Kill, agent: true);
             })),
         new("the leader's mysqld is killed while a follower's node is frozen", Member, async (cluster, leader, followers) =>
         {
             await KillAsync(followers[0], "--machine", "--freeze");
-            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+            cluster[leader].SendSignal(Signal.Kill, mysqld: true);
         }),
         new("the leader's node and a follower's mysqld are killed together", Member, (cluster, leader, followers) =>
             Now(() =>
             {
-                cluster.SendSignal(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
-                cluster.SendSignal(followers[0], Signal.Kill, mysqld: true);
+                cluster[leader].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
+                cluster[followers[0]].SendSignal(Signal.Kill, mysqld: true);
             })),
         new("the mysqlds of both followers are killed together", None, (cluster, _, followers) =>
-            Now(() => Together(followers, n => cluster.SendSignal(n, Signal.Kill, mysqld: true)))),
+            Now(() => Together(followers, n => cluster[n].SendSignal(Signal.Kill, mysqld: true)))),
         new("the nodes of both followers are frozen", Outage, (_, _, followers) =>
             Task.WhenAll(followers.Select(f => KillAsync(f, "--machine", "--freeze")))) { NeedsRepair = true },
         new("all mysqlds are killed together", None, (cluster, leader, followers) =>
-            Now(() => Together([leader, .. followers], n => cluster.SendSignal(n, Signal.Kill, mysqld: true)))),
+            Now(() => Together([leader, .. followers], n => cluster[n].SendSignal(Signal.Kill, mysqld: true)))),
         new("all agents are killed together", Outage, (cluster, leader, followers) =>
-            Now(() => Together([leader, .. followers], n => cluster.SendSignal(n, Signal.Kill, agent: true)))) { NeedsRepair = true },
+            Now(() => Together([leader, .. followers], n => cluster[n].SendSignal(Signal.Kill, agent: true)))) { NeedsRepair = true },
         new("all nodes are killed together", Outage, (cluster, leader, followers) =>
-            Now(() => Together([leader, .. followers], n => cluster.SendSignal(n, Signal.Kill, agent: true, mysqld: true, guard: true))))
+            Now(() => Together([leader, .. followers], n => cluster[n].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true))))
         { NeedsRepair = true },
         new("all nodes are frozen for two leases", Outage, async (cluster, leader, followers) =>
         {
-            Together([leader, .. followers], n => cluster.SendSignal(n, Signal.Stop, agent: true, mysqld: true, guard: true));
+            Together([leader, .. followers], n => cluster[n].SendSignal(Signal.Stop, agent: true, mysqld: true, guard: true));
             await Task.Delay(TwoLeases);
         }) { NeedsRepair = true },
         new("the agent of the leader restarts", None, (cluster, leader, _) => cluster.RestartAsync(leader)),
         new("the agent of a follower restarts", None, (cluster, _, followers) => cluster.RestartAsync(followers[0])),
         new("all agents restart together", None, (cluster, leader, followers) =>
             Task.WhenAll(followers.Append(leader).Select(cluster.RestartAsync))),
-        new("a switchover", None, (_, _, followers) => SandboxCluster.RunAsync("switchover", Text(followers[0]))),
+        new("a switchover", None, (_, _, followers) => SandboxProgram.RunAsync("switchover", Text(followers[0]))),
         new("the target of a switchover is killed in the middle of it", None, (_, _, followers) =>
-            Task.WhenAll(SandboxCluster.TryAsync("switchover", Text(followers[0])), KillAsync(followers[0], "--mysqld"))),
+            Task.WhenAll(SandboxProgram.TryAsync("switchover", Text(followers[0])), KillAsync(followers[0], "--mysqld"))),
         new("the leader is killed in the middle of a switchover", None, (_, leader, followers) =>
-            Task.WhenAll(SandboxCluster.TryAsync("switchover", Text(followers[0])), KillAsync(leader, "--mysqld"))),
+            Task.WhenAll(SandboxProgram.TryAsync("switchover", Text(followers[0])), KillAsync(leader, "--mysqld"))),
         new("the leader is killed, started, and killed again while it comes back", Member, async (cluster, leader, _) =>
         {
             await KillAsync(leader, "--machine");
@@ -101,34 +101,35 @@ internal static class ProcessFaults
         }),
         new("the successor is killed as soon as it is chosen", None, async (cluster, leader, followers) =>
         {
-            var epoch = await cluster.EpochAsync(followers[0]);
-            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
-            cluster.SendSignal(await cluster.SuccessorAsync(leader, epoch, within: 30), Signal.Kill, mysqld: true);
+            var epoch = await cluster[followers[0]].EpochAsync();
+            cluster[leader].SendSignal(Signal.Kill, mysqld: true);
+            var successor = await FaultCluster.SuccessorAsync(leader, epoch, within: 30);
+            cluster[successor].SendSignal(Signal.Kill, mysqld: true);
         }),
         new("the successor's node is killed as soon as it is chosen, and the leader's is back",
             Member, async (cluster, leader, followers) =>
         {
-            var epoch = await cluster.EpochAsync(followers[0]);
-            cluster.SendSignal(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
-            cluster.SendSignal(
-                await cluster.SuccessorAsync(leader, epoch, within: 30), Signal.Kill, agent: true, mysqld: true, guard: true);
+            var epoch = await cluster[followers[0]].EpochAsync();
+            cluster[leader].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
+            var successor = await FaultCluster.SuccessorAsync(leader, epoch, within: 30);
+            cluster[successor].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
             await cluster.StartAsync(leader);
         }),
         new("a follower is killed while it is made anew", Member, async (cluster, _, followers) =>
         {
-            await SandboxCluster.RunAsync("reinit", Text(followers[0]));
-            await cluster.CloningAsync(followers[0]);
-            cluster.SendSignal(followers[0], Signal.Kill, agent: true, mysqld: true, guard: true);
+            await SandboxProgram.RunAsync("reinit", Text(followers[0]));
+            await FaultCluster.CloningAsync(followers[0]);
+            cluster[followers[0]].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
         }),
         new("the leader is killed while a follower is made anew", None, async (cluster, leader, followers) =>
         {
-            await SandboxCluster.RunAsync("reinit", Text(followers[0]));
-            await cluster.CloningAsync(followers[0]);
-            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+            await SandboxProgram.RunAsync("reinit", Text(followers[0]));
+            await FaultCluster.CloningAsync(followers[0]);
+            cluster[leader].SendSignal(Signal.Kill, mysqld: true);
         }),
     ];
 
-    private static Task KillAsync(int node, params string[] how) => SandboxCluster.RunAsync(["kill", Text(node), .. how]);
+    private static Task KillAsync(int node, params string[] how) => SandboxProgram.RunAsync(["kill", Text(node), .. how]);
 
     private static Task Now(Action inject)
     {

@@ -18,14 +18,14 @@ internal static class TimeFaults
             {
                 await cluster.BlockApplierAsync(followers[0]);
                 await Task.Delay(Behind);
-                cluster.SendSignal(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
+                cluster[leader].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
             })
             { Unfit = 0 })
             .Append(new("the leader's mysqld is killed when both followers are 30 s behind", None, async (cluster, leader, followers) =>
             {
                 await Task.WhenAll(followers.Select(cluster.BlockApplierAsync));
                 await Task.Delay(Behind);
-                cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+                cluster[leader].SendSignal(Signal.Kill, mysqld: true);
                 await Task.Delay(TimeSpan.FromSeconds(2));
                 cluster.UnblockAppliers();
             }))
@@ -33,7 +33,7 @@ internal static class TimeFaults
             {
                 await cluster.BlockApplierAsync(followers[0]);
                 await Task.Delay(Behind);
-                _ = await SandboxCluster.TryAsync("switchover", $"{followers[0]}"); // is refused or times out
+                _ = await SandboxProgram.TryAsync("switchover", $"{followers[0]}"); // is refused or times out
             })
             { Unfit = 0 });
 
@@ -57,12 +57,12 @@ internal static class TimeFaults
         new("the leader's mysqld is killed when the clocks are two hours apart", None, async (cluster, leader, followers) =>
         {
             await SkewClocksAsync(cluster, leader, followers);
-            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
+            cluster[leader].SendSignal(Signal.Kill, mysqld: true);
         }),
         new("the leader's node is killed when the clocks are two hours apart, and comes back", None, async (cluster, leader, followers) =>
         {
             await SkewClocksAsync(cluster, leader, followers);
-            cluster.SendSignal(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
+            cluster[leader].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
             await Task.Delay(TimeSpan.FromSeconds(1));
             await cluster.StartAsync(leader);
         }),

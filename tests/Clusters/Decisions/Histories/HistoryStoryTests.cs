@@ -71,7 +71,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     private async Task RestartAllAsync(string? agent)
     {
         cluster.OtherAgent = agent;
-        await Task.WhenAll(SandboxCluster.Numbers.Select(cluster.KillNodeAsync));
+        await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
         _ = await cluster.ReadyAsync(within: 90);
     }
 

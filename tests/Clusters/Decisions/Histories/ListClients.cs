@@ -96,7 +96,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
                 connection ??= await OpenAsync(level, follower);
                 if (!await TransactAsync(connection, client, level, follower, random))
                 {
-                    SandboxCluster.Abandon(connection);
+                    SqlClient.Abandon(connection);
                     connection = null;
                 }
             }
@@ -110,7 +110,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
 
         if (connection is not null)
         {
-            SandboxCluster.Abandon(connection);
+            SqlClient.Abandon(connection);
         }
     }
 

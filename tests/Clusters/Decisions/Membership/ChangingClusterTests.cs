@@ -21,7 +21,7 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
         var began = Stopwatch.GetTimestamp();
         try
         {
-            await SandboxCluster.RunAsync("up", "--nodes", "5");
+            await SandboxProgram.RunAsync("up", "--nodes", "5");
             await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 5);
             Log("3 to 5 nodes", began, probe);
             await ExpectVotersAsync(5);
@@ -30,7 +30,7 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
             var replaced = five.LeaderNumber == 2 ? 3 : 2;
             var old = five.Nodes[replaced - 1].Id;
             var replace = Stopwatch.GetTimestamp();
-            await SandboxCluster.RunAsync("replace", replaced.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("replace", replaced.ToString(CultureInfo.InvariantCulture));
             _ = await cluster.ExpectAsync("a new node in the old one's place", 90, s => s.Whole && s.Nodes[replaced - 1].Id != old);
             await ExpectVotersAsync(5);
             await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 5);
@@ -38,14 +38,14 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
             Assert.Equal(await RowsAsync(five.LeaderNumber), await RowsAsync(replaced));
 
             var shrink = Stopwatch.GetTimestamp();
-            await SandboxCluster.RunAsync("up", "--nodes", "3");
+            await SandboxProgram.RunAsync("up", "--nodes", "3");
             await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 5);
             Log("5 to 3 nodes", shrink, probe);
             await ExpectVotersAsync(3);
         }
         finally
         {
-            await SandboxCluster.RunAsync("up", "--nodes", "3");
+            await SandboxProgram.RunAsync("up", "--nodes", "3");
         }
 
         _ = await cluster.ExpectAsync("three whole nodes", 20, s => s.Whole && s.Nodes.Count == 3);
@@ -55,21 +55,15 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
     /// <summary>Waits for this many voters. All but the leader must acknowledge, and a commit must need a majority of voters.</summary>
     private async Task ExpectVotersAsync(int voters)
     {
-        var since = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            var status = await cluster.StatusAsync();
-            var view = status.LeaderNumber > 0 ? await cluster.ViewAsync(status.LeaderNumber) : default;
-            if (view.ValueKind == JsonValueKind.Object
-                && view.GetProperty("ackers").GetArrayLength() == voters - 1 && view.GetProperty("acksNeeded").GetInt32() == voters / 2
-                && view.GetProperty("members").EnumerateArray().Count(m => m.GetProperty("standing").GetString() == "voter") == voters)
-            {
-                return;
-            }
+        _ = await cluster.ExpectAsync(
+            $"{voters} voters acknowledge", within: 60, LeadersViewAsync, HasVoters, every: TimeSpan.FromMilliseconds(100));
 
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 60, $"there are not {voters} voters that acknowledge: {view}");
-            await Task.Delay(100);
-        }
+        async Task<JsonElement> LeadersViewAsync() =>
+            (await cluster.StatusAsync()).LeaderNumber is > 0 and var leader ? await cluster[leader].ViewAsync() : default;
+
+        bool HasVoters(JsonElement view) => view.ValueKind == JsonValueKind.Object
+            && view.GetProperty("ackers").GetArrayLength() == voters - 1 && view.GetProperty("acksNeeded").GetInt32() == voters / 2
+            && view.GetProperty("members").EnumerateArray().Count(m => m.GetProperty("standing").GetString() == "voter") == voters;
     }
 
     private async Task<long> RowsAsync(int node) => (await cluster.ReadAsync(node, "SELECT COUNT(*) FROM t.probe WHERE id <= 100"))[0];

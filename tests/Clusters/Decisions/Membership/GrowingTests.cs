@@ -1,12 +1,10 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.Json;
 using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -16,7 +14,7 @@ namespace MySqlHa.Tests.Clusters.Membership;
 /// <summary>Operator commands grow one node to three, then add and remove a fourth, while clients write.</summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
+public sealed class GrowingTests(ITestOutputHelper output) : OwnCluster
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
 
@@ -25,7 +23,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
     public async Task One_node_grows_to_three_and_adds_a_fourth_without_losing_a_row()
     {
         var one = Add();
-        one.Configure(MysqldOnThisMachine.Mysqld, [], "topology: standalone");
+        one.Configure("topology: standalone");
         one.Start();
         await one.UntilAsync("it leads itself", async () => await one.LeaderAsync() == one.Host, within: 120);
         Assert.Contains("topology standalone", await one.ReasonsAsync(), StringComparison.Ordinal);
@@ -43,14 +41,14 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         await RefusedAsync("--interrupt-writes", "restart", "--rolling", "--all");
         since = Stopwatch.GetTimestamp();
         await ExpectSuccessAsync("restart", "1", "--interrupt-writes", "--yes");
-        var (person, secret) = Account();
+        var (person, secret) = Nodes[0].Account();
         Assert.Equal(["7"], await one.ReadAsync("SELECT CAST(@@global.innodb_read_io_threads AS CHAR)", person, secret));
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 60);
         Log("mysqld was restarted and leads again", since, probe);
 
         since = Stopwatch.GetTimestamp();
         await one.StopAsync();
-        one.Configure(MysqldOnThisMachine.Mysqld, [], "topology: leader");
+        one.Configure("topology: leader");
         one.Start();
         await one.UntilAsync("it still leads", async () => await one.LeaderAsync() == one.Host, within: 60);
         var (two, three) = (Add(First), Add(First));
@@ -61,11 +59,11 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         Log("one became three", since, probe);
 
         await one.StopAsync();
-        one.Configure(MysqldOnThisMachine.Mysqld, [], "topology: standalone");
+        one.Configure("topology: standalone");
         var (code, printed) = await one.RefusedAsync();
         Assert.Equal(1, code);
         Assert.Contains("a cluster does not shrink to one node", printed, StringComparison.Ordinal);
-        one.Configure(MysqldOnThisMachine.Mysqld, []);
+        one.Configure();
         one.Start();
         await UntilVotersAsync(one, two, three);
 
@@ -89,16 +87,11 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 20);
 
         output.WriteLine($"{probe.Count} rows");
-        var (user, password) = Account();
+        var (user, password) = Nodes[0].Account();
         await probe.EveryRowIsEverywhereAsync([one.Host, two.Host, three.Host], user, password, within: 30);
     }
 
-    private AgentNode Add(params int[] peers)
-    {
-        var node = new AgentNode(Home, First + Nodes.Count, peers);
-        Nodes.Add(node);
-        return node;
-    }
+    private AgentNode Add(params int[] peers) => AddNode(First + Nodes.Count, peers);
 
     private void Log(string what, long since, WritersProbe probe) => output.WriteLine(
         $"{what}: {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s, the longest time without a row "
@@ -135,17 +128,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         Assert.Contains(says, run.Error, StringComparison.Ordinal);
     }
 
-    private (string User, string Password) Account()
-    {
-        var lines = File.ReadAllLines(Path.Combine(Nodes[0].Data, "client.cnf"));
-        string Value(string key) => lines.Single(l => l.StartsWith(key + "=", StringComparison.Ordinal))[(key.Length + 1)..];
-        return (Value("user"), Value("password"));
-    }
-
     /// <summary>Connects to the current leader through the first node's proxy.</summary>
-    private async Task<DbConnection> ConnectAsync(int node, double within)
-    {
-        var (user, password) = Account();
-        return await SandboxCluster.OpenAsync(MysqlDriver.Remote(Nodes[node - 1].Host, 6446, user, password), within);
-    }
+    private Task<DbConnection> ConnectAsync(int node, double within) =>
+        Nodes[node - 1].ConnectAsync(ClusterNode.LeaderPort, within, Nodes[0].Account());
 }

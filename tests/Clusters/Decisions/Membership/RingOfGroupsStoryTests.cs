@@ -10,39 +10,28 @@ namespace MySqlHa.Tests.Clusters.Membership;
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 [Trait(Lane.Name, Lane.Alone)]
-public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLifetime
+public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : OwnCluster
 {
     private static readonly int[] ProductionLasts = [111, 112, 113];
     private static readonly int[] StagingLasts = [121, 122, 123];
-    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
     private readonly List<AgentNode> _production = [];
     private readonly List<AgentNode> _staging = [];
 
-    public ValueTask InitializeAsync()
+    public override ValueTask InitializeAsync()
     {
         foreach (var last in ProductionLasts)
         {
-            _production.Add(new AgentNode(_home, last, ProductionLasts.Where(l => l != last)));
+            _production.Add(AddNode(last, ProductionLasts.Where(l => l != last)));
             Configure(_production[^1], "production");
         }
 
         foreach (var last in StagingLasts)
         {
-            _staging.Add(new AgentNode(_home, last, []));
+            _staging.Add(AddNode(last, []));
             Configure(_staging[^1], "staging");
         }
 
         return ValueTask.CompletedTask;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var node in _production.Concat(_staging))
-        {
-            await node.DisposeAsync();
-        }
-
-        Directory.Delete(_home, recursive: true);
     }
 
     [Fact]
@@ -51,10 +40,9 @@ public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLif
         _production.ForEach(n => n.Start());
         _staging.ForEach(n => n.Start());
         var (observer, peer) = (_production[0], _staging[0]);
-        await observer.UntilAsync("production has a writable leader", async () => await observer.LeaderAsync() is { Length: > 0 }, 120);
-        string host = "";
-        await peer.UntilAsync("staging has a writable leader", async () => (host = await peer.LeaderAsync()).Length > 0, 120);
-        var led = _staging.Single(n => n.Host == host);
+        _ = await LeaderKnownToAsync(observer, within: 120);
+        var led = await LeaderKnownToAsync(peer, within: 120);
+        Assert.Contains(led, _staging);
         var first = (await led.ViewAsync()).GetProperty("leader").GetString();
         await observer.UntilAsync(
             "production's census knows staging's leader",

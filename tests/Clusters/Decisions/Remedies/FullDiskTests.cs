@@ -3,7 +3,6 @@ using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -13,28 +12,13 @@ namespace MySqlHa.Tests.Clusters.Remedies;
 /// <summary>A full disk, before a start and while a node leads.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
-public sealed class FullDiskTests : IAsyncLifetime
+public sealed class FullDiskTests : OwnCluster
 {
     private const string Purged = "of binary logs were purged while mysqld was down";
     private static readonly int[] Lasts = [66, 67, 68];
-    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
-    private readonly List<AgentNode> _nodes = [];
     private readonly List<SmallDisk> _disks = [];
 
-    private StackAlarms Alarms => new(_nodes.Select(node => node.Host));
-
-    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var node in _nodes)
-        {
-            await node.DisposeAsync();
-        }
-
-        _disks.ForEach(d => d.Dispose());
-        Directory.Delete(_home, recursive: true);
-    }
+    private StackAlarms Alarms => new(Nodes.Select(node => node.Host));
 
     [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task A_start_on_a_full_disk_is_refused()
@@ -54,14 +38,14 @@ public sealed class FullDiskTests : IAsyncLifetime
             Node(last, mebibytes: 500).Start();
         }
 
-        var leader = await LeaderAsync(other: "");
+        var leader = await LeaderAsync();
         await WriteAsync(
             leader, "CREATE DATABASE t", "CREATE TABLE t.t (id INT PRIMARY KEY, blob_ LONGTEXT)", "INSERT INTO t.t VALUES (1, '')");
-        var disk = _disks[_nodes.IndexOf(leader)];
+        var disk = _disks[Nodes.IndexOf(leader)];
 
         // Not one byte is left: neither mysqld nor the agent can write anything.
         disk.Fill(leave: 0);
-        var next = await LeaderAsync(other: leader.Host);
+        var next = await LeaderAsync(except: leader);
         await WriteAsync(next, "INSERT INTO t.t VALUES (2, '')");
         await leader.UntilPrintedAsync($"the disk of {leader.Data} is full", within: 30);
         Assert.True(leader.IsRunning, leader.Printed);
@@ -71,7 +55,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         await leader.UntilAsync(
             "it has every row", async () => (await leader.ReadAsync("SELECT id FROM t.t ORDER BY id")).SequenceEqual(["1", "2"]),
             within: 90);
-        await WriteAsync(await LeaderAsync(other: ""), "INSERT INTO t.t VALUES (3, '')");
+        await WriteAsync(await LeaderAsync(), "INSERT INTO t.t VALUES (3, '')");
         await leader.UntilAsync(
             "it follows", async () => (await leader.ReadAsync("SELECT id FROM t.t ORDER BY id")).SequenceEqual(["1", "2", "3"]),
             within: 30);
@@ -87,8 +71,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         _disks[0].Fill(leave: 0);
         foreach (var last in Lasts.Skip(1))
         {
-            _nodes.Add(new AgentNode(_home, last, Lasts.Where(l => l != last)));
-            _nodes[^1].Start();
+            AddNode(last, Lasts.Except([last])).Start();
         }
 
         // To found a cluster the node must agree, and it must persist its agreement first.
@@ -109,17 +92,17 @@ public sealed class FullDiskTests : IAsyncLifetime
 
         // A running agent would purge while the disk fills, and the ballast would take that room too.
         Signals.Send(leader.Pid, Signal.Stop);
-        _disks[_nodes.IndexOf(leader)].Fill(leave: 0);
+        _disks[Nodes.IndexOf(leader)].Fill(leave: 0);
         Signals.Send(leader.Pid, Signal.Continue);
         await leader.UntilPrintedAsync(Purged, within: 60);
-        await WriteAsync(await LeaderAsync(other: leader.Host), "UPDATE t.t SET n = 0");
+        await WriteAsync(await LeaderAsync(except: leader), "UPDATE t.t SET n = 0");
         await UntilAllHaveAsync(0);
     }
 
     [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task Nodes_that_all_start_on_full_disks_purge_what_is_archived_and_find_a_leader()
     {
-        var (folder, key) = (Directory.CreateDirectory(Path.Combine(_home, "backups")).FullName, Path.Combine(_home, "backup.key"));
+        var (folder, key) = (Directory.CreateDirectory(Path.Combine(Home, "backups")).FullName, Path.Combine(Home, "backup.key"));
         BackupKeyFile.Create(key, new BackupKeys([BackupKey.Make()]));
         var leader = await StartWithShortLogsAsync($"backup: {{to: {folder}, key: {key}}}");
         await WriteLogsAsync(leader, 100);
@@ -127,23 +110,29 @@ public sealed class FullDiskTests : IAsyncLifetime
         await leader.UntilAsync("it is archived", async () => (await leader.ViewAsync()).TryGetProperty("backups", out var backups)
             && backups.TryGetProperty("archivedUntil", out var until) && until.GetDateTimeOffset() > written, within: 90);
         Directory.Move(folder, folder + ".away");
-        var needed = _nodes.Select(n => Directory.GetFiles(n.MysqlDirectory, "binlog.0*").Max()!).ToList();
+        var needed = Nodes.Select(n => Directory.GetFiles(n.MysqlDirectory, "binlog.0*").Max()!).ToList();
         await WriteLogsAsync(leader, 24);
-        await Task.WhenAll(_nodes.Select(n => n.KillAsync()));
+        await Task.WhenAll(Nodes.Select(n => n.KillAsync()));
 
         _disks.ForEach(d => d.Fill(leave: 24 << 20));
-        _nodes.ForEach(n => n.Start());
-        await Task.WhenAll(_nodes.Select(n => n.UntilPrintedAsync("cannot determine which logs are archived", within: 90)));
-        Assert.All(_nodes, n => Assert.DoesNotContain(Purged, n.Printed, StringComparison.Ordinal));
+        Nodes.ForEach(n => n.Start());
+        await Task.WhenAll(Nodes.Select(n => n.UntilPrintedAsync("cannot determine which logs are archived", within: 90)));
+        Assert.All(Nodes, n => Assert.DoesNotContain(Purged, n.Printed, StringComparison.Ordinal));
         await Alarms.RaisesAsync("no-leader");
         Directory.Move(folder + ".away", folder);
-        await Task.WhenAll(_nodes.Zip(needed, async (node, log) =>
+        await Task.WhenAll(Nodes.Zip(needed, async (node, log) =>
         {
             await node.UntilPrintedAsync(Purged, within: 60);
             Assert.True(File.Exists(log), $"{log} is gone, although it is not archived");
         }));
-        await WriteAsync(await LeaderAsync(other: ""), "UPDATE t.t SET n = n + 1");
+        await WriteAsync(await LeaderAsync(), "UPDATE t.t SET n = n + 1");
         await UntilAllHaveAsync(25);
+    }
+
+    private protected override ValueTask ReleaseAsync()
+    {
+        _disks.ForEach(disk => disk.Dispose());
+        return ValueTask.CompletedTask;
     }
 
     private async Task<AgentNode> StartWithShortLogsAsync(string line = "")
@@ -151,11 +140,11 @@ public sealed class FullDiskTests : IAsyncLifetime
         foreach (var last in Lasts)
         {
             var node = Node(last, mebibytes: 600);
-            node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), "settings: {max_binlog_size: 8M}", line);
+            node.Configure("settings: {max_binlog_size: 8M}", line);
             node.Start();
         }
 
-        var leader = await LeaderAsync(other: "");
+        var leader = await LeaderAsync();
         await WriteAsync(
             leader,
             "CREATE DATABASE t",
@@ -171,24 +160,20 @@ public sealed class FullDiskTests : IAsyncLifetime
         await UntilAllHaveAsync(mebibytes);
     }
 
-    private Task UntilAllHaveAsync(int value) => Task.WhenAll(_nodes.Select(node => node.UntilAsync(
+    private Task UntilAllHaveAsync(int value) => Task.WhenAll(Nodes.Select(node => node.UntilAsync(
         $"it has {value}", async () => (await node.ReadAsync("SELECT n FROM t.t")).SequenceEqual([$"{value}"]), within: 120)));
 
     private AgentNode Node(int last, int mebibytes)
     {
-        var node = new AgentNode(_home, last, Lasts.Where(l => l != last));
-        _nodes.Add(node);
+        var node = AddNode(last, Lasts.Except([last]));
         _disks.Add(new SmallDisk(node.Data, mebibytes));
         return node;
     }
 
-    /// <summary>Waits for a leader other than the given host, and until it accepts clients.</summary>
-    private async Task<AgentNode> LeaderAsync(string other)
+    /// <summary>Waits for a leader other than the given node, and until it accepts clients.</summary>
+    private async Task<AgentNode> LeaderAsync(AgentNode? except = null)
     {
-        var host = "";
-        var asked = _nodes.First(n => n.Host != other);
-        await asked.UntilAsync("there is a leader", async () => (host = await asked.LeaderAsync()).Length > 0 && host != other, within: 90);
-        var leader = _nodes.Single(n => n.Host == host);
+        var leader = await LeaderKnownToAsync(Nodes.First(n => n != except), within: 90, except);
         await leader.UntilAsync("clients are let in", async () => (await leader.ReadAsync("SELECT 1")).Count == 1, within: 60);
         return leader;
     }

@@ -38,7 +38,7 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
         foreach (var node in Nodes.Where(n => n != third))
         {
             Assert.DoesNotMatch(@"killing mysqld|exited with \d", node.Printed);
-            await UntilItHasAllRowsAsync(node);
+            await _cluster.UntilItHasAllRowsAsync(node);
         }
 
         Assert.Equal(["0"], await fourth.ReadAsync("SELECT (SELECT COUNT(*) FROM t.many) + (SELECT COUNT(*) FROM t.wide)"));
@@ -74,7 +74,7 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
         {
             var what = filler.What;
             disk.Fill(leave: 200 * MiB, hasReserve: true);
-            await using var client = await leader.ConnectAsync(NodeClients.SessionPort);
+            await using var client = await leader.ConnectAsync(ClusterNode.SessionPort);
             output.WriteLine($"{what}: error {await filler.FailAsync(client)} with {disk.Free / MiB} MiB free");
 
             // The client stays connected, as in a pool. Tables keep the room that they have taken.
@@ -100,7 +100,7 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
 
         await leader.UntilPrintedAsync("has deleted its reserve", within: 60);
         await WriteAsync(Nodes.First(n => n != leader));
-        await UntilItHasAllRowsAsync(leader);
+        await _cluster.UntilItHasAllRowsAsync(leader);
         Assert.Empty(HalfCopies());
         _cluster.DiskOf(leader).MakeRoom();
         return await _cluster.HealedAsync();
@@ -117,7 +117,7 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
         var (laggard, current) = (followers[0], followers[1]);
         await WithFrozenAgentAsync(laggard, () => DelayAsync(laggard, seconds: 3600));
         await WriteAsync(leader);
-        await UntilItHasAllRowsAsync(current);
+        await _cluster.UntilItHasAllRowsAsync(current);
         await WithFrozenAgentAsync(current, async () =>
         {
             await AsAgentAsync(current, "STOP REPLICA IO_THREAD");
@@ -127,7 +127,7 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
         });
 
         await WriteAsync(current);
-        await UntilItHasAllRowsAsync(current);
+        await _cluster.UntilItHasAllRowsAsync(current);
         Assert.Contains("fetches the last", current.Printed, StringComparison.Ordinal);
         await WithFrozenAgentAsync(laggard, () => DelayAsync(laggard, seconds: 0));
         leader.Start();
@@ -173,6 +173,4 @@ public sealed class HarmfulStoryTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     private Task WriteAsync(AgentNode through) => _cluster.WriteAsync(through);
-
-    private Task UntilItHasAllRowsAsync(AgentNode node) => _cluster.UntilItHasAllRowsAsync(node);
 }

@@ -78,7 +78,7 @@ public sealed class PlainServerStoryTests(ITestOutputHelper output) : IAsyncLife
         }
 
         var epoch = await leader.EpochAsync();
-        await using (var client = await leader.ConnectAsync(NodeClients.SessionPort))
+        await using (var client = await leader.ConnectAsync(ClusterNode.SessionPort))
         {
             output.WriteLine($"{harmful.What}: plain server: {plainOutcome}; cluster: error {await harmful.FailAsync(client)}");
         }

@@ -9,39 +9,20 @@ namespace MySqlHa.Tests.Clusters.Administration;
 /// <summary>Data that predates the cluster is either left untouched or adopted completely.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
-public sealed class AdoptTests : IAsyncLifetime
+public sealed class AdoptTests : OwnCluster
 {
     private const string Ann = "ann's";
-    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
-    private readonly List<AgentNode> _nodes = [];
 
-    public ValueTask InitializeAsync()
+    public override ValueTask InitializeAsync()
     {
-        foreach (var last in (int[])[61, 62, 63])
-        {
-            _nodes.Add(new AgentNode(_home, last, ((int[])[61, 62, 63]).Where(n => n != last)));
-        }
-
+        AddNodes([61, 62, 63]);
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var node in _nodes)
-        {
-            await node.DisposeAsync();
-        }
-
-        if (Environment.GetEnvironmentVariable("KEEP_DATA") is null)
-        {
-            Directory.Delete(_home, recursive: true);
-        }
-    }
-
     [Fact]
-    public async Task A_cluster_begins_with_the_data_of_one_node_and_all_nodes_get_it()
+    public async Task A_cluster_begins_with_the_data_of_one_node_and_allNodes_get_it()
     {
-        var (adopter, second, third) = (_nodes[2], _nodes[0], _nodes[1]);
+        var (adopter, second, third) = (Nodes[2], Nodes[0], Nodes[1]);
         await CreateShopAsync(adopter);
         var before = PlainServer.Fingerprint(adopter.MysqlDirectory);
 
@@ -71,7 +52,7 @@ public sealed class AdoptTests : IAsyncLifetime
         Directory.Delete(second.MysqlDirectory, recursive: true);
         second.Start();
         await third.UntilAsync("the node that brought the data leads", async () => await third.LeaderAsync() == adopter.Host, within: 90);
-        foreach (var node in _nodes)
+        foreach (var node in Nodes)
         {
             await node.UntilAsync(
                 "its rows are there, and its account",
@@ -98,7 +79,7 @@ public sealed class AdoptTests : IAsyncLifetime
     }
 
     private Task CreateShopAsync(AgentNode node) => PlainServer.MakeAsync(
-        node.MysqlDirectory, _home, ["--gtid-mode=OFF", "--enforce-gtid-consistency=OFF"], kill: false,
+        node.MysqlDirectory, Home, ["--gtid-mode=OFF", "--enforce-gtid-consistency=OFF"], kill: false,
         "CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY, item TEXT)",
         "INSERT INTO shop.orders VALUES (1, 'tea'), (2, 'milk')", $"CREATE USER ann IDENTIFIED BY {Sql.Quoted(Ann)}",
         "GRANT ALL ON shop.* TO ann");

@@ -116,13 +116,6 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
 
     private static List<JsonElement> Members(JsonElement configuration) => [.. configuration.GetProperty("members").EnumerateArray()];
 
-    private async Task UntilAsync(string what, Func<JsonElement, bool> condition)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (await ConfigurationAsync() is var now && !condition(now))
-        {
-            await cluster.AssertAsync(Stopwatch.GetElapsedTime(since).TotalSeconds < 40, $"not within 40 s: {what}\n{now}");
-            await Task.Delay(200);
-        }
-    }
+    private async Task UntilAsync(string what, Func<JsonElement, bool> condition) =>
+        _ = await cluster.ExpectAsync(what, within: 40, () => ConfigurationAsync(), condition);
 }

@@ -34,7 +34,7 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
         foreach (var fault in (string[][])[["kill", "leader", "--mysqld"], ["switchover"], ["kill", "leader", "--mysqld"], ["switchover"]])
         {
             var injected = Stopwatch.GetTimestamp();
-            await SandboxCluster.RunAsync(fault);
+            await SandboxProgram.RunAsync(fault);
             leader = (await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber;
             var others = Stopwatch.GetTimestamp();
             var next = await WaitForLeaderAsync(beliefs, others, lease.TotalSeconds + 20);
@@ -43,13 +43,8 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
             _ = await cluster.HealthyAsync(within: 60);
         }
 
-        var calm = Stopwatch.GetTimestamp();
-        while (beliefs.Select(b => b.Term).Distinct().Count() < 6)
-        {
-            Assert.True(Stopwatch.GetElapsedTime(calm).TotalSeconds < 120, "too few elections took place");
-            await Task.Delay(100);
-        }
-
+        await Eventually.HoldsAsync(
+            "six elections take place", () => beliefs.DistinctBy(b => b.Term).Count() >= 6, seconds: 120, TimeSpan.FromMilliseconds(100));
         await stop.CancelAsync();
         await Task.WhenAll(running);
         output.WriteLine($"{beliefs.Count} beliefs, {beliefs.Max(b => b.Term)} terms; errors: {Candidate.ErrorsOf(candidates)}");
@@ -59,16 +54,7 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
     /// <summary>Waits for the first candidate that is confirmed as leader after the given timestamp.</summary>
     private static async Task<Belief> WaitForLeaderAsync(ConcurrentQueue<Belief> beliefs, long since, double within)
     {
-        var began = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            if (beliefs.Where(b => b.From > since).MinBy(b => b.From) is { } first)
-            {
-                return first;
-            }
-
-            Assert.True(Stopwatch.GetElapsedTime(began).TotalSeconds < within, $"nobody leads within {within} s");
-            await Task.Delay(20);
-        }
+        await Eventually.HoldsAsync("somebody leads", () => beliefs.Any(b => b.From > since), within, TimeSpan.FromMilliseconds(20));
+        return beliefs.Where(b => b.From > since).MinBy(b => b.From)!;
     }
 }

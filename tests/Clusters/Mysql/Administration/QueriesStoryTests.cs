@@ -27,11 +27,11 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
         var (holder, waiter) = (await cluster.ConnectAsync(leader, within: 10), await cluster.ConnectAsync(leader, within: 10));
         try
         {
-            _ = await SandboxCluster.DoAsync(waiter, "USE load_story", within: 10);
-            _ = await SandboxCluster.DoAsync(waiter, "DO (SELECT SUM(n + SLEEP(1.5)) FROM stock WHERE n <> 4711)", within: 20);
-            _ = await SandboxCluster.DoAsync(holder, "START TRANSACTION", within: 10);
-            _ = await SandboxCluster.DoAsync(holder, "UPDATE load_story.stock SET n = 4712 WHERE id = 1", within: 10);
-            var waits = SandboxCluster.DoAsync(waiter, "UPDATE stock SET n = 4713 WHERE id = 1", within: 60);
+            _ = await SqlClient.DoAsync(waiter, "USE load_story", within: 10);
+            _ = await SqlClient.DoAsync(waiter, "DO (SELECT SUM(n + SLEEP(1.5)) FROM stock WHERE n <> 4711)", within: 20);
+            _ = await SqlClient.DoAsync(holder, "START TRANSACTION", within: 10);
+            _ = await SqlClient.DoAsync(holder, "UPDATE load_story.stock SET n = 4712 WHERE id = 1", within: 10);
+            var waits = SqlClient.DoAsync(waiter, "UPDATE stock SET n = 4713 WHERE id = 1", within: 60);
 
             var load = await WaitForLoadAsync(seen => seen.GetProperty("blocked").GetArrayLength() > 0, "--by", "mean");
             var all = load.GetProperty("statements").EnumerateArray().ToList();
@@ -54,8 +54,8 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
         }
         finally
         {
-            SandboxCluster.Abandon(holder);
-            SandboxCluster.Abandon(waiter);
+            SqlClient.Abandon(holder);
+            SqlClient.Abandon(waiter);
             _ = await cluster.DoAsync(leader, "DROP DATABASE load_story", within: 20);
         }
     }
@@ -81,16 +81,8 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
         }
     }
 
-    private static async Task<JsonElement> WaitForLoadAsync(Func<JsonElement, bool> wanted, params string[] options)
-    {
-        var last = default(JsonElement);
-        await Eventually.HoldsAsync("the server reports the expected load", async () =>
-        {
-            last = Read(await MysqlhaProgram.RunAsync(["queries", "--json", .. options]));
-            return wanted(last);
-        });
-        return last;
-    }
+    private static Task<JsonElement> WaitForLoadAsync(Func<JsonElement, bool> wanted, params string[] options) => Eventually.ReadAsync(
+        "the server reports the expected load", async () => Read(await MysqlhaProgram.RunAsync(["queries", "--json", .. options])), wanted);
 
     private static JsonElement Read((int Exit, string Output, string Errors) run)
     {

@@ -17,7 +17,7 @@ namespace MySqlHa.Tests.Clusters.Administration;
 /// </summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
+public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnCluster
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
     private static readonly int[] Ports = [6446, 6447, 6450, 3306];
@@ -29,9 +29,8 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
     [Fact]
     public async Task A_fully_verifying_client_keeps_working_through_every_change()
     {
-        Nodes.AddRange(
-            Enumerable.Range(First, 3).Select(last => new AgentNode(Home, last, Enumerable.Range(First, 3).Where(l => l != last))));
-        var leader = await AgentNode.StartAsync(Nodes);
+        AddNodes([.. Enumerable.Range(First, 3)]);
+        var leader = await StartAllAsync();
         await UntilKnownAsync(Nodes);
         await DsnAsync();
         await AllVerifyAsync(Authority);
@@ -42,8 +41,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
         await AllVerifyAsync(Authority);
 
         // The new member's proxy routes to the other servers, whose certificates must now include its address.
-        var added = new AgentNode(Home, First + 3, [First]);
-        Nodes.Add(added);
+        var added = AddNode(First + 3, [First]);
         added.Start();
         await UntilKnownAsync(Nodes);
         await AllVerifyAsync(Authority);

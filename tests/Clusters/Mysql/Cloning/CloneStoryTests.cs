@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
@@ -14,15 +13,15 @@ namespace MySqlHa.Tests.Clusters.Cloning;
 /// <summary>Clones that are blocked, with real agents and servers under write load.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
-public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
+public sealed class CloneStoryTests(ITestOutputHelper output) : OwnCluster
 {
     private static readonly int[] Lasts = [184, 185, 186];
     private AgentNode _leader = null!;
 
     public override async ValueTask InitializeAsync()
     {
-        Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
-        _leader = await AgentNode.StartAsync(Nodes);
+        AddNodes(Lasts);
+        _leader = await StartAllAsync();
     }
 
     /// <summary>Commits wait for the node that needs the clone, and the clone waits for each commit.</summary>
@@ -93,7 +92,6 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
     /// <summary>Uses a long timeout: the test checks only that writes resume, however slow the machine is.</summary>
     private async Task<DbConnection> ConnectAsync(double within)
     {
-        var (user, password) = _leader.Account();
-        return await SandboxCluster.OpenAsync(MysqlDriver.Remote(_leader.Host, 6446, user, password), Math.Max(within, 30));
+        return await _leader.ConnectAsync(ClusterNode.LeaderPort, Math.Max(within, 30));
     }
 }

@@ -7,20 +7,20 @@ namespace MySqlHa.Tests.Clusters.Cloning;
 /// <summary>A complete clone cannot be marked as complete, for example because the disk is full at that moment.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
-public sealed class UnmarkedCloneTests : OwnAgents
+public sealed class UnmarkedCloneTests : OwnCluster
 {
     private static readonly int[] Lasts = [171, 172, 173];
 
     public override ValueTask InitializeAsync()
     {
-        Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
+        AddNodes(Lasts);
         return ValueTask.CompletedTask;
     }
 
     [Fact]
     public async Task The_clone_is_repeated_and_the_node_rejoins_by_itself()
     {
-        var leader = await AgentNode.StartAsync(Nodes);
+        var leader = await StartAllAsync();
         var node = Nodes.First(n => n != leader);
         await node.KillAsync();
         Directory.Delete(node.MysqlDirectory, recursive: true);

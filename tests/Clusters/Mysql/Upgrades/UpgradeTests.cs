@@ -43,7 +43,7 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
     public async Task Clients_see_no_error_through_two_upgrades_and_back_and_each_stage_restores()
     {
         await BeginAsync(Programs.Mysql840!, "--backup", _backups);
-        _ = await SandboxCluster.TryAtAsync(Source, ["backup", "now"], within: 300); // refused if the first copy has begun by itself
+        _ = await SandboxProgram.TryAtAsync(Source, ["backup", "now"], within: 300); // refused if the first copy has begun by itself
         await UntilBackupsAsync(backups => backups.GetProperty("copies").GetArrayLength() > 0);
         await using var clients = await StartClientsAsync();
         var moments = new List<Moment> { await MarkAsync(1, Programs.Mysql840!) };
@@ -96,7 +96,7 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
         _ = await AskAsync(Leader, "CREATE TABLE kept.vectors (id INT PRIMARY KEY, v VECTOR(3))");
         _ = await AskAsync(Leader, "INSERT kept.notes VALUES (1)");
         await Eventually.HoldsAsync("the loss of the way back is named", async () =>
-            (await SandboxCluster.TryAtAsync(Source, ["upgrade"], 60)).Output.Contains("way back is gone", StringComparison.Ordinal));
+            (await SandboxProgram.TryAtAsync(Source, ["upgrade"], 60)).Output.Contains("way back is gone", StringComparison.Ordinal));
         await RefusedAsync(["--back"], "--finish");
         await RefusedAsync(["--mysqld", Pinned, "--finish"], "no upgrade to");
         await using var clients = await StartClientsAsync();
@@ -108,7 +108,7 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
 
     private static async Task<string> RunAsync(string baseIp, params string[] words)
     {
-        var (exit, output, errors) = await SandboxCluster.TryAtAsync(baseIp, words, within: 900);
+        var (exit, output, errors) = await SandboxProgram.TryAtAsync(baseIp, words, within: 900);
         Assert.True(exit == 0, $"./sandbox {string.Join(' ', words)} ended with {exit}: {output}{errors}");
         return output;
     }
@@ -118,14 +118,14 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
     private static Task UntilBackupsAsync(Func<JsonElement, bool> condition) => Eventually.HoldsAsync("the backups are ready", async () =>
     {
         await Task.Delay(1000); // each poll starts a process
-        var (exit, output, _) = await SandboxCluster.TryAtAsync(Source, ["backup", "list", "--json"], within: 60);
+        var (exit, output, _) = await SandboxProgram.TryAtAsync(Source, ["backup", "list", "--json"], within: 60);
         return exit == 0 && condition(JsonSerializer.Deserialize<JsonElement>(output).GetProperty("backups"));
     }, seconds: 600);
 
     private static async Task<string> AskAsync(string host, SandboxStatus.Account account, string sql)
     {
         await using DbConnection connection =
-            await SandboxCluster.OpenAsync(MysqlDriver.Remote(host, 3306, account.User, account.Password), within: 30);
+            await SqlClient.OpenAsync(MysqlDriver.Remote(host, 3306, account.User, account.Password), within: 30);
         return string.Join(',', await Column.ReadAsync(connection, sql, value => Convert.ToString(value, CultureInfo.InvariantCulture)));
     }
 
@@ -163,14 +163,14 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
     private Task WholeAsync() => Eventually.HoldsAsync("one node leads and two follow", async () =>
     {
         await Task.Delay(500);
-        return (_status = Parse((await SandboxCluster.TryAtAsync(Source, ["status", "--json"], within: 60)).Output)).Whole;
+        return (_status = Parse((await SandboxProgram.TryAtAsync(Source, ["status", "--json"], within: 60)).Output)).Whole;
     }, seconds: 180);
 
     /// <param name="versions">The beginnings of what the servers themselves report afterwards, in ascending order.</param>
     private async Task UpgradeAsync(string[] words, params string[] versions)
     {
         var clock = Stopwatch.StartNew();
-        var (exit, output, errors) = await SandboxCluster.TryAtAsync(Source, ["upgrade", .. words], within: 900);
+        var (exit, output, errors) = await SandboxProgram.TryAtAsync(Source, ["upgrade", .. words], within: 900);
         log.WriteLine($"upgrade {string.Join(' ', words)}: {clock.Elapsed.TotalSeconds:0} s\n{errors}{output}");
         Assert.Equal(0, exit);
         await WholeAsync();
@@ -180,7 +180,7 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
 
     private async Task RefusedAsync(string[] words, params string[] named)
     {
-        var (exit, output, errors) = await SandboxCluster.TryAtAsync(Source, ["upgrade", .. words], within: 900);
+        var (exit, output, errors) = await SandboxProgram.TryAtAsync(Source, ["upgrade", .. words], within: 900);
         log.WriteLine(errors + output);
         Assert.Equal(Refused, exit);
         Assert.All(named, name => Assert.Contains(name, errors + output, StringComparison.Ordinal));

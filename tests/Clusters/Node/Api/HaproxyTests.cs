@@ -50,7 +50,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
 
             var lost = Stopwatch.GetTimestamp();
             var held = await ConnectAsync(WritePort);
-            await SandboxCluster.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture));
             await UntilAsync(
                 "a write reaches another node",
                 async () => await DoAsync(WritePort, "REPLACE INTO h.rows_kept VALUES (3)") > 0
@@ -59,13 +59,13 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
             output.WriteLine($"writes again {Stopwatch.GetElapsedTime(lost).TotalSeconds:0.0} s after the command that killed the leader");
             var next = await NodeBehindAsync(WritePort);
             Assert.Equal((await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber, next);
-            _ = await Assert.ThrowsAnyAsync<Exception>(() => SandboxCluster.DoAsync(held, "SELECT 1", within: 10));
-            SandboxCluster.Abandon(held);
+            _ = await Assert.ThrowsAnyAsync<Exception>(() => SqlClient.DoAsync(held, "SELECT 1", within: 10));
+            SqlClient.Abandon(held);
             await UntilAsync("the bare check too", async () => await NodeBehindAsync(BarePort) == next, within: 20);
             await ExpectReadersOnAsync([.. followers.Except([next])], within: 20);
             Assert.Equal([1, 3], await cluster.ReadAsync(next, "SELECT id FROM h.rows_kept ORDER BY id"));
 
-            await SandboxCluster.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
             await ExpectReadersOnAsync([.. SandboxCluster.Numbers.Except([next])], within: 40);
             Assert.Equal(next, await NodeBehindAsync(WritePort));
             await DoAsync(WritePort, "DROP DATABASE h");
@@ -117,39 +117,18 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
     private async Task<int> DoAsync(int port, string sql)
     {
         await using var connection = await ConnectAsync(port);
-        return await SandboxCluster.DoAsync(connection, sql, within: 5);
+        return await SqlClient.DoAsync(connection, sql, within: 5);
     }
 
     private async Task<DbConnection> ConnectAsync(int port)
     {
         var client = cluster.Client!;
-        return await SandboxCluster.OpenAsync(MysqlDriver.Remote(Host, port, client.User, client.Password), within: 5);
+        return await SqlClient.OpenAsync(MysqlDriver.Remote(Host, port, client.User, client.Password), within: 5);
     }
 
     /// <summary>A client that is refused tries again, until the deadline.</summary>
-    private async Task UntilAsync(string what, Func<Task<bool>> condition, double within)
-    {
-        var since = Stopwatch.GetTimestamp();
-        var last = "";
-        while (true)
-        {
-            try
-            {
-                if (await condition())
-                {
-                    return;
-                }
-            }
-            catch (Exception e) when (e is DbException or IOException or TimeoutException or System.Net.Sockets.SocketException)
-            {
-                last = e.Message;
-            }
-
-            var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < within;
-            await cluster.AssertAsync(soon, $"not within {within} s: {what}; last client error: {last}");
-            await Task.Delay(100);
-        }
-    }
+    private Task UntilAsync(string what, Func<Task<bool>> condition, double within) =>
+        cluster.UntilAsync(what, condition, within, every: TimeSpan.FromMilliseconds(100));
 
     [GeneratedRegex(@"server node([0-9]) [0-9.]+:")]
     private static partial Regex Server();

@@ -26,7 +26,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var viewed = SandboxCluster.Numbers.First(n => n != leader);
         var address = new Uri($"http://{SandboxCluster.AddressOf(viewed)}:9631");
-        var epoch = await cluster.EpochAsync(viewed);
+        var epoch = await cluster[viewed].EpochAsync();
         await using var tab = await _browser.OpenAsync();
         await tab.SizeAsync(1280, 1000);
         await tab.GoAsync(address);
@@ -38,7 +38,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         await PageMeasures.AssertReadableAsync(tab, "a real cluster");
         await tab.ShootAsync("real-before");
 
-        await SandboxCluster.RunAsync("kill", leader.ToString(System.Globalization.CultureInfo.InvariantCulture), "--mysqld");
+        await SandboxProgram.RunAsync("kill", leader.ToString(System.Globalization.CultureInfo.InvariantCulture), "--mysqld");
         await tab.UntilAsync(
             "another leads, as the page says",
             $"/^node[0-9] leads and takes writes/.test(document.querySelector('#verdict-text').innerText) "
@@ -50,7 +50,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         output.WriteLine(await tab.TextAsync("#phases"));
 
         // The page matches the cluster's history.
-        var phases = (await cluster.ViewAsync(viewed)).GetProperty("history").EnumerateArray()
+        var phases = (await cluster[viewed].ViewAsync()).GetProperty("history").EnumerateArray()
             .Single(e => e.GetProperty("number").GetInt64() == epoch + 1).GetProperty("phases");
         var shown = await tab.TextsAsync("#phases .bar:not(.none) .phase");
         Assert.All(shown, name => Assert.Equal(JsonValueKind.Number, phases.GetProperty(name).ValueKind));

@@ -29,7 +29,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("resume")).Exit);
 
         var before = await FailoversAsync(prometheus);
-        await SandboxCluster.RunAsync("kill", Text(leader));
+        await SandboxProgram.RunAsync("kill", Text(leader));
         await FiringAsync(
             prometheus, "the leader is killed", within: 60, "MysqlhaAgentDown", "MysqlhaMemberGone", "MysqlhaFailover");
         var next = (await cluster.OtherLeaderAsync(leader, within: 10)).LeaderNumber;
@@ -39,7 +39,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         Assert.Equal(2, after.Count);
         Assert.All(after, now => Assert.Equal(before.GetValueOrDefault(now.Key) + 1, now.Value));
 
-        await SandboxCluster.RunAsync("kill", Text(SandboxCluster.Numbers.Single(n => n != leader && n != next)));
+        await SandboxProgram.RunAsync("kill", Text(SandboxCluster.Numbers.Single(n => n != leader && n != next)));
         await FiringAsync(
             prometheus, "the other follower too", within: 60, "MysqlhaNoLeader", "MysqlhaNoQuorum", "MysqlhaFailoverImpossible");
 
@@ -93,19 +93,15 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         RunningPrometheus prometheus, string when, double within, Func<IReadOnlySet<string>, bool> wanted, string what, int nodes = 0)
     {
         var since = Stopwatch.GetTimestamp();
-        while (true)
+        var seen = await cluster.ExpectAsync($"{when}: {what}", within, LookAsync, look => look.IsWanted, TimeSpan.FromMilliseconds(200));
+        output.WriteLine($"{when}: {seen.Firing} after {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s");
+
+        async Task<(bool IsWanted, string Firing)> LookAsync()
         {
             var firing = await prometheus.FiringAsync();
             var scraped = await prometheus.QueryAsync("sum(up{job=\"mysqlha\"})");
-            if (wanted(firing) && (nodes == 0 || (scraped is [var sum] && (int)sum.Value == nodes)))
-            {
-                output.WriteLine($"{when}: {string.Join(", ", firing)} after {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s");
-                return;
-            }
-
-            var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < within;
-            await cluster.AssertAsync(soon, $"{when}: not within {within} s: {what}; firing: {string.Join(", ", firing)}");
-            await Task.Delay(200);
+            var areScraped = nodes == 0 || (scraped is [var sum] && (int)sum.Value == nodes);
+            return (wanted(firing) && areScraped, string.Join(", ", firing));
         }
     }
 

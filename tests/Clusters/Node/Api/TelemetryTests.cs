@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Telemetry;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -12,7 +11,7 @@ namespace MySqlHa.Tests.Clusters.Api;
 /// <summary>The webhooks and the trace that a real failover produces.</summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
+public sealed class TelemetryTests(ITestOutputHelper output) : OwnCluster
 {
     private const string Secret = "a-secret-of-this-test";
     private static readonly int[] Lasts = [84, 85, 86];
@@ -23,15 +22,10 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
         var secret = Path.Combine(Home, "hook.secret");
         await File.WriteAllTextAsync(secret, Secret + "\n");
         File.SetUnixFileMode(secret, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        foreach (var last in Lasts)
-        {
-            var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
-            node.Configure(
-                MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last),
-                $"webhooks: [{{url: 'http://{_receiver.Host}/hook?token=hidden', events: '*', secret-file: {secret}}}]",
-                $"telemetry: {{otlp: 'http://{_receiver.Host}', headers: {{x-key: hidden}}}}");
-            Nodes.Add(node);
-        }
+        AddNodes(
+            Lasts,
+            $"webhooks: [{{url: 'http://{_receiver.Host}/hook?token=hidden', events: '*', secret-file: {secret}}}]",
+            $"telemetry: {{otlp: 'http://{_receiver.Host}', headers: {{x-key: hidden}}}}");
     }
 
     public override async ValueTask DisposeAsync()
@@ -48,7 +42,7 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
     {
         Nodes.ForEach(node => node.Program = isByteCode ? TestedAgent.ByteCode(AppContext.BaseDirectory) : TestedAgent.Command);
         _receiver.Answer = n => n < 5 ? 503 : 200;
-        var leader = await AgentNode.StartAsync(Nodes);
+        var leader = await StartAllAsync();
         await _receiver.UntilAsync("the first epoch is reported", _ => Bodies("epoch-established").Any(b => b.Epoch == 1), within: 60);
 
         var before = DateTimeOffset.UtcNow;

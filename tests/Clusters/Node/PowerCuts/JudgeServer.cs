@@ -37,7 +37,7 @@ internal sealed class JudgeServer : IAsyncDisposable
     /// </summary>
     public async Task CompareAsync(ScriptWriter writer, IReadOnlyDictionary<int, DbConnection> nodes, int leader)
     {
-        foreach (var steps in writer.Acknowledged.Chunk(100))
+        foreach (var steps in writer.AcknowledgedSteps.Chunk(100))
         {
             await _root.ExecuteAsync(string.Join("; ", steps));
         }
@@ -59,7 +59,7 @@ internal sealed class JudgeServer : IAsyncDisposable
                 {writer.Script.Schemas[0]} differs on node {node}, with {actual.Count} lines for {expected.Count}; node {leader} leads
                 missing: {string.Join(" | ", expected.Except(actual).Take(20))}
                 surplus: {string.Join(" | ", actual.Except(expected).Take(20))}
-                last acknowledged: {string.Join(" | ", writer.Acknowledged.TakeLast(5))}
+                last acknowledged: {string.Join(" | ", writer.AcknowledgedSteps.TakeLast(5))}
                 in doubt: {writer.Failure}
                 """);
         }

@@ -1,10 +1,10 @@
 using System.Data.Common;
-using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.PowerCuts;
 
@@ -28,7 +28,7 @@ internal sealed class JudgedCluster : IAsyncDisposable
     public int Follower => (Leader % Numbers.Count) + 1;
 
     /// <summary>The commits of this round.</summary>
-    public int Acknowledged => _writers.Sum(writer => writer.Acknowledged.Count);
+    public int Acknowledged => _writers.Sum(writer => writer.AcknowledgedSteps.Count);
 
     public async Task StartAsync()
     {
@@ -94,13 +94,7 @@ internal sealed class JudgedCluster : IAsyncDisposable
     /// <summary>Waits until all servers have this setting, and the cluster is healthy.</summary>
     public async Task SettleAsync(bool oneFlush)
     {
-        var waited = Stopwatch.StartNew();
-        while (!await AllServersUseAsync(oneFlush))
-        {
-            await Faults.AssertAsync(waited.Elapsed.TotalSeconds < Patience, $"not all servers use {(oneFlush ? "one flush" : "two")}");
-            await Task.Delay(250);
-        }
-
+        await Faults.ExpectAsync($"all servers use {(oneFlush ? "one flush" : "two")}", Patience, () => AllServersUseAsync(oneFlush));
         Leader = (await Faults.HealthyAsync(Patience)).LeaderNumber;
     }
 
@@ -116,7 +110,7 @@ internal sealed class JudgedCluster : IAsyncDisposable
         foreach (var recovery in recoveries.Where(recovery => recovery.Node != damaged))
         {
             recovery.AssertNothingWasMended();
-            Assert.Empty(await Faults.EventsAsync(recovery.Node, "data-defect"));
+            Assert.Empty(await Faults[recovery.Node].EventsAsync("data-defect"));
         }
 
         return recoveries;

@@ -1,4 +1,4 @@
-using MySqlHa.Tests.Clusters.Faults;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.PowerCuts;
@@ -21,7 +21,7 @@ internal sealed class NodeFiles(int node)
 
     public string LastBinlog => Directory.GetFiles(PathOf("data/mysql"), "binlog.0*").Max(StringComparer.Ordinal)!;
 
-    public string PathOf(string name) => Path.Combine(FaultCluster.FolderOf(node), name);
+    public string PathOf(string name) => Path.Combine(SandboxCluster.Node(node).Directory, name);
 
     /// <summary>Changes agent.yaml for the next agent. Released agents do not know the key.</summary>
     public void Configure(bool oneFlush)

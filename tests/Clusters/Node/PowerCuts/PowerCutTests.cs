@@ -55,7 +55,7 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
 
         await _cluster.BeginWritesAsync();
         await _cluster.WriteUnsyncedAsync();
-        _cluster.Faults.SendSignal(_cluster.Leader, Signal.Kill, mysqld: true);
+        _cluster.Faults[_cluster.Leader].SendSignal(Signal.Kill, mysqld: true);
         Assert.All(await _cluster.JudgeAsync(), recovery => Assert.Empty(recovery.Replays));
 
         // This precedes the restarts below: a restarted leader's agent keeps ten leases for some seconds.
@@ -112,7 +112,7 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
         _cluster.Faults.Launch(follower);
 
         var recovery = (await _cluster.JudgeAsync(damaged: follower))[follower - 1];
-        var defects = string.Join('\n', await _cluster.Faults.EventsAsync(follower, "data-defect"));
+        var defects = string.Join('\n', await _cluster.Faults[follower].EventsAsync("data-defect"));
         Assert.Contains($"{Path.GetFileName(log)} is damaged", defects, StringComparison.Ordinal);
         Assert.True(recovery.Logged(NodeRecovery.ReplayFailed), recovery.Log);
         Assert.True(recovery.IsCloned, recovery.Log);
@@ -132,7 +132,7 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
         _cluster.Faults.Launch(follower);
         await Eventually.HoldsAsync(
             "the start fails", () => files.TakeLog().Contains(NodeRecovery.StartFailed, StringComparison.Ordinal), JudgedCluster.Patience);
-        await _cluster.Faults.KillNodeAsync(follower);
+        await _cluster.Faults[follower].KillAsync();
         _ = files.TakeLog();
 
         var errors = await File.ReadAllTextAsync(files.PathOf("data/mysqld.log"), TestContext.Current.CancellationToken);
@@ -151,12 +151,12 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
     /// <summary>The lease of 3 s is renewed until the disk has completed nothing for 4 s. That is noticed within 2 s.</summary>
     private async Task StallTheLeadersDiskAsync()
     {
-        var epoch = await _cluster.Faults.EpochAsync(_cluster.Follower);
+        var epoch = await _cluster.Faults[_cluster.Follower].EpochAsync();
         await _cluster.BeginWritesAsync();
         _cluster.Faults.Disk(_cluster.Leader).Stall();
         var stalled = Stopwatch.StartNew();
         await FaultCluster.ReactionAsync(
-            "another node leads", within: 20, async () => await _cluster.Faults.EpochAsync(_cluster.Follower) > epoch);
+            "another node leads", within: 20, async () => await _cluster.Faults[_cluster.Follower].EpochAsync() > epoch);
         output.WriteLine($"another node leads {stalled.Elapsed.TotalSeconds:0.0} s after the disk stood still");
         Assert.InRange(stalled.Elapsed.TotalSeconds, 5, 20);
         await _cluster.Faults.HealAsync();

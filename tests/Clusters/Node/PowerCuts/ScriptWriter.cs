@@ -1,31 +1,35 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
-using System.Net.Sockets;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.PowerCuts;
 
 /// <summary>Runs a script on a connection, which it closes, until it is stopped or a step fails. So at most one step is in doubt.</summary>
-internal sealed class ScriptWriter
+internal sealed class ScriptWriter : WriterGroup
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(8);
 
-    private volatile bool _stops;
+    private readonly IEnumerator<string> _steps;
     private volatile bool _maySync = true;
     private volatile bool _avoidsSyncs;
 
     public ScriptWriter(WriterScript script, DbConnection connection)
     {
         Script = script;
-        Ended = Task.Run(() => RunAsync(connection));
+        _steps = Steps().GetEnumerator();
+        StartWriters(1, _ => new Writer<DbConnection>
+        {
+            Connect = () => Task.FromResult(connection),
+            Write = StepAsync,
+            Pause = () => Task.Delay(Pause),
+            AfterFailure = GiveUpAsync,
+        });
     }
 
     public WriterScript Script { get; }
 
-    public Task Ended { get; }
-
-    public ConcurrentQueue<string> Acknowledged { get; } = new();
+    public ConcurrentQueue<string> AcknowledgedSteps { get; } = new();
 
     public string? InDoubt { get; private set; }
 
@@ -36,29 +40,21 @@ internal sealed class ScriptWriter
 
     public void AvoidSyncs() => _maySync = false;
 
-    public void Stop() => _stops = true;
-
-    private async Task RunAsync(DbConnection connection)
+    private async Task StepAsync(DbConnection connection)
     {
-        try
-        {
-            foreach (var step in Steps().TakeWhile(_ => !_stops))
-            {
-                InDoubt = step;
-                await connection.ExecuteAsync(step);
-                InDoubt = null;
-                Acknowledged.Enqueue(step);
-                await Task.Delay(Pause);
-            }
-        }
-        catch (Exception e) when (e is DbException or IOException or SocketException or InvalidOperationException)
-        {
-            Failure = $"{InDoubt}: {e.Message}";
-        }
-        finally
-        {
-            SandboxCluster.Abandon(connection);
-        }
+        _ = _steps.MoveNext();
+        var step = _steps.Current;
+        InDoubt = step;
+        await AttemptAsync(NewWrite(), () => connection.ExecuteAsync(step));
+        InDoubt = null;
+        AcknowledgedSteps.Enqueue(step);
+    }
+
+    private Task GiveUpAsync(WriterFailure failure)
+    {
+        Failure = $"{InDoubt}: {failure.Error.Message}";
+        Stop();
+        return Task.CompletedTask;
     }
 
     private IEnumerable<string> Steps()

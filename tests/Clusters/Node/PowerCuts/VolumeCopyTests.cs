@@ -3,7 +3,6 @@ using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -49,15 +48,14 @@ public sealed class VolumeCopyTests(ITestOutputHelper output) : IAsyncLifetime
 
         // A single node saves two clones.
         await using var node = new AgentNode(_home.Path, 61, []);
-        node.Configure(MysqldOnThisMachine.Mysqld, [], "topology: standalone");
+        node.Configure("topology: standalone");
         await ReplayAsync(node);
         await CommitPreparedAsync();
 
         Adopt(node);
         await node.UntilAsync("it leads", async () => await node.LeaderAsync() == node.Host, Patience);
         Assert.Empty(ReplaysOf(node));
-        var (user, password) = node.Account();
-        await using var adopted = await SandboxCluster.OpenAsync(MysqlDriver.Remote(node.Host, 3306, user, password), Patience);
+        await using var adopted = await node.ConnectAsync(3306, Patience);
         await _cluster.AssertEqualsJudgeAsync(adopted);
     }
 
@@ -70,7 +68,7 @@ public sealed class VolumeCopyTests(ITestOutputHelper output) : IAsyncLifetime
         await _cluster.WriteAsync(100);
         Assert.All(_cluster.Files.Values, files => Assert.True(files.NeedsReplay));
 
-        _ = await SandboxCluster.RunAsync("up", "--no-one-flush");
+        _ = await SandboxProgram.RunAsync("up", "--no-one-flush");
         await _cluster.WriteAsync(100);
         _ = await _cluster.JudgeAsync(oneFlush: false);
         await _cluster.AssertNoWriteFailedAsync();

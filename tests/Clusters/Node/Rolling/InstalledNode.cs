@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -11,20 +10,18 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 /// A node laid out as on a real machine: several versions side by side, a link to the active one, and services for agent and guard. It runs
 /// commands exactly as the documentation shows them.
 /// </summary>
-internal sealed class InstalledNode : IAsyncDisposable
+internal sealed class InstalledNode
 {
     private static readonly string DotnetRoot =
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../.."));
 
     private readonly string _opt;
-    private readonly List<int> _others;
     private Process? _guard;
 
     /// <param name="versions">Each version's name and the folder of its program. The first is in use.</param>
     public InstalledNode(string home, int last, IReadOnlyList<int> all, params (string Name, string Folder)[] versions)
     {
-        _others = [.. all.Where(l => l != last)];
-        Agent = new AgentNode(home, last, _others, released: true);
+        Agent = new AgentNode(home, last, all.Except([last]), released: true);
         Configure();
         _opt = Path.Combine(Agent.Directory, "opt");
         _ = Directory.CreateDirectory(Path.Combine(_opt, "versions"));
@@ -40,7 +37,7 @@ internal sealed class InstalledNode : IAsyncDisposable
 
     public AgentNode Agent { get; }
 
-    public void Configure(params string[] lines) => Agent.Configure(MysqldOnThisMachine.Mysqld, _others, ["guard: service", .. lines]);
+    public void Configure(params string[] lines) => Agent.Configure(["guard: service", .. lines]);
 
     /// <summary>Starts guard and agent, as at boot.</summary>
     public void Start()
@@ -90,9 +87,8 @@ internal sealed class InstalledNode : IAsyncDisposable
     /// <summary>Identifies the running mysqld by its pid and start time.</summary>
     public async Task<string> MysqldAsync()
     {
-        var pid = 0;
-        await Agent.UntilAsync(
-            "it reports its mysqld", async () => (pid = (await SelfAsync()).GetProperty("mysqldPid").GetInt32()) > 0, within: 60);
+        var pid = await Agent.UntilAsync(
+            "it reports its mysqld", async () => (await SelfAsync()).GetProperty("mysqldPid").GetInt32(), pid => pid > 0, within: 60);
         return $"{pid} since {(await File.ReadAllTextAsync($"/proc/{pid}/stat")).Split(") ")[1].Split(' ')[19]}";
     }
 
@@ -105,13 +101,7 @@ internal sealed class InstalledNode : IAsyncDisposable
         await EndGuardAsync();
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await Agent.DisposeAsync();
-        await EndGuardAsync();
-    }
-
-    private async Task EndGuardAsync()
+    public async Task EndGuardAsync()
     {
         if (_guard is { HasExited: false })
         {

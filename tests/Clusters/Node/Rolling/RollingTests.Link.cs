@@ -46,13 +46,13 @@ public sealed partial class RollingTests
 
         Assert.Equal($"kept {leader.Agent.Host}", await session.AskAsync("SELECT @a, @@report_host"));
         await using var source = await old.ConnectAsync();
-        await using var copy = await SandboxCluster.OpenAsync(MysqlDriver.Remote(leader.Agent.Host, 3306, "shop", "shop"), within: 30);
+        await using var copy = await SqlClient.OpenAsync(MysqlDriver.Remote(leader.Agent.Host, 3306, "shop", "shop"), within: 30);
         Assert.Equal(await OldShop.ReadAsync(source), await OldShop.ReadAsync(copy));
     }
 
-    private Task UntilLinkAsync(string phase, Func<LinkView, bool> holds) => _nodes[0].Agent.UntilAsync(
+    private Task UntilLinkAsync(string phase, Func<LinkView, bool> holds) => Nodes[0].UntilAsync(
         $"the link is {phase}",
-        async () => (await _nodes[0].Agent.ViewAsync()).GetProperty("link").Deserialize(ViewJson.Default.LinkView) is { } link
+        async () => (await Nodes[0].ViewAsync()).GetProperty("link").Deserialize(ViewJson.Default.LinkView) is { } link
             && link.Phase == Enum.Parse<LinkPhase>(phase, ignoreCase: true) && holds(link),
         within: 240);
 }

@@ -30,7 +30,7 @@ public sealed partial class RollingTests
         await StepAsync(leader, "turn --round first", exit: 4);
         await StepAsync(leader, $"members --keep {string.Join(' ', names)} --voters 3", "; 3 vote");
         await StepAsync(leader, "versions --wanted 8.0.1", $" on {names[2]}");
-        var program = Path.Combine(_home, "mysqld");
+        var program = Path.Combine(Home, "mysqld");
         _ = File.CreateSymbolicLink(program, $"/proc/{(await leader.SelfAsync()).GetProperty("mysqldPid")}/exe");
         await StepAsync(leader, $"upgrade --mysqld {program}", "running MySQL");
 

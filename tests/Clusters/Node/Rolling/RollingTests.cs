@@ -16,7 +16,7 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 /// </summary>
 [Collection(AgentCollection.Name)]
 [Trait(Lane.Name, Lane.Alone)] // a leader's agent has only seconds for its restart
-public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifetime
+public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
 {
     private const string Today = "today";
 
@@ -32,25 +32,12 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         "again: PATCH /v1/config: 409 refused, now 200 done",
     ];
 
-    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
     private readonly List<InstalledNode> _nodes = [];
     private readonly long _began = Stopwatch.GetTimestamp();
 
     public static TheoryData<Release> Releases => [.. Release.All];
 
     public static TheoryData<Release> OlderReleases => [.. Release.All.SkipLast(1)];
-
-    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var node in _nodes)
-        {
-            await node.DisposeAsync();
-        }
-
-        Directory.Delete(_home, recursive: true);
-    }
 
     [Fact(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Full)]
@@ -64,7 +51,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     private async Task UpgradeClusterAsync(Release release)
     {
         // 0.1.0 lacks most commands of the script.
-        using var script = release == Release.All[0] ? null : new OperatorScript(_nodes, _home);
+        using var script = release == Release.All[0] ? null : new OperatorScript(_nodes, Home);
         await CreateClusterAsync(release, script);
         if (script is null)
         {
@@ -175,15 +162,15 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     {
         var old = release.Folder();
         var today = Path.GetDirectoryName(TestedAgent.Packaged) ?? AppContext.BaseDirectory;
-        _nodes.AddRange(Lasts.Select(last => new InstalledNode(_home, last, Lasts, (release.Version, old), (Today, today))));
+        _nodes.AddRange(Lasts.Select(last => new InstalledNode(Home, last, Lasts, (release.Version, old), (Today, today))));
+        Nodes.AddRange(_nodes.Select(node => node.Agent));
         if (script is not null)
         {
             await script.ConfigureAsync();
         }
 
         _nodes.ForEach(n => n.Start());
-        var first = _nodes[0].Agent;
-        await first.UntilAsync("the release has founded a cluster", async () => await first.LeaderAsync() != "", within: 120);
+        _ = await LeaderKnownToAsync(Nodes[0], within: 120);
         await AllRunAsync(release.Version);
         Note($"three nodes of {release} are a cluster");
     }
@@ -225,7 +212,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     private async Task SwitchOverAsync(InstalledNode leader, InstalledNode next)
     {
         _ = await leader.TypeAsync($"mysqlha switchover --to {next.Agent.Host}");
-        await _nodes[0].Agent.UntilAsync($"{next.Agent.Host} leads", async () => await LeaderAsync() == next, within: 10);
+        await Nodes[0].UntilAsync($"{next.Agent.Host} leads", async () => await LeaderAsync() == next, within: 10);
     }
 
     private async Task KillMysqldAsync(InstalledNode leader, WritersProbe writers)
@@ -285,11 +272,11 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
 
     private Task<WritersProbe> WriteAsync()
     {
-        var (user, password) = _nodes[0].Agent.Account();
+        var (user, password) = Nodes[0].Account();
         return StartAsync();
 
         async Task<WritersProbe> StartAsync() => await WritersProbe.StartAsync(
-            (last, within) => SandboxCluster.OpenAsync(MysqlDriver.Remote(AgentNode.Address(last), 3306, user, password), within),
+            (last, within) => SqlClient.OpenAsync(MysqlDriver.Remote(AgentNode.Address(last), 3306, user, password), within),
             Lasts,
             (await LeaderAsync()).Agent.Last,
             pause: TimeSpan.FromMilliseconds(20));
@@ -297,26 +284,29 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
 
     private async Task CheckRowsAsync(WritersProbe writers)
     {
-        var (user, password) = _nodes[0].Agent.Account();
+        var (user, password) = Nodes[0].Account();
         await writers.EveryRowIsEverywhereAsync([.. _nodes.Select(n => n.Agent.Host)], user, password);
         Note($"{writers.Count} acknowledged rows are on all nodes");
     }
 
     private async Task<InstalledNode> LeaderAsync()
     {
-        InstalledNode? leader = null;
-        await _nodes[0].Agent.UntilAsync(
-            "there is a leader",
-            async () => await _nodes[0].Agent.LeaderAsync() is var host
-                && (leader = _nodes.FirstOrDefault(n => n.Agent.Host == host)) is not null,
-            within: 30);
-        return leader!;
+        var leader = await LeaderKnownToAsync(Nodes[0], within: 30);
+        return _nodes.Single(node => node.Agent == leader);
     }
 
     private async Task<long> EpochAsync()
     {
         JsonElement[] views = await Task.WhenAll(_nodes.Select(n => n.Agent.ViewAsync()));
         return views.Max(v => v.GetProperty("epoch").GetInt64());
+    }
+
+    private protected override async ValueTask ReleaseAsync()
+    {
+        foreach (var node in _nodes)
+        {
+            await node.EndGuardAsync();
+        }
     }
 
     private void Note(string what) => output.WriteLine($"{Stopwatch.GetElapsedTime(_began).TotalSeconds,5:0.0} s  {what}");

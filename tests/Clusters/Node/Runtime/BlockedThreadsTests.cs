@@ -2,7 +2,6 @@ using System.Text.Json;
 using MySqlHa.Backups;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -11,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Runtime;
 /// <summary>Work that blocks on a disk must not starve the agent's ring and API of threads.</summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class BlockedThreadsTests : OwnAgents
+public sealed class BlockedThreadsTests : OwnCluster
 {
     private const double Timeout = 120; // on a busy machine
     private const int Readers = 4;
@@ -26,15 +25,10 @@ public sealed class BlockedThreadsTests : OwnAgents
         var (folder, key) = (Directory.CreateDirectory(Path.Combine(Home, "backups")).FullName, Path.Combine(Home, "backup.key"));
         BackupKeyFile.Create(key, new BackupKeys([BackupKey.Make()]));
         var backup = $"backup: {{to: {JsonSerializer.Serialize(folder)}, key: {JsonSerializer.Serialize(key)}, rate: 10000}}";
-        foreach (var last in Lasts)
-        {
-            var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
-            node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), backup);
-            node.Program = [.. SmallMachine, .. TestedAgent.ByteCode(AppContext.BaseDirectory)];
-            Nodes.Add(node);
-        }
+        AddNodes(Lasts, backup);
+        Nodes.ForEach(node => node.Program = [.. SmallMachine, .. TestedAgent.ByteCode(AppContext.BaseDirectory)]);
 
-        var leader = await AgentNode.StartAsync(Nodes);
+        var leader = await StartAllAsync();
         var (next, proving) = (Nodes.First(n => n != leader), Nodes.Last(n => n != leader));
         await RunCliAsync(leader, "backup", "now", "--no-wait", "--node", proving.Host);
         string[] Manifests() => Directory.GetFiles(folder, "manifest", SearchOption.AllDirectories);

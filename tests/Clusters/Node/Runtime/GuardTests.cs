@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
@@ -24,14 +23,14 @@ public sealed class GuardTests(SandboxCluster cluster)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var mysqld = (await cluster.StatusAsync()).Nodes[leader - 1].MysqldPid;
         _ = await cluster.DoAsync(leader, "CREATE DATABASE IF NOT EXISTS guarded");
-        await SandboxCluster.RunAsync("kill", Text(leader), what, "--freeze");
+        await SandboxProgram.RunAsync("kill", Text(leader), what, "--freeze");
         var next = (await cluster.OtherLeaderAsync(leader, within: 20)).LeaderNumber;
         await UntilAsync(
-            "the next leader is writable", async () => (await cluster.ViewAsync(next)).GetProperty("leaderWritable").GetBoolean());
+            "the next leader is writable", async () => (await cluster[next].ViewAsync()).GetProperty("leaderWritable").GetBoolean());
         // A direct connection to the old leader fails.
         await Assert.ThrowsAnyAsync<DbException>(() => cluster.ReadAsync(leader, "SELECT 1"));
         await UntilAsync("the killed mysqld is gone", () => Task.FromResult(LiveProcess.Read(mysqld) is null));
-        await SandboxCluster.RunAsync("start", Text(leader));
+        await SandboxProgram.RunAsync("start", Text(leader));
         var whole = await cluster.HealthyAsync(within: 40);
         Assert.NotEqual(leader, whole.LeaderNumber);
     }
@@ -41,16 +40,16 @@ public sealed class GuardTests(SandboxCluster cluster)
     public async Task A_killed_or_frozen_guard_is_replaced_without_a_leader_change()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var (epoch, before) = (await cluster.EpochAsync(leader), (await cluster.StatusAsync()).Nodes[leader - 1]);
+        var (epoch, before) = (await cluster[leader].EpochAsync(), (await cluster.StatusAsync()).Nodes[leader - 1]);
         var first = await GuardAsync(leader, than: 0);
-        await SandboxCluster.RunAsync("kill", Text(leader), "--guard");
+        await SandboxProgram.RunAsync("kill", Text(leader), "--guard");
         var second = await GuardAsync(leader, than: first);
-        await SandboxCluster.RunAsync("kill", Text(leader), "--guard", "--freeze");
+        await SandboxProgram.RunAsync("kill", Text(leader), "--guard", "--freeze");
         _ = await GuardAsync(leader, than: second);
         _ = await cluster.DoAsync(leader, "CREATE DATABASE IF NOT EXISTS guarded");
         var after = (await cluster.StatusAsync()).Nodes[leader - 1];
         Assert.Equal((before.AgentPid, before.MysqldPid), (after.AgentPid, after.MysqldPid));
-        Assert.Equal(epoch, await cluster.EpochAsync(leader));
+        Assert.Equal(epoch, await cluster[leader].EpochAsync());
     }
 
     [Fact]
@@ -61,24 +60,17 @@ public sealed class GuardTests(SandboxCluster cluster)
         var follower = SandboxCluster.Numbers.First(n => n != leader);
         var mysqld = (await cluster.StatusAsync()).Nodes[follower - 1].MysqldPid;
         var guard = await GuardAsync(follower, than: 0);
-        await SandboxCluster.RunAsync("kill", Text(follower), "--agent");
+        await SandboxProgram.RunAsync("kill", Text(follower), "--agent");
         Assert.NotNull(LiveProcess.Read(guard));
-        await SandboxCluster.RunAsync("start", Text(follower));
+        await SandboxProgram.RunAsync("start", Text(follower));
         var whole = await cluster.HealthyAsync(within: 40);
         Assert.Equal(guard, await GuardAsync(follower, than: 0));
         // A follower's mysqld has no deadline.
         Assert.Equal(mysqld, whole.Nodes[follower - 1].MysqldPid);
     }
 
-    private static async Task UntilAsync(string what, Func<Task<bool>> condition)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (!await condition())
-        {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 20, $"not within 20 s: {what}");
-            await Task.Delay(5);
-        }
-    }
+    private static Task UntilAsync(string what, Func<Task<bool>> condition) =>
+        Eventually.HoldsAsync(what, condition, seconds: 20, every: TimeSpan.FromMilliseconds(5));
 
     /// <summary>Waits until the node's guard has a pid other than the given one, and returns that pid.</summary>
     private static async Task<int> GuardAsync(int node, int than)

@@ -14,7 +14,7 @@ namespace MySqlHa.Tests.Clusters.Runtime;
 /// <summary>A restarted agent adopts its mysqld at a bad moment.</summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class NextAgentStoryTests : OwnAgents
+public sealed class NextAgentStoryTests : OwnCluster
 {
     private const double Timeout = 120; // on a busy machine
     private static readonly int[] Lasts = [181, 182, 183];
@@ -22,8 +22,8 @@ public sealed class NextAgentStoryTests : OwnAgents
 
     public override async ValueTask InitializeAsync()
     {
-        Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
-        _leader = await AgentNode.StartAsync(Nodes);
+        AddNodes(Lasts);
+        _leader = await StartAllAsync();
     }
 
     [Fact]

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using System.Text.Json;
 using MySqlHa.Consensus;
 using MySqlHa.Failover;
@@ -20,24 +19,15 @@ namespace MySqlHa.Tests.Clusters.Runtime;
 /// </summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class RefusedStartTests : IAsyncLifetime
+public sealed class RefusedStartTests : OwnCluster
 {
     private const int Refused = 1;
     private const int Usage = 2;
-    private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
     private readonly AgentNode _node;
 
-    public RefusedStartTests() => _node = new AgentNode(_home, 64, [65, 66]);
+    public RefusedStartTests() => _node = AddNode(64, [65, 66]);
 
     private string State => Path.Combine(_node.Data, "state");
-
-    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
-
-    public async ValueTask DisposeAsync()
-    {
-        await _node.DisposeAsync();
-        Directory.Delete(_home, recursive: true);
-    }
 
     [Fact]
     public async Task All_configuration_errors_are_reported_together()
@@ -57,7 +47,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
     [Fact]
     public async Task A_missing_key_and_a_missing_mysqld_are_named_together()
     {
-        _node.KeyFile = Path.Combine(_home, "no.key");
+        _node.KeyFile = Path.Combine(Home, "no.key");
         _node.Configure("/no/such/mysqld", [65]);
         var (code, printed) = await _node.RefusedAsync();
         Assert.Equal(Usage, code);
@@ -91,7 +81,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
     [InlineData("hello", "does not identify itself as mysqld: hello")]
     public async Task A_server_program_that_cannot_be_used_is_refused(string version, string sentence)
     {
-        var mysqld = Path.Combine(_home, "mysqld");
+        var mysqld = Path.Combine(Home, "mysqld");
         ShellScript.Write(mysqld, $"echo '{version}'");
         _node.Configure(mysqld, [65, 66]);
         Assert.Contains($"'{mysqld}' {sentence}", await RefusesAsync(), StringComparison.Ordinal);
@@ -147,7 +137,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
         Assert.Equal(whole, await File.ReadAllBytesAsync(log));
 
         // While the agent runs, no other agent can use its directory.
-        await using var twin = new AgentNode(_home, 64, [65, 66]);
+        await using var twin = new AgentNode(Home, 64, [65, 66]);
         var (code, printed) = await twin.RefusedAsync();
         Assert.Equal(Refused, code);
         Assert.Contains($"another process uses {State}/raft", printed, StringComparison.Ordinal);

@@ -62,33 +62,36 @@ public sealed class RingStrangerTests(SandboxCluster cluster)
     {
         var before = await cluster.ReadyAsync();
         await using var probe = await WritersProbe.StartAsync(cluster, before.LeaderNumber);
-        var epoch = await cluster.EpochAsync(1);
-        var first = await cluster.ViewAsync(1);
-        var since = System.Diagnostics.Stopwatch.GetTimestamp();
+        var epoch = await cluster[1].EpochAsync();
+        var first = await cluster[1].ViewAsync();
         var view = first;
-        while (!new[] { "connections_refused", "datagrams_refused" }.All(c => Counter(view, c) > Counter(first, c)))
-        {
-            Assert.True(
-                System.Diagnostics.Stopwatch.GetElapsedTime(since).TotalSeconds < 15, $"not counted: {view.GetProperty("counters")}");
-            await attemptAsync(view);
-            await Task.Delay(50);
-            view = await cluster.ViewAsync(1);
-        }
+        _ = await cluster.ExpectAsync("the refusals are counted", within: 15, AttemptAsync, AreCounted, every: TimeSpan.Zero);
 
         await probe.ProgressAsync(System.Diagnostics.Stopwatch.GetTimestamp(), within: 30);
         var after = await cluster.HealthyAsync(within: 40);
         Assert.Equal(before.Leader, after.Leader);
         Assert.Equal(before.Nodes, after.Nodes);
-        Assert.Equal(epoch, await cluster.EpochAsync(1));
-        Assert.Equal(3, (await cluster.ViewAsync(1)).GetProperty("members").GetArrayLength());
+        Assert.Equal(epoch, await cluster[1].EpochAsync());
+        Assert.Equal(3, (await cluster[1].ViewAsync()).GetProperty("members").GetArrayLength());
         await probe.EveryRowIsEverywhereAsync(cluster);
         await LoggedOnceAsync();
+
+        async Task<JsonElement> AttemptAsync()
+        {
+            await attemptAsync(view);
+            await Task.Delay(50);
+            view = await cluster[1].ViewAsync();
+            return view;
+        }
+
+        bool AreCounted(JsonElement now) =>
+            new[] { "connections_refused", "datagrams_refused" }.All(name => Counter(now, name) > Counter(first, name));
     }
 
     /// <summary>Each kind of refusal is logged once, however often the stranger tries.</summary>
     private static async Task LoggedOnceAsync()
     {
-        var lines = (await SandboxCluster.RunAsync("logs", "1")).Split('\n')
+        var lines = (await SandboxProgram.RunAsync("logs", "1")).Split('\n')
             .Where(l => l.Contains(StrangersHost, StringComparison.Ordinal))
             .Select(l => l[l.IndexOf(": ", StringComparison.Ordinal)..]).ToList();
         Assert.NotEmpty(lines);

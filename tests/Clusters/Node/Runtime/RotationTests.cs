@@ -1,11 +1,9 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;
@@ -19,7 +17,7 @@ namespace MySqlHa.Tests.Clusters.Runtime;
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
 [Trait(Lane.Name, Lane.Alone)]
-public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
+public sealed class RotationTests(ITestOutputHelper output) : OwnCluster
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
 
@@ -32,12 +30,11 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
     {
         foreach (var last in Lasts)
         {
-            var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
+            var node = AddNode(last, Lasts.Where(l => l != last));
             var own = Path.Combine(node.Directory, "ring.key");
             RingKey.Load(node.KeyFile).Save(own);
             node.KeyFile = own;
-            node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last));
-            Nodes.Add(node);
+            node.Configure();
         }
 
         RingKey.Create("rotated").Save(NewKey);
@@ -48,9 +45,7 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
     public async Task A_cluster_gets_another_key_and_no_client_notices()
     {
         Nodes.ForEach(n => n.Start());
-        var (leader, host) = (0, "");
-        await Nodes[0].UntilAsync("there is a leader", async () => (host = await Nodes[0].LeaderAsync()).Length > 0, within: 120);
-        leader = Nodes.FindIndex(n => n.Host == host);
+        var leader = Nodes.IndexOf(await LeaderKnownToAsync(Nodes[0], within: 120));
         await UntilHealthyAsync();
         await using var held = await ConnectAsync(leader, 10);
         var session = await SessionAsync(held);
@@ -131,12 +126,7 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
         return (run.Code, run.Output, run.Error);
     }
 
-    private Task<DbConnection> ConnectAsync(int node, double within)
-    {
-        var lines = File.ReadAllLines(Path.Combine(Nodes[node].Data, "client.cnf"));
-        string Value(string key) => lines.Single(l => l.StartsWith(key + "=", StringComparison.Ordinal))[(key.Length + 1)..];
-        return SandboxCluster.OpenAsync(MysqlDriver.Remote(Nodes[node].Host, 3306, Value("user"), Value("password")), within);
-    }
+    private Task<DbConnection> ConnectAsync(int node, double within) => Nodes[node].ConnectAsync(3306, within);
 
     private static async Task<long> SessionAsync(DbConnection connection) =>
         (await Column.ReadAsync(connection, "SELECT CONNECTION_ID()", value => Convert.ToInt64(value, CultureInfo.InvariantCulture)))

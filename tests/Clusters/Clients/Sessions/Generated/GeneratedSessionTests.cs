@@ -54,7 +54,7 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
                 failed.ForEach(run => output.WriteLine($"{run.Script}\n  {run.Problem}\n  {string.Join(" | ", run.Answers)}"));
                 foreach (var node in failed.Select(run => run.Node).Distinct())
                 {
-                    reports.Add($"{(await Cluster.ViewAsync(node)).GetProperty("proxy").GetProperty("sessions")}");
+                    reports.Add($"{(await Cluster[node].ViewAsync()).GetProperty("proxy").GetProperty("sessions")}");
                 }
 
                 failures.AddRange(failed.Select(run => (crashes, run)));

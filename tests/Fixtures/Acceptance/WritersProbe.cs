@@ -2,11 +2,10 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
 
-namespace MySqlHa.Tests.Clusters.Harness;
+namespace MySqlHa.Tests.Fixtures.Acceptance;
 
 /// <summary>
 /// Simulates an application. Each writer (four by default) has one connection and inserts one row at a time. It tries the next node after
@@ -20,18 +19,12 @@ internal sealed class WritersProbe : WriterGroup
     // The delay between a writer's attempts. It keeps the table small enough to compare, and avoids flooding a server that refuses.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(4);
 
-    // The delay between attempts to reconnect to a node, for writers that keep their connections.
-    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(50);
-
     /// <summary>
     /// Errors that mysqld gives before it writes anything, or when it has rolled the statement back: read-only (1290, 1836), a read lock
     /// (1223), a full table (1114), a lock wait timeout (1205), a deadlock (1213).
     /// </summary>
     private static readonly int[] Refusals = [1290, 1836, 1223, 1114, 1205, 1213];
 
-    private static long _lastId; // shared, so that a row from an earlier probe matches no write
-
-    private readonly ConcurrentQueue<Write> _writes = [];
     private readonly Func<int, double, Task<DbConnection>> _connect;
     private readonly Func<DbConnection, Task<int>>? _nodeOf;
     private readonly IReadOnlyList<int> _nodes;
@@ -41,22 +34,28 @@ internal sealed class WritersProbe : WriterGroup
     private volatile bool _isScattered;
     private long _lastSession;
     private readonly ConcurrentQueue<string> _errors = [];
-    private int _acknowledged;
-    private Func<Task<string>> _diagnostics = () => Task.FromResult("");
+    private Func<string> _diagnostics = () => "";
 
     private WritersProbe(
         Func<int, double, Task<DbConnection>> connect, IReadOnlyList<int> nodes, int leader, int writers, TimeSpan pause, bool standing,
         Func<DbConnection, Task<int>>? nodeOf, double timeout)
     {
         (_connect, _nodes, _pauseTicks, _nodeOf, _timeout) = (connect, nodes, pause.Ticks, nodeOf, timeout);
-        StartWriters(writers, _ => standing ? WriteStandingAsync(leader) : WriteAsync(leader));
+        if (standing)
+        {
+            StartWriters(writers, _ => StandingWriter(leader));
+        }
+        else
+        {
+            StartWriters(writers, _ => ReconnectingWriter(leader));
+        }
     }
 
     /// <summary>Recreates the table, and writes until the probe is stopped or disposed.</summary>
     public static async Task<WritersProbe> StartAsync(SandboxCluster cluster, int leader)
     {
         var probe = await StartAsync(cluster.ConnectAsync, SandboxCluster.Numbers, leader);
-        probe._diagnostics = SandboxCluster.LogTailsAsync;
+        probe._diagnostics = cluster.LogTails;
         return probe;
     }
 
@@ -76,7 +75,7 @@ internal sealed class WritersProbe : WriterGroup
             const string Table = "CREATE TABLE t.probe (n BIGINT AUTO_INCREMENT PRIMARY KEY, id BIGINT NOT NULL, KEY (id))";
             foreach (var sql in (string[])["DROP DATABASE IF EXISTS t", "CREATE DATABASE t", Table])
             {
-                _ = await SandboxCluster.DoAsync(connection, sql, within: 30);
+                _ = await SqlClient.DoAsync(connection, sql, within: 30);
             }
         }
 
@@ -84,11 +83,6 @@ internal sealed class WritersProbe : WriterGroup
         await probe.ProgressAsync(after: 0, within: 30);
         return probe;
     }
-
-    /// <summary>Acknowledged rows.</summary>
-    public int Count => Volatile.Read(ref _acknowledged);
-
-    private IEnumerable<Write> Acknowledged => _writes.Where(w => w.WriteStatus == WriteStatus.Done);
 
     /// <summary>Sets each writer's delay after a row.</summary>
     public void Slow(TimeSpan pause) => Interlocked.Exchange(ref _pauseTicks, pause.Ticks);
@@ -110,10 +104,10 @@ internal sealed class WritersProbe : WriterGroup
     public int Writable => Acknowledged.Last().Node;
 
     /// <summary>Counts the statements refused since an instant. Through a proxy that routes to the leader, there are none.</summary>
-    public int Refused(long after) => _writes.Count(w => w.WriteStatus == WriteStatus.Refused && w.Ended > after);
+    public int Refused(long after) => Writes.Count(w => w.Outcome == WriteOutcome.Refused && w.Ended > after);
 
     /// <summary>Statements since an instant that ended without an answer.</summary>
-    public int Unanswered(long after) => _writes.Count(w => w.WriteStatus == WriteStatus.Unknown && w.Ended > after);
+    public int Unanswered(long after) => Writes.Count(w => w.Outcome == WriteOutcome.Unknown && w.Ended > after);
 
     /// <summary>Rows acknowledged between two instants.</summary>
     public int Between(long first, long last) => Acknowledged.Count(w => w.Ended > first && w.Ended <= last);
@@ -124,20 +118,12 @@ internal sealed class WritersProbe : WriterGroup
 
     /// <summary>Waits until rows were acknowledged after an instant (of <see cref="Stopwatch"/>): the service is back.</summary>
     /// <param name="notBy">A node whose acknowledgements do not count.</param>
-    public async Task ProgressAsync(long after, double within, int notBy = Unknown)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (Acknowledged.Count(w => w.Ended > after && w.Node != notBy) < 20)
-        {
-            if (Stopwatch.GetElapsedTime(since).TotalSeconds >= within)
-            {
-                Assert.Fail($"no writes acknowledged within {within} s; the last errors: {string.Join("; ", _errors.TakeLast(24))}; "
-                    + $"threads {ThreadPool.ThreadCount}, queued {ThreadPool.PendingWorkItemCount}\n{await _diagnostics()}");
-            }
-
-            await Task.Delay(10);
-        }
-    }
+    public Task ProgressAsync(long after, double within, int notBy = Unknown) => Eventually.HoldsAsync(
+        "writes are acknowledged",
+        () => Task.FromResult(Acknowledged.Count(w => w.Ended > after && w.Node != notBy) >= 20),
+        within,
+        explain: () => Task.FromResult($"the last errors: {string.Join("; ", _errors.TakeLast(24))}; "
+            + $"threads {ThreadPool.ThreadCount}, queued {ThreadPool.PendingWorkItemCount}\n{_diagnostics()}"));
 
     /// <summary>The longest time without an acknowledged write, ending after this instant; the time since the last one included.</summary>
     public TimeSpan LargestGap(long after)
@@ -169,25 +155,27 @@ internal sealed class WritersProbe : WriterGroup
     public async Task EveryRowIsEverywhereAsync(IReadOnlyList<string> hosts, string user, string password, double within = 60)
     {
         await StopAsync();
-        var since = Stopwatch.GetTimestamp();
         HeldRows[] held = [];
-        bool InTime() => Stopwatch.GetElapsedTime(since).TotalSeconds < within;
-        do
+        IOException? unreadable = null;
+        _ = await Eventually.HoldsInTimeAsync(AreEqualAsync, within);
+        Assert.True(unreadable is null, $"after {within} s: {unreadable?.Message}");
+        var wrong = RowCheck.Violations(Writes, held);
+        Assert.True(wrong.Count == 0, $"after {within} s: {string.Join("; ", wrong)}");
+
+        async Task<bool> AreEqualAsync()
         {
             try
             {
-                held = await Task.WhenAll(
-                    hosts.Select((host, i) => MysqlClient.HeldRowsAsync(i + 1, host, user, password)));
+                held = await Task.WhenAll(hosts.Select((host, i) => MysqlClient.HeldRowsAsync(i + 1, host, user, password)));
+                unreadable = null;
+                return held.All(h => h.Rows.SequenceEqual(held[0].Rows));
             }
-            catch (IOException) when (InTime())
+            catch (IOException e)
             {
-                held = []; // a node that seemed healthy right after a thaw may still be fenced; it returns shortly
+                unreadable = e; // a node that seemed healthy right after a thaw may still be fenced; it returns shortly
+                return false;
             }
         }
-        while ((held.Length == 0 || !held.All(h => h.Rows.SequenceEqual(held[0].Rows))) && InTime());
-
-        var wrong = RowCheck.Violations(_writes, held);
-        Assert.True(wrong.Count == 0, $"after {within} s: {string.Join("; ", wrong)}");
     }
 
     /// <summary>How many of the acknowledged rows a node does not have. Writers must have stopped.</summary>
@@ -199,142 +187,102 @@ internal sealed class WritersProbe : WriterGroup
         return Acknowledged.Count(w => !there.Contains(w.Id));
     }
 
-    private async Task WriteAsync(int node)
+    protected override bool IsRefusal(Exception e) =>
+        e is DbException && e.Data["Server Error Code"] is int code && Refusals.Contains(code);
+
+    /// <summary>After any error, it gives up the row and tries another node.</summary>
+    private Writer<DbConnection> ReconnectingWriter(int node)
     {
-        DbConnection? connection = null;
-        var (session, at) = (0L, node);
-        while (!IsStopped)
+        var session = 0L;
+        var servedBy = Unknown;
+        return new() { Connect = ConnectAsync, Write = WriteAsync, Pause = PauseAsync, AfterFailure = MoveOnAsync };
+
+        async Task<DbConnection> ConnectAsync()
         {
-            try
-            {
-                if (connection is null)
-                {
-                    connection = await _connect(node, _timeout);
-                    (session, at) = (Interlocked.Increment(ref _lastSession), _nodeOf is null ? node : Unknown);
-                }
-
-                at = await InsertAsync(connection, at, session);
-                continue;
-            }
-            catch (Exception e) when (IsServerFailure(e))
-            {
-                // After any error, give up this row and try another node.
-                _errors.Enqueue($"node {node}: {e.GetType().Name} {e.Message}");
-                if (connection is not null)
-                {
-                    SandboxCluster.Abandon(connection);
-                    connection = null;
-                    if (_nodeOf is not null)
-                    {
-                        continue; // with a proxy, a pool reconnects to the same address at once and waits there
-                    }
-                }
-            }
-
-            node = Next(node);
-            await Task.Delay(_retryDelay);
+            var connection = await _connect(node, _timeout);
+            session = NewSession();
+            servedBy = _nodeOf is null ? node : Unknown;
+            return connection;
         }
 
-        if (connection is not null)
+        // Behind a proxy, the node is asked for after the first insert, because no application would ask first.
+        Task WriteAsync(DbConnection connection) =>
+            InsertAsync(connection, servedBy, session, askNode: servedBy == Unknown ? () => AskNodeAsync(connection) : null);
+
+        async Task<int> AskNodeAsync(DbConnection connection)
         {
-            SandboxCluster.Abandon(connection);
+            servedBy = await _nodeOf!(connection).WaitAsync(TimeSpan.FromSeconds(_timeout));
+            return servedBy;
+        }
+
+        async Task MoveOnAsync(WriterFailure failure)
+        {
+            _errors.Enqueue($"node {node}: {failure.Error.GetType().Name} {failure.Error.Message}");
+
+            // With a proxy, a pool reconnects to the same address at once, and waits there.
+            var staysWithProxy = failure.WasConnected && _nodeOf is not null;
+            if (!staysWithProxy)
+            {
+                node = Next(node);
+                await Task.Delay(_retryDelay);
+            }
         }
     }
 
-    /// <summary>Reopens lost connections in the background, and moves to the next node if one refuses a write.</summary>
-    private async Task WriteStandingAsync(int node)
+    /// <summary>It moves to the next node if one refuses a write, or has no connection.</summary>
+    private Writer<StandingConnections> StandingWriter(int node) => new()
     {
-        var links = _nodes.ToDictionary(n => n, Link);
-        while (!IsStopped)
+        Connect = () => Task.FromResult(new StandingConnections(_nodes, to => _connect(to, _timeout), NewSession)),
+        Write = async connections =>
         {
-            var link = links[node];
-            try
+            if (await TryInsertAsync(connections, node))
             {
-                if (link.Made.IsCompleted)
-                {
-                    _ = await InsertAsync(await link.Made, node, link.Session);
-                    continue;
-                }
-            }
-            catch (Exception e) when (IsServerFailure(e))
-            {
-                var lost = link.Made.IsCompletedSuccessfully && !IsRefusal(e);
-                if (lost)
-                {
-                    SandboxCluster.Abandon(await link.Made);
-                }
-
-                if (lost || (!link.Made.IsCompletedSuccessfully && Stopwatch.GetElapsedTime(link.At) > ReconnectDelay))
-                {
-                    links[node] = Link(node);
-                }
+                await PauseAsync();
+                return;
             }
 
             node = Next(node);
             await Task.Delay(1);
-        }
+        },
+    };
 
-        foreach (var (made, _, _) in links.Values)
-        {
-            await ((Task)made).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (made.IsCompletedSuccessfully)
-            {
-                SandboxCluster.Abandon(await made);
-            }
-        }
-    }
-
-    private (Task<DbConnection> Made, long Session, long At) Link(int node) =>
-        (_connect(node, _timeout), Interlocked.Increment(ref _lastSession), Stopwatch.GetTimestamp());
-
-    private int Next(int node) => _nodes[(_nodes.ToList().IndexOf(node) + 1) % _nodes.Count];
-
-    /// <summary>Inserts one row.</summary>
-    /// <param name="node">The target. If unknown, it is queried after the insert, because no application would query it first.</param>
-    /// <returns>The node that acknowledged it.</returns>
-    private async Task<int> InsertAsync(DbConnection connection, int node, long session)
+    private async Task<bool> TryInsertAsync(StandingConnections connections, int node)
     {
-        var write = new Write(Interlocked.Increment(ref _lastId), node, session, Stopwatch.GetTimestamp(), 0, WriteStatus.Unknown);
-        var status = WriteStatus.Unknown;
+        if (await connections.TakeAsync(node) is not var (connection, session))
+        {
+            return false;
+        }
+
         try
         {
-            var sql = string.Create(CultureInfo.InvariantCulture, $"INSERT INTO t.probe (id) VALUES ({write.Id})");
-            _ = await SandboxCluster.DoAsync(connection, sql, _timeout);
-            (status, write) = (WriteStatus.Done, write with { Ended = Stopwatch.GetTimestamp() });
-            if (node == Unknown)
+            await InsertAsync(connection, node, session);
+            return true;
+        }
+        catch (Exception e) when (SqlClient.IsFailure(e))
+        {
+            if (!IsRefusal(e))
             {
-                write = write with { Node = await _nodeOf!(connection).WaitAsync(TimeSpan.FromSeconds(_timeout)) };
+                connections.Replace(node);
             }
-        }
-        catch (DbException e) when (IsRefusal(e))
-        {
-            status = WriteStatus.Refused;
-            throw;
-        }
-        finally
-        {
-            RecordWrite(write, status);
-        }
 
-        if (Interlocked.Read(ref _pauseTicks) is > 0 and var pause)
-        {
-            await Task.Delay(TimeSpan.FromTicks(pause) * (_isScattered ? -Math.Log(1 - Random.Shared.NextDouble()) : 1));
+            return false;
         }
-
-        return write.Node;
     }
 
-    private void RecordWrite(Write write, WriteStatus status)
+    private Task InsertAsync(DbConnection connection, int node, long session, Func<Task<int>>? askNode = null)
     {
-        _writes.Enqueue(write with { Ended = status == WriteStatus.Done ? write.Ended : Stopwatch.GetTimestamp(), WriteStatus = status });
-        if (status == WriteStatus.Done)
-        {
-            _ = Interlocked.Increment(ref _acknowledged);
-        }
+        var write = NewWrite() with { Node = node, Session = session };
+        var sql = string.Create(CultureInfo.InvariantCulture, $"INSERT INTO t.probe (id) VALUES ({write.Id})");
+        return AttemptAsync(write, () => SqlClient.DoAsync(connection, sql, _timeout), askNode);
     }
 
-    private static bool IsRefusal(Exception e) => e is DbException && e.Data["Server Error Code"] is int code && Refusals.Contains(code);
+    private Task PauseAsync()
+    {
+        var mean = TimeSpan.FromTicks(Interlocked.Read(ref _pauseTicks));
+        return Task.Delay(mean * (_isScattered ? -Math.Log(1 - Random.Shared.NextDouble()) : 1));
+    }
 
-    private static bool IsServerFailure(Exception e) =>
-        e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException;
+    private long NewSession() => Interlocked.Increment(ref _lastSession);
+
+    private int Next(int node) => _nodes[(_nodes.ToList().IndexOf(node) + 1) % _nodes.Count];
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 
-namespace MySqlHa.Tests.Clusters.Harness;
+namespace MySqlHa.Tests.Fixtures.Acceptance;
 
 /// <summary>Runs MySQL's own client, so that a node's rows reach the checker without passing through the agent's code.</summary>
 internal static class MysqlClient

@@ -1,4 +1,4 @@
-namespace MySqlHa.Tests.Clusters.Harness;
+namespace MySqlHa.Tests.Fixtures.Acceptance;
 
 /// <summary>
 /// Compares the results that clients received with the final rows on each node. It knows nothing of agents, epochs or replication, only
@@ -19,10 +19,10 @@ internal static class RowCheck
     private static IEnumerable<string> Rows(IReadOnlyCollection<Write> writes, HeldRows node)
     {
         var times = node.Rows.CountBy(r => r.Id).ToDictionary();
-        List<string> Of(WriteStatus status, bool there) =>
-            [.. writes.Where(w => w.WriteStatus == status && times.ContainsKey(w.Id) == there).Select(w => $"{w.Id} (by node {w.Node})")];
-        var lost = Of(WriteStatus.Done, there: false);
-        var refused = Of(WriteStatus.Refused, there: true);
+        List<string> Of(WriteOutcome status, bool there) =>
+            [.. writes.Where(w => w.Outcome == status && times.ContainsKey(w.Id) == there).Select(w => $"{w.Id} (by node {w.Node})")];
+        var lost = Of(WriteOutcome.Acknowledged, there: false);
+        var refused = Of(WriteOutcome.Refused, there: true);
         var doubled = times.Where(t => t.Value > 1).Select(t => $"{t.Key} ({t.Value} times)").ToList();
         var foreign = times.Keys.Except(writes.Select(w => w.Id)).Select(id => $"{id}").ToList();
         return Summarise($"node {node.Node} lost acknowledged rows", lost)
@@ -37,7 +37,7 @@ internal static class RowCheck
     /// </summary>
     private static IEnumerable<string> ConcurrentLeaders(IReadOnlyCollection<Write> writes)
     {
-        var done = writes.Where(w => w.WriteStatus == WriteStatus.Done).OrderBy(w => w.Sent).ToList();
+        var done = writes.Where(w => w.Outcome == WriteOutcome.Acknowledged).OrderBy(w => w.Sent).ToList();
         foreach (var session in done.GroupBy(w => w.Session))
         {
             // Use the widest interval, so that a late reply within it hides nothing.
@@ -75,7 +75,7 @@ internal static class RowCheck
     /// </summary>
     private static IEnumerable<string> Order(IReadOnlyCollection<Write> writes, HeldRows node)
     {
-        var done = writes.Where(w => w.WriteStatus == WriteStatus.Done).ToDictionary(w => w.Id);
+        var done = writes.Where(w => w.Outcome == WriteOutcome.Acknowledged).ToDictionary(w => w.Id);
         Write? earliest = null; // among all later rows
         foreach (var (_, id) in node.Rows.OrderByDescending(r => r.Count))
         {
