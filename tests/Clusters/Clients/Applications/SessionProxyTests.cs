@@ -130,7 +130,7 @@ public sealed class SessionProxyTests(SandboxCluster cluster, ITestOutputHelper 
               end
             end
             """);
-        var migrate = $"bash '{Repository.Root}/tests/Clusters/Applications/programs/frameworks.sh' rails-migration";
+        var migrate = $"bash '{Repository.Root}/tests/Clusters/Clients/Applications/programs/frameworks.sh' rails-migration";
         var first = terminal.RunAsync(migrate);
         await Eventually.HoldsAsync(
             "the migration has begun", () => Task.FromResult(first.IsCompleted || File.Exists(Path.Combine(terminal.Folder, "begun"))));

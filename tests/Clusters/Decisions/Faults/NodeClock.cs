@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Faults;
 /// </summary>
 internal sealed class NodeClock : IDisposable
 {
-    private static readonly Lazy<string> Library = new(() => PreloadedLibrary.Compile("Clusters/Acceptance/Faults/node-clock.c"));
+    private static readonly Lazy<string> Library = new(() => PreloadedLibrary.Compile("Clusters/Decisions/Faults/node-clock.c"));
     private readonly string _file;
     private readonly FileStream _offset;
 
