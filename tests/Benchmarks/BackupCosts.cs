@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Backups;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 
 namespace MySqlHa.Tests.Benchmarks;
 

@@ -2,8 +2,8 @@ using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 
 namespace MySqlHa.Tests.Benchmarks;
 

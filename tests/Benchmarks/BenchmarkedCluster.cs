@@ -1,5 +1,5 @@
 using System.Data.Common;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Benchmarks;

@@ -1,12 +1,12 @@
 using System.Diagnostics;
 using MySqlHa.Tests.Clusters.Repairs;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxProgram;
 
 namespace MySqlHa.Tests.Benchmarks;
 

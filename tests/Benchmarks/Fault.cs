@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Configuration;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using Xunit;
 
 namespace MySqlHa.Tests.Benchmarks;

@@ -3,7 +3,7 @@ using System.Globalization;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 
 namespace MySqlHa.Tests.Benchmarks;
 

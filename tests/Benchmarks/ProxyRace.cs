@@ -1,5 +1,5 @@
 using System.Globalization;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 
 namespace MySqlHa.Tests.Benchmarks;
 

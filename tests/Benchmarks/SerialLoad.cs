@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Benchmarks;

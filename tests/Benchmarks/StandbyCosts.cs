@@ -1,6 +1,6 @@
 using System.Globalization;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,6 +1,6 @@
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,9 +1,9 @@
 using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

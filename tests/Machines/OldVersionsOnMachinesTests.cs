@@ -1,6 +1,6 @@
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Packaging;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

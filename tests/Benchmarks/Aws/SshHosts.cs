@@ -1,5 +1,5 @@
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 
 namespace MySqlHa.Tests.Benchmarks;
 

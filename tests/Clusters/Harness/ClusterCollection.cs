@@ -1,4 +1,4 @@
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

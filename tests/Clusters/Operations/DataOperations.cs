@@ -1,7 +1,7 @@
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 

@@ -2,8 +2,8 @@ using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Failover;
-using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Fixtures.Standbys;
 
 namespace MySqlHa.Tests.Clusters.Operations;

@@ -1,9 +1,9 @@
 using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 

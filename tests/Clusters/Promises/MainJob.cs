@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Text.Json;
 using MySqlHa.Cli;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -4,8 +4,8 @@ using MySqlHa.Connections;
 using MySqlHa.Infra;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

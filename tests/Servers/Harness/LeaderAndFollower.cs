@@ -1,8 +1,8 @@
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tables;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Repairs;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Harness;

@@ -1,8 +1,8 @@
 using MySqlHa.Api;
 using MySqlHa.Model;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Prometheus;
 using Xunit;
 using static MySqlHa.Tests.Fixtures.Api.SampleCluster;

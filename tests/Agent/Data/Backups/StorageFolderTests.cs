@@ -1,6 +1,6 @@
 using System.Text;
 using MySqlHa.Backups;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

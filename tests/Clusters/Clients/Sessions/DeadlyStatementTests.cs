@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using MySqlHa.Model;
 using MySqlHa.Packets;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Sessions.RawClient;

@@ -1,6 +1,6 @@
 using MySqlHa.Packets;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Sessions.RawClient;

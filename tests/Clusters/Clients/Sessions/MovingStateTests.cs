@@ -2,7 +2,7 @@ using System.Text;
 using MySqlHa.Packets;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Sessions.RawClient;

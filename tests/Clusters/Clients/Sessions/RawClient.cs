@@ -4,7 +4,7 @@ using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Packets;
 using MySqlHa.Sessions;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 
 namespace MySqlHa.Tests.Clusters.Sessions;
 

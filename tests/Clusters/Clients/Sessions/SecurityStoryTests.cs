@@ -2,7 +2,7 @@ using System.Text.Json;
 using MySqlConnector;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using MySqlHa.Cli;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -3,11 +3,11 @@ using MySqlConnector;
 using MySqlHa.Packets;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Sessions.RawClient;
-using Account = MySqlHa.Tests.Fixtures.Acceptance.SandboxStatus.Account;
+using Account = MySqlHa.Tests.Fixtures.ClusterHarness.SandboxStatus.Account;
 
 namespace MySqlHa.Tests.Clusters.Sessions;
 

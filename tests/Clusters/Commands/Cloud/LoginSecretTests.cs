@@ -3,8 +3,8 @@ using MySqlHa.Cloud;
 using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cloud;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Containers;

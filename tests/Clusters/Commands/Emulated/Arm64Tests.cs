@@ -5,7 +5,7 @@ using MySqlHa.Linux;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,10 +1,10 @@
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Clusters.Promises;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

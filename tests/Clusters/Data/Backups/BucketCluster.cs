@@ -4,9 +4,9 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using MySqlHa.Backups;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;
 
 namespace MySqlHa.Tests.Clusters.Links;

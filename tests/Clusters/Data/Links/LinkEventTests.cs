@@ -1,6 +1,6 @@
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,9 +1,9 @@
 using MySqlHa.Packets;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Sessions;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

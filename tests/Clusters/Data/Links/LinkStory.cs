@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;
 using Xunit;
 

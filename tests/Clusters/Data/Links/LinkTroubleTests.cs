@@ -3,9 +3,9 @@ using System.Text.RegularExpressions;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Failover;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

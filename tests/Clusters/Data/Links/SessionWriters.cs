@@ -1,6 +1,6 @@
 using MySqlHa.Packets;
 using MySqlHa.Tests.Clusters.Sessions;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Support;
 using Xunit;

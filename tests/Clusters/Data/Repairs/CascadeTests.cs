@@ -2,12 +2,12 @@ using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxCluster;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 

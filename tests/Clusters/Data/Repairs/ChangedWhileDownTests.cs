@@ -1,10 +1,11 @@
 using System.Text.Json;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 

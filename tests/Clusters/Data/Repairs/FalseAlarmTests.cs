@@ -1,10 +1,10 @@
 using System.Data.Common;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 

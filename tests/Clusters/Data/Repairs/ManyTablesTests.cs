@@ -1,10 +1,10 @@
 using System.Data.Common;
 using System.Text.Json;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxCluster;
 
 namespace MySqlHa.Tests.Clusters.Repairs;
 

@@ -1,5 +1,5 @@
 using MySqlHa.Model;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Repairs;

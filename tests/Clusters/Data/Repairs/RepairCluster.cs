@@ -2,7 +2,7 @@ using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Failover;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;

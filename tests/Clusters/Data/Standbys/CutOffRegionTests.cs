@@ -1,8 +1,8 @@
 using MySqlHa.Cloud;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,8 +1,8 @@
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Clusters.Rolling;
-using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
 using Xunit;

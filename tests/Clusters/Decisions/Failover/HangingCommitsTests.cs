@@ -4,7 +4,7 @@ using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Prometheus;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -3,7 +3,7 @@ using MySqlHa.Connections;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using MySqlHa.Tests.Clusters.Faults;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

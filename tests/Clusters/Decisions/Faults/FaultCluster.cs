@@ -2,9 +2,9 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.Faults;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 
 namespace MySqlHa.Tests.Clusters.Faults;
 

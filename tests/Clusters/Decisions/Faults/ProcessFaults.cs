@@ -1,6 +1,6 @@
 using System.Globalization;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using static MySqlHa.Tests.Clusters.Faults.ExpectedAlarm;
 
 namespace MySqlHa.Tests.Clusters.Faults;

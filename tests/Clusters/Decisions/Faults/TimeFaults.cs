@@ -1,5 +1,5 @@
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using static MySqlHa.Tests.Clusters.Faults.ExpectedAlarm;
 
 namespace MySqlHa.Tests.Clusters.Faults;

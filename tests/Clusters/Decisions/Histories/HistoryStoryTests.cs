@@ -3,7 +3,8 @@ using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Faults;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

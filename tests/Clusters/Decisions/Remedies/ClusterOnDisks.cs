@@ -1,5 +1,5 @@
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Remedies;

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Remedies;

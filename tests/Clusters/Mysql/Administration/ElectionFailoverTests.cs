@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.ApplicationLeases;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;

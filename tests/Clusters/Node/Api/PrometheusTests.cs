@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Prometheus;
 using MySqlHa.Tests.Support;
 using Xunit;

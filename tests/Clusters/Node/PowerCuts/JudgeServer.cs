@@ -1,8 +1,8 @@
 using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Repairs;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

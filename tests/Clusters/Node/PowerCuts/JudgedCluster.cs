@@ -3,8 +3,8 @@ using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Support;
 using Xunit;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxCluster;
-using static MySqlHa.Tests.Fixtures.Acceptance.SandboxProgram;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxCluster;
+using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxProgram;
 
 namespace MySqlHa.Tests.Clusters.PowerCuts;
 

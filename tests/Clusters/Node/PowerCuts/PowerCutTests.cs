@@ -5,7 +5,7 @@ using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Clusters.Repairs;
 using MySqlHa.Tests.Clusters.Rolling;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

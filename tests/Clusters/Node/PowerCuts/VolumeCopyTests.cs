@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using MySqlHa.Connections;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

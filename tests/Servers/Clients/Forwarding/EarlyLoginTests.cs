@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MySqlHa.Connections;
 using MySqlHa.Forwarding;
 using MySqlHa.Model;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -3,7 +3,7 @@ using MySqlHa.Connections;
 using MySqlHa.Linux;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Backups.Restoring;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using MySqlHa.Cli;
 using MySqlHa.Connections;
 using MySqlHa.Importing;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Repairs;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Moves;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,5 +1,5 @@
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

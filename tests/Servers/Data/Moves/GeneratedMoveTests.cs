@@ -6,7 +6,7 @@ using MySqlHa.Importing;
 using MySqlHa.Model;
 using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Backups.Restoring;
 using MySqlHa.Tests.Servers.Linking;
 using MySqlHa.Tests.Support;

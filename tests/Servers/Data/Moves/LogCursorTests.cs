@@ -2,7 +2,7 @@ using MySqlHa.Connections;
 using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Tables;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

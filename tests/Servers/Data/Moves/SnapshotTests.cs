@@ -3,7 +3,7 @@ using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.Links;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

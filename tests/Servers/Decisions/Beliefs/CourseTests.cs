@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Simulator;
 using MySqlHa.Tests.Support;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Support;
 using Xunit;

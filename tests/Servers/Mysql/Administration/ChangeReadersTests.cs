@@ -1,7 +1,7 @@
 using MySqlHa.Administration;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,7 +1,7 @@
 using MySqlHa.Administration;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Repairs;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Backups.Restoring;
 using MySqlHa.Tests.Support;
 using Xunit;

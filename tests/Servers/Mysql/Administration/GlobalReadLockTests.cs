@@ -1,6 +1,6 @@
 using System.Data.Common;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

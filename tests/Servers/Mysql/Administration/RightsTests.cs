@@ -3,7 +3,7 @@ using System.Globalization;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -3,7 +3,7 @@ using MySqlHa.Administration;
 using MySqlHa.Configuration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;

@@ -3,7 +3,7 @@ using System.Globalization;
 using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,6 +1,6 @@
 using MySqlHa.Connections;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Support;

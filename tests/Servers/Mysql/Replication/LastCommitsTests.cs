@@ -1,7 +1,7 @@
 using MySqlHa.Failover;
 using MySqlHa.Standby;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Support;
 using Xunit;

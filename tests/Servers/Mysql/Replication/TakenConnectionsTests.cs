@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,10 +1,10 @@
 using System.Globalization;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Support;
 using Xunit;
-using static MySqlHa.Tests.Fixtures.RealMysqld.ServerThreads;
+using static MySqlHa.Tests.Fixtures.ServerHarness.ServerThreads;
 
 namespace MySqlHa.Tests.Servers.Supervision;
 

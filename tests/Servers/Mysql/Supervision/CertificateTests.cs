@@ -3,11 +3,11 @@ using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;
-using static MySqlHa.Tests.Fixtures.RealMysqld.TlsErrors;
+using static MySqlHa.Tests.Fixtures.ServerHarness.TlsErrors;
 
 namespace MySqlHa.Tests.Servers.Supervision;
 

@@ -6,7 +6,7 @@ using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Runtime;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

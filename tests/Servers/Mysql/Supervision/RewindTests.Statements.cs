@@ -2,7 +2,7 @@ using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -8,7 +8,7 @@ using MySqlHa.Linux;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -6,7 +6,7 @@ using MySqlHa.Model;
 using MySqlHa.Runtime;
 using MySqlHa.Sandbox;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Fixtures.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;

@@ -1,8 +1,8 @@
 using MySqlHa.Linux;
 using MySqlHa.Sandbox;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

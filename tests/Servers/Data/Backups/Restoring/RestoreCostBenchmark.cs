@@ -2,7 +2,7 @@ using System.Diagnostics;
 using MySqlHa.Backups;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Backups;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -2,7 +2,7 @@ using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Applications;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

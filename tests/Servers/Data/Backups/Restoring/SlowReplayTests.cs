@@ -3,7 +3,7 @@ using MySqlHa.Backups;
 using MySqlHa.Connections;
 using MySqlHa.Linux;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 

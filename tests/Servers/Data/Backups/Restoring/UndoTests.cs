@@ -6,7 +6,7 @@ using MySqlHa.Cli;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tables;
-using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 
