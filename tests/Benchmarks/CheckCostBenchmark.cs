@@ -1,10 +1,10 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Repairs;
+using MySqlHa.Tests.Clusters.Verification;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
 using Xunit;
-using static MySqlHa.Tests.Clusters.Repairs.RepairCluster;
+using static MySqlHa.Tests.Clusters.Verification.RepairCluster;
 using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxCluster;
 using static MySqlHa.Tests.Fixtures.ClusterHarness.SandboxProgram;
 

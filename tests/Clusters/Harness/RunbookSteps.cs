@@ -1,4 +1,4 @@
-using MySqlHa.Tests.Clusters.Promises;
+using MySqlHa.Tests.Clusters.Stories;
 
 namespace MySqlHa.Tests.Clusters.Harness;
 

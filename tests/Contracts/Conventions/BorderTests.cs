@@ -52,9 +52,9 @@ public sealed class BorderTests
 
     /// <summary>The other folders hold what concerns the whole agent, or what several tests share.</summary>
     [Theory]
-    [InlineData("Agent", "Fuzz")]
+    [InlineData("Units", "Fuzz")]
     [InlineData("Servers", "Harness")]
-    [InlineData("Clusters", "Harness", "Operations", "Promises")]
+    [InlineData("Clusters", "Harness", "Operations", "Stories")]
     public void Tests_are_in_the_folders_of_the_agent(string project, params string[] others) => Repository.None(
         from file in Repository.Sources
         let parts = file.Split('/')

@@ -4,11 +4,11 @@ using Amazon.Runtime;
 using MySqlHa.Cloud;
 using MySqlHa.Infra.Plan;
 using MySqlHa.Model;
-using MySqlHa.Tests.Agent.Cloud;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Infra.Cli;
 using MySqlHa.Tests.Infra.Stacks;
 using MySqlHa.Tests.Support;
+using MySqlHa.Tests.Units.Cloud;
 using Xunit;
 
 namespace MySqlHa.Tests.Contracts.StackAndAgent;

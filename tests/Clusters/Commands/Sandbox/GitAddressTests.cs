@@ -1,6 +1,6 @@
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Clusters.Promises;
+using MySqlHa.Tests.Clusters.Stories;
 using MySqlHa.Tests.Fixtures.Applications;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;

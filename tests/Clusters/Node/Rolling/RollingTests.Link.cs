@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.Tests.Clusters.Links;
+using MySqlHa.Tests.Clusters.Linking;
 using MySqlHa.Tests.Clusters.Sessions;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Fixtures.ServerHarness;
-using MySqlHa.Tests.Servers.Moves;
+using MySqlHa.Tests.Servers.Generated;
 using MySqlHa.Tests.Support;
 using Xunit;
 
