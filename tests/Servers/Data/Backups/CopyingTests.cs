@@ -105,7 +105,8 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     [InlineData(CopyStep.Send)]
     public async Task A_cancelled_copy_leaves_nothing(CopyStep step)
     {
-        await using var nodes = await StartPairAsync();
+        // A fast disk clones small data before MySQL looks at the limit, and before the first report.
+        await using var nodes = await StartPairAsync(ballastMegabytes: step == CopyStep.Clone ? 400 : 0);
         using var ends = new CancellationTokenSource();
         var reports = new Reports
         {
@@ -286,7 +287,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
         return (await client.RowAsync($"CHECKSUM TABLE {table}")).Text("Checksum");
     }
 
-    private async Task<TestNodes> StartPairAsync()
+    private async Task<TestNodes> StartPairAsync(int ballastMegabytes = 0)
     {
         var nodes = await TestNodes.StartAsync(template, 2);
         await nodes[0].LeadAsync(acknowledgements: 0);
@@ -299,8 +300,14 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
             await nodes[0].ClientDoesAsync("INSERT INTO shop.orders (text) SELECT CONCAT(LEFT(text, 390), RAND()) FROM shop.orders");
         }
 
+        if (ballastMegabytes > 0)
+        {
+            await nodes[0].ClientDoesAsync(
+                "CREATE TABLE shop.ballast (v LONGBLOB)", $"INSERT shop.ballast {PlantedDifference.Ballast(ballastMegabytes)}");
+        }
+
         _ = await nodes[1].FollowAsync(nodes[0]);
-        _ = (await nodes[1].Server.WaitForAsync((await nodes[0].StatusAsync()).Executed, TestNode.Within(30))).OrThrow();
+        _ = (await nodes[1].Server.WaitForAsync((await nodes[0].StatusAsync()).Executed, Timeout)).OrThrow();
         return nodes;
     }
 
