@@ -22,6 +22,9 @@ public sealed class MysqldTemplate : IAsyncLifetime
     private static readonly Lazy<Task<MysqldOptions>> Original = new(CreateOriginalAsync);
     private static int _blocks;
 
+    /// <summary>To examine a failure, the servers' files and logs stay.</summary>
+    internal static bool KeepsData => Environment.GetEnvironmentVariable("KEEP_DATA") is not null;
+
     public string Root { get; } = Path.Combine(Path.GetTempPath(), $"ha{Random.Shared.Next():x8}");
 
     /// <summary>The first three numbers of the addresses.</summary>
@@ -36,7 +39,7 @@ public sealed class MysqldTemplate : IAsyncLifetime
 
     public ValueTask DisposeAsync()
     {
-        if (Directory.Exists(Root) && Environment.GetEnvironmentVariable("KEEP_DATA") is null)
+        if (Directory.Exists(Root) && !KeepsData)
         {
             Directory.Delete(Root, recursive: true);
         }

@@ -155,6 +155,9 @@ internal sealed class TestNode : IAsyncDisposable
     {
         await KillAsync();
         await Server.DisposeAsync();
-        Directory.Delete(Path.GetDirectoryName(Options.DataDirectory)!, recursive: true);
+        if (!MysqldTemplate.KeepsData)
+        {
+            Directory.Delete(Path.GetDirectoryName(Options.DataDirectory)!, recursive: true);
+        }
     }
 }
