@@ -26,9 +26,6 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups, Di
     private const long LongStatement = 250;
     private const long LongTransaction = 1000;
 
-    // A fast disk takes its last 200 MiB before a statement is long. With wide rows, these are still fewer than ManyRows.
-    private const long BulkRows = 1000;
-
     private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(10);
 
@@ -95,11 +92,8 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups, Di
         }
     }
 
-    private static bool HasLongStatement(DiskUser user)
-    {
-        var hasDoneMuch = user.Session.Milliseconds >= LongStatement || user.ChangedRows >= BulkRows;
-        return user.RebuildsTable || (user.HasStatement && hasDoneMuch);
-    }
+    private static bool HasLongStatement(DiskUser user) =>
+        user.RebuildsTable || (user.HasStatement && user.Session.Milliseconds >= LongStatement);
 
     private static RoomEvidence EvidenceOf(DiskUser user)
     {

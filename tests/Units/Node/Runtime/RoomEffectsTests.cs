@@ -36,7 +36,6 @@ public sealed class RoomEffectsTests
     [InlineData("executing", 900, 0, 0, RoomEvidence.Possible)]
     [InlineData("Waiting for disk space", 900, 0, 0, RoomEvidence.Possible)]
     [InlineData("update", 5000, 3, 0, RoomEvidence.Possible)]
-    [InlineData("executing", 150, 2000, 0, RoomEvidence.Possible)]
     [InlineData("update", 20, 3, 0, RoomEvidence.None)]
     [InlineData("User sleep", 9000, 0, 0, RoomEvidence.None)]
     [InlineData("Waiting for table metadata lock", 9000, 0, 0, RoomEvidence.None)]
