@@ -307,7 +307,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
         }
 
         _ = await nodes[1].FollowAsync(nodes[0]);
-        _ = (await nodes[1].Server.WaitForAsync((await nodes[0].StatusAsync()).Executed, Timeout)).OrThrow();
+        _ = (await nodes[1].Server.WaitForAsync((await nodes[0].StatusAsync()).Executed, TestNode.Within(30))).OrThrow();
         return nodes;
     }
 
