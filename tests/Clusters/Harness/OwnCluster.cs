@@ -1,4 +1,5 @@
 using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Harness;
@@ -20,7 +21,7 @@ public abstract class OwnCluster : Cluster<AgentNode>, IAsyncLifetime
         }
 
         await ReleaseAsync();
-        if (Environment.GetEnvironmentVariable("KEEP_DATA") is null)
+        if (!MysqldTemplate.KeepsData)
         {
             Directory.Delete(Home, recursive: true);
         }
