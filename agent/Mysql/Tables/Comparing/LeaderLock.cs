@@ -1,3 +1,4 @@
+using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 
@@ -73,7 +74,7 @@ public static class LeaderLock
                 return await work(holder);
             });
         }
-        catch (YieldedException) when (!isTaken)
+        catch (Exception e) when (!isTaken && IsEndOfWait(e))
         {
             throw new LockedOutException();
         }
@@ -83,6 +84,10 @@ public static class LeaderLock
                 RefusalReason.NotApplied, "A lock was given up, because a server lags or is slow; try again later.");
         }
     }
+
+    /// <summary>The server's limit for one part of a lock can come before ours for all of them.</summary>
+    private static bool IsEndOfWait(Exception e) =>
+        e is YieldedException || (e is DbException error && MysqlDriver.ErrorNumber(error) == LockErrors.Timeout);
 
     private static async Task TakeAsync(TableReader holder, string take, int idleSeconds) =>
         _ = await holder.RunAsync(FormattableString.Invariant(

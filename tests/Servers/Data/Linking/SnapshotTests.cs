@@ -51,6 +51,15 @@ public sealed class SnapshotTests(MysqldTemplate template) : IClassFixture<Mysql
         Assert.Empty(locked.Except(hot));
 
         await AssertWaitsForSingleLocksDoNotAddUpAsync();
+        await AssertTheServersTimeoutIsALockOutAsync();
+    }
+
+    private async Task AssertTheServersTimeoutIsALockOutAsync()
+    {
+        await using var holder = await _source.ConnectAsync();
+        await holder.ExecuteAsync($"BEGIN; UPDATE {Parents[0]} SET n = n + 1");
+        _ = await Assert.ThrowsAsync<LockedOutException>(() => LeaderLock.HoldAsync(
+            Access, LeaderLock.Tables([Parents[0]], urgent: true), _ => Task.FromResult(0), _limit, acrossLink: true));
     }
 
     /// <summary>Each table becomes free before the wait for it times out.</summary>
