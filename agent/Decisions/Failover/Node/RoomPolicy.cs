@@ -11,7 +11,7 @@ public enum RoomEvidence
     /// <summary>Its statement or transaction has worked for a while. MySQL does not show the files of a sort.</summary>
     Possible,
 
-    /// <summary>It rebuilds a table, or has large temporary tables or many changed rows.</summary>
+    /// <summary>It rebuilds a table, has large temporary tables or many changed rows, or writes to files fast.</summary>
     Certain,
 }
 

@@ -22,7 +22,8 @@ public sealed record DiskUser(
             LEFT(s.DIGEST_TEXT, 80) AS digest, COALESCE(p.STATE, '') AS state, COALESCE((CAST(me.TIMER_START AS SIGNED)
               - CAST(IF(p.COMMAND = 'Sleep', s.TIMER_END, s.TIMER_START) AS SIGNED)) DIV 1000000000, (p.TIME - 1) * 1000) AS age,
             COALESCE(x.trx_state, '') AS trx_state, COALESCE(x.trx_rows_modified, 0) AS changed,
-            COALESCE(e.TIMER_WAIT DIV 1000000000, 0) AS open_for, COALESCE(m.bytes, 0) AS temporary_bytes
+            COALESCE(e.TIMER_WAIT DIV 1000000000, 0) AS open_for, COALESCE(m.bytes, 0) AS temporary_bytes,
+            COALESCE(t.THREAD_OS_ID, 0) AS thread, COALESCE(s.ROWS_SENT, 0) AS sent
           FROM information_schema.PROCESSLIST p
           LEFT JOIN information_schema.INNODB_TRX x ON x.trx_mysql_thread_id = p.ID
           LEFT JOIN (SELECT ID, SUM(SIZE) AS bytes FROM information_schema.INNODB_SESSION_TEMP_TABLESPACES GROUP BY ID) m ON m.ID = p.ID
@@ -35,6 +36,12 @@ public sealed record DiskUser(
             AND (p.COMMAND <> 'Sleep' OR x.trx_id IS NOT NULL OR m.bytes IS NOT NULL)
           HAVING state NOT LIKE 'Waiting for semi-sync%' AND state <> 'waiting for handler commit'
         """;
+
+    /// <summary>The kernel's id of its thread; 0: performance_schema is off.</summary>
+    public long Thread { get; init; }
+
+    /// <summary>Its statement has begun to send rows to the client.</summary>
+    public bool SendsRows { get; init; }
 
     public bool RebuildsTable => State is "copy to tmp table" or "altering table";
 
@@ -56,5 +63,9 @@ public sealed record DiskUser(
         row.Text("trx_state"),
         row.Number("changed"),
         row.Number("open_for"),
-        row.Number("temporary_bytes"));
+        row.Number("temporary_bytes"))
+    {
+        Thread = row.Number("thread"),
+        SendsRows = row.Number("sent") > 0,
+    };
 }

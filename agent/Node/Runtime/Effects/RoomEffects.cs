@@ -5,6 +5,7 @@ using MySqlHa.Configuration;
 using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
@@ -14,7 +15,7 @@ using static MySqlHa.Runtime.EffectResults;
 namespace MySqlHa.Runtime;
 
 /// <summary>Effects that make room on the disk of a running server.</summary>
-internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups, DiskReserve reserve)
+internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupKeeper backups, DiskReserve reserve)
 {
     private const long WorthRotating = 16 * DiskSpace.MiB;
 
@@ -32,9 +33,14 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups, Di
     public async Task<EffectResult> FindUsersAsync(LocalServer server, CancellationToken life)
     {
         var outcome = await server.DiskUsersAsync(Within(options.Timing.Lease * 2, life));
-        return outcome is Outcome<ImmutableArray<DiskUser>>.Done { Value: var users }
-            ? new EffectResult { Room = new RoomUse(DiskWatch.Measure(options.Data).Free, [.. users.Select(UserOf)]) }
-            : Of(outcome);
+        if (outcome is not Outcome<ImmutableArray<DiskUser>>.Done { Value: var users })
+        {
+            return Of(outcome);
+        }
+
+        var fast = users.Any(IsCertain) ? [] : await FastWriters.AmongAsync(users, WrittenBy, life);
+        var found = users.Select(user => UserOf(user, writesFast: fast.Contains(user.Session.Id)));
+        return new EffectResult { Room = new RoomUse(DiskWatch.Measure(options.Data).Free, [.. found]) };
     }
 
     public async Task<EffectResult> EndAsync(LocalServer server, RoomRemedy remedy, CancellationToken life)
@@ -72,9 +78,10 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups, Di
         return choices.MaxBy(logs.BytesBefore);
     }
 
-    internal static RoomUser UserOf(DiskUser user) => new(ServerEffects.SessionOf(user.Session), EvidenceOf(user))
+    internal static RoomUser UserOf(DiskUser user, bool writesFast) => new(
+        ServerEffects.SessionOf(user.Session), writesFast ? RoomEvidence.Certain : EvidenceOf(user))
     {
-        HasStatement = HasLongStatement(user),
+        HasStatement = writesFast || HasLongStatement(user),
         KeepsRoom = user.TemporaryBytes >= LargeTemporaryTables || user.TransactionState.Length > 0,
         RollsBack = user.RollsBack,
     };
@@ -92,12 +99,17 @@ internal sealed class RoomEffects(AgentOptions options, BackupKeeper backups, Di
         }
     }
 
+    private long? WrittenBy(long thread) => host.Running is { } mysqld ? ProcessUsage.WrittenBy(mysqld.Pid, thread) : null;
+
+    private static bool IsCertain(DiskUser user) =>
+        user.RebuildsTable || user.TemporaryBytes >= LargeTemporaryTables || user.ChangedRows >= ManyRows;
+
     private static bool HasLongStatement(DiskUser user) =>
         user.RebuildsTable || (user.HasStatement && user.Session.Milliseconds >= LongStatement);
 
     private static RoomEvidence EvidenceOf(DiskUser user)
     {
-        if (user.RebuildsTable || user.TemporaryBytes >= LargeTemporaryTables || user.ChangedRows >= ManyRows)
+        if (IsCertain(user))
         {
             return RoomEvidence.Certain;
         }

@@ -51,6 +51,9 @@ public sealed record ProcessUsage(double CpuSeconds, long Memory, long? Read, lo
         }
     }
 
+    /// <summary>The bytes that a thread has passed to write(), on any file system. With TLS, that includes its sockets.</summary>
+    public static long? WrittenBy(int pid, long thread) => IoCounters($"/proc/{pid}/task/{thread}")("wchar");
+
     /// <summary>The first two counters include the page cache, and the last two include asynchronous requests.</summary>
     private static long? FileBytes(string folder)
     {

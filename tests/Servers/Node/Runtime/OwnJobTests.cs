@@ -1,3 +1,5 @@
+using System.Data.Common;
+using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Linux;
 using MySqlHa.Supervision;
@@ -8,7 +10,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Runtime;
 
-/// <summary>What the kernel shows of a server that starts, and of its applier.</summary>
+/// <summary>What the kernel shows of a server that starts, of its applier, and of its clients.</summary>
 [Trait(Tier.Name, Tier.Full)]
 public sealed class OwnJobTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
@@ -51,10 +53,30 @@ public sealed class OwnJobTests(MysqldTemplate template) : IClassFixture<MysqldT
         await AppliesAllAsync(follower, leader);
         Assert.True(Applier() > blocked);
 
+        await AssertAClientsThreadShowsItsFilesAsync(leader);
+
         await follower.KillAsync();
         Assert.Null(MysqldProcess.ProgressOfStart(follower.Options));
         await follower.StartAgainAsync();
         Assert.True(MysqldProcess.ProgressOfStart(follower.Options) is { Phase: "starting mysqld", Counter: > 0 });
+    }
+
+    private static async Task AssertAClientsThreadShowsItsFilesAsync(TestNode node)
+    {
+        await using var client = await node.ClientAsync();
+        await using var agent = await node.AgentAsync();
+        await client.ExecuteAsync("BEGIN; SELECT id FROM t.page LIMIT 1");
+        var thread = Assert.Single(await DiskUser.AllAsync(agent)).Thread;
+        var before = ProcessUsage.WrittenBy(node.Mysqld.Pid, thread);
+        await client.ExecuteAsync("INSERT t.other (url) SELECT url FROM t.page");
+        Assert.True(ProcessUsage.WrittenBy(node.Mysqld.Pid, thread) > before + (1 << 20));
+        Assert.False(Assert.Single(await DiskUser.AllAsync(agent)).SendsRows);
+
+        var reading = client.ExecuteAsync("SELECT id, SLEEP(IF(id = 3, 600, 0)) FROM t.page");
+        async Task<bool> SleepsAsync() => await DiskUser.AllAsync(agent) is [{ State: "User sleep", SendsRows: true }];
+        await Eventually.HoldsAsync("a running statement shows its rows", SleepsAsync, seconds: 60);
+        await Kills.StatementAsync(agent, Assert.Single(await DiskUser.AllAsync(agent)).Session.Id);
+        _ = await Assert.ThrowsAnyAsync<DbException>(() => reading);
     }
 
     private static async Task AppliesAllAsync(TestNode follower, TestNode leader)

@@ -43,7 +43,24 @@ public sealed class RoomEffectsTests
     {
         var session = new ServerSession(7, "app@host", "SELECT ?", age, KeepsWritable: false);
         var user = new DiskUser(session, HasStatement: true, state, "RUNNING", rows, age, temporaryMiB << 20);
-        Assert.Equal(evidence, RoomEffects.UserOf(user).Evidence);
+        Assert.Equal(evidence, RoomEffects.UserOf(user, writesFast: false).Evidence);
+    }
+
+    [Theory]
+    [InlineData(80, false, 8192, true)]
+    [InlineData(80, false, 100, false)]
+    [InlineData(80, true, 8192, false)]
+    [InlineData(2, false, 8192, false)]
+    public async Task A_statement_that_writes_to_files_fast_is_a_certain_cause_before_it_is_long(
+        long age, bool sendsRows, long kibibytes, bool isCause)
+    {
+        var session = new ServerSession(7, "app@host", "INSERT ?", age, KeepsWritable: false);
+        var user = new DiskUser(session, HasStatement: true, "executing", "RUNNING", 9, age, 0) { Thread = 44, SendsRows = sendsRows };
+        var counter = 1L << 40;
+        var fast = await FastWriters.AmongAsync([user], _ => counter += kibibytes << 10, TestContext.Current.CancellationToken);
+
+        var found = RoomEffects.UserOf(user, fast.Contains(session.Id));
+        Assert.Equal((isCause ? RoomEvidence.Certain : RoomEvidence.None, isCause), (found.Evidence, found.HasStatement));
     }
 
     private static GtidSet UpTo(int last) => last == 0 ? GtidSet.Empty : GtidSet.Parse($"11111111-aaaa-11ef-8000-000000000001:1-{last}");
