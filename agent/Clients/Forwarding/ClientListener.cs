@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Forwarding;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Forwarding;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Forwarding;

@@ -1,3 +1,5 @@
+using MySqlHa.Linux;
+
 namespace MySqlHa.Forwarding;
 
 /// <summary>One end of a session: a socket, and what waits to be sent to it.</summary>

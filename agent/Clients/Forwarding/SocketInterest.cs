@@ -1,3 +1,5 @@
+using MySqlHa.Linux;
+
 namespace MySqlHa.Forwarding;
 
 /// <summary>Registers in the poller which events of a session's two sockets are needed.</summary>

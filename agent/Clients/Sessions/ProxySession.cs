@@ -11,7 +11,7 @@ namespace MySqlHa.Sessions;
 /// One task does all that, and also moves the session. Other threads use only the members that say so, so its state needs no lock.
 /// </summary>
 /// <param name="id">The connection id that the client knows, which stays the same on all servers.</param>
-internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
+internal sealed class ProxySession(SessionProxy proxy, Wire client, SessionThread thread, uint id)
 {
     /// <summary>The ids of proxies' sessions begin here, above those of servers.</summary>
     public const int FirstId = 1 << 30;
@@ -121,7 +121,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         Interlocked.Exchange(ref _attachment, null)?.Dispose();
         var password = await InTimeAsync(_login.ReadCredentialAsync(request, changesUser));
         var withAttributes = request.With("mysqlha_client", Address).With(IdAttribute, $"{id}");
-        var login = new SessionLogin(proxy, client, withAttributes, password);
+        var login = new SessionLogin(proxy, client, thread, withAttributes, password);
         var attachment = new Attachment(proxy, client, login);
         // A drain sees this session, or the session sees the drain.
         _ = Interlocked.Exchange(ref _attachment, attachment);

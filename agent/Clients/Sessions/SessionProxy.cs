@@ -123,7 +123,7 @@ public sealed class SessionProxy : IDisposable
                 using var timeout = new CancellationTokenSource(GreetingTimeout);
                 if (Cluster.Gate.Leader is { } leader)
                 {
-                    using var link = await ServerLink.ConnectAsync(leader, timeout.Token);
+                    using var link = await ServerLink.ConnectAsync(leader, SessionThread.LeastUsed, timeout.Token);
                     Greeting ??= link.Greeting;
                 }
             }
@@ -286,7 +286,8 @@ public sealed class SessionProxy : IDisposable
         var id = 0U;
         try
         {
-            using var client = new Wire(socket);
+            var thread = SessionThread.LeastUsed;
+            using var client = thread.Adopt(socket);
             if (isTooMany)
             {
                 var text = $"The proxy has its maximum of {Options.MostClients} clients already; raise its max-connections";
@@ -299,7 +300,7 @@ public sealed class SessionProxy : IDisposable
             while (!isAdded)
             {
                 id = (uint)RandomNumberGenerator.GetInt32(ProxySession.FirstId, int.MaxValue);
-                isAdded = _sessions.TryAdd(id, new ProxySession(this, client, id));
+                isAdded = _sessions.TryAdd(id, new ProxySession(this, client, thread, id));
             }
 
             await _sessions[id].RunAsync();

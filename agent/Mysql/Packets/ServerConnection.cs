@@ -26,8 +26,7 @@ public class ServerConnection(Wire wire, RouteTarget target, Greeting greeting) 
         {
             await socket.ConnectAsync(target.Host, target.Port, cancellation);
             var wire = new Wire(socket);
-            await using var abort = cancellation.Register(wire.Abort);
-            return new ServerConnection(wire, target, Greeting.Read(await ReadAsync(wire)));
+            return new ServerConnection(wire, target, await ReadGreetingAsync(wire, cancellation));
         }
         catch
         {
@@ -113,6 +112,12 @@ public class ServerConnection(Wire wire, RouteTarget target, Greeting greeting) 
     {
         wire.Dispose();
         GC.SuppressFinalize(this);
+    }
+
+    protected static async Task<Greeting> ReadGreetingAsync(Wire from, CancellationToken cancellation)
+    {
+        await using var abort = cancellation.Register(from.Abort);
+        return Greeting.Read(await ReadAsync(from));
     }
 
     private static async ValueTask<byte[]> ReadAsync(Wire from)

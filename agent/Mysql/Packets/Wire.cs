@@ -17,6 +17,7 @@ public sealed class Wire : IDisposable
     public const int Piece = 32 * 1024;
 
     private readonly Socket _socket;
+    private readonly Stream _plain;
     private readonly Action _onRead;
     private readonly byte[] _small = new byte[1024];
     private Stream _stream;
@@ -28,9 +29,16 @@ public sealed class Wire : IDisposable
     private volatile bool _readEnded;
 
     public Wire(Socket socket)
+        : this(socket, new NetworkStream(socket))
+    {
+    }
+
+    /// <param name="stream">Reads and writes the socket.</param>
+    public Wire(Socket socket, Stream stream)
     {
         _socket = socket;
-        _stream = new NetworkStream(socket);
+        _plain = stream;
+        _stream = stream;
         _buffer = _small;
         _onRead = () =>
         {
@@ -188,8 +196,7 @@ public sealed class Wire : IDisposable
     {
         try
         {
-            var tls = new SslStream(new ReadAheadStream(_socket, Take(Buffered.Length).ToArray()));
-            await _stream.DisposeAsync();
+            var tls = new SslStream(new ResumedStream(_plain, Take(Buffered.Length).ToArray()));
             _stream = tls;
             await authenticate(tls);
         }
@@ -217,6 +224,7 @@ public sealed class Wire : IDisposable
         Abort();
         _socket.Dispose();
         _stream.Dispose();
+        _plain.Dispose();
     }
 
     private static bool IsBroken(Exception e) => e is IOException or SocketException or ObjectDisposedException or AuthenticationException;

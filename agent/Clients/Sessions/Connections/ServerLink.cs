@@ -29,10 +29,18 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
     public SentCommand? Sent { get; set; }
 
     public static async Task<ServerLink> ConnectAsync(
-        RouteTarget target, CancellationToken cancellation)
+        RouteTarget target, SessionThread thread, CancellationToken cancellation)
     {
-        var opened = await OpenAsync(target, cancellation);
-        return new ServerLink(opened.Wire, target, opened.Greeting);
+        var wire = await thread.ConnectAsync(target.Host, target.Port, cancellation);
+        try
+        {
+            return new ServerLink(wire, target, await ReadGreetingAsync(wire, cancellation));
+        }
+        catch
+        {
+            wire.Dispose();
+            throw;
+        }
     }
 
     /// <summary>A query for one row that no setting of the session changes.</summary>

@@ -31,14 +31,12 @@ public static class ProxyProcess
     /// <summary>Linux' default limit (net.core.somaxconn), because whole pools connect at once.</summary>
     private const int Backlog = 4096;
 
-    /// <summary>Call it before the process uses any socket.</summary>
+    /// <summary>Call it before the process reads any secret.</summary>
     public static void Prepare()
     {
         const int SetDumpable = 4; // PR_SET_DUMPABLE
         // The process holds passwords. This keeps them out of core dumps, and from other processes of the same user.
         _ = Libc.prctl(SetDumpable, 0, 0, 0, 0);
-        // Handing each message to another thread would cost more than passing it on.
-        Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
     }
 
     /// <summary>Throws <see cref="IOException"/> if it cannot begin.</summary>

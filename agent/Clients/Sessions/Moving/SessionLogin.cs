@@ -13,7 +13,7 @@ namespace MySqlHa.Sessions;
 /// the commits of the last one (<see cref="Gate.Lineage"/>).
 /// </summary>
 internal sealed class SessionLogin(
-    SessionProxy proxy, Wire client, LoginRequest request, Credential password) : IDisposable
+    SessionProxy proxy, Wire client, SessionThread thread, LoginRequest request, Credential password) : IDisposable
 {
     /// <summary>For one login with its restored state. It begins with the login's turn, so a long queue times nobody out.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -249,7 +249,7 @@ internal sealed class SessionLogin(
         limit.CancelAfter(Timeout);
         try
         {
-            link ??= await ServerLink.ConnectAsync(target, limit.Token);
+            link ??= await ServerLink.ConnectAsync(target, thread, limit.Token);
             await using var abort = limit.Token.Register(link.Wire.Abort);
             link.SparesQuota = _facts.LimitQueries;
             NoRoom = null;

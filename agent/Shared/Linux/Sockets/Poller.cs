@@ -1,13 +1,12 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Runtime.InteropServices;
-using MySqlHa.Linux;
 
-namespace MySqlHa.Forwarding;
+namespace MySqlHa.Linux;
 
 /// <summary>Events of a socket, requested or reported, with the values of Linux.</summary>
 [Flags]
-internal enum Readiness : uint
+public enum Readiness : uint
 {
     None = 0,
 
@@ -26,8 +25,8 @@ internal enum Readiness : uint
     Edge = 0x80000000,
 }
 
-/// <summary>Waits for many sockets in one thread (Linux' epoll, level-triggered). Other threads may call only <see cref="Wake"/>.</summary>
-internal sealed unsafe class Poller : IDisposable
+/// <summary>Waits for many sockets in one thread (Linux' epoll). Other threads may add sockets, and call <see cref="Wake"/>.</summary>
+public sealed unsafe class Poller : IDisposable
 {
     private const int AddOne = 1;
     private const int RemoveOne = 2;
@@ -90,8 +89,8 @@ internal sealed unsafe class Poller : IDisposable
 
     public void Dispose()
     {
-        SocketCalls.Close(_wake);
-        SocketCalls.Close(_epoll);
+        _ = Libc.close(_wake);
+        _ = Libc.close(_epoll);
     }
 
     private void Control(int operation, int socket, Readiness wanted, ulong token)
