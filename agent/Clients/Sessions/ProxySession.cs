@@ -21,10 +21,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, SessionThrea
     private const int BadHandshake = 1043;
     private const int UnknownStatement = 1243;
 
-    /// <summary>For each of the first packet, TLS and the password. It is the default of MySQL's connect_timeout.</summary>
-    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(10);
-
-    /// <summary>Clients that stall in their handshakes must not take all turns for a whole <see cref="LoginTimeout"/>.</summary>
+    /// <summary>Clients that stall in their handshakes must not take all turns until they time out.</summary>
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
 
     private readonly ClientLogin _login = new(proxy, client);
@@ -96,18 +93,13 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, SessionThrea
         }
     }
 
-    private async Task<T> InTimeAsync<T>(Task<T> step)
-    {
-        using var timeout = new CancellationTokenSource(LoginTimeout);
-        await using var abort = timeout.Token.Register(client.Abort);
-        return await step;
-    }
+    private Task<T> InTimeAsync<T>(Task<T> step) => proxy.Patience.LimitAsync(step, client.Abort);
 
     /// <summary>The client's time begins with its turn. A slow client continues beside the next one.</summary>
     private async Task<LoginRequest> StartTlsAsync()
     {
         var certificate = proxy.Options.Certificate();
-        await proxy.Turns.Handshakes.WaitAsync();
+        await proxy.Patience.WaitAsync(proxy.Turns.Handshakes.WaitAsync());
         var handshake = InTimeAsync(_login.StartTlsAsync(certificate));
         Task turn = handshake.WaitAsync(LongestTurn);
         await turn.WithoutThrowing();
@@ -363,5 +355,5 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, SessionThrea
         }
     }
 
-    private async Task FlushLastAsync() => await client.FlushAsync().AsTask().WaitAsync(LoginTimeout).WithoutThrowing();
+    private async Task FlushLastAsync() => await client.FlushAsync().AsTask().WaitAsync(LoginPatience.Usual).WithoutThrowing();
 }

@@ -72,6 +72,8 @@ public sealed class SessionProxy : IDisposable
 
     internal LoginTurns Turns { get; } = new();
 
+    internal LoginPatience Patience { get; } = new(TimeProvider.System);
+
     /// <summary>Set by a session that has done its part of a drain.</summary>
     public Wakeup Settled { get; private set; } = new();
 
