@@ -34,10 +34,16 @@ public static class Statements
     /// statement here takes a lock that a waiting commit, a hanging super_read_only or a hanging STOP REPLICA holds (SHOW BINARY LOG STATUS
     /// would).
     /// </summary>
-    internal const string Probe = ServerState + ChannelState + Sets;
+    internal const string Probe = ServerState + ReceiverState + ApplierState + Sets;
 
     /// <summary>The same for a server without a source, at half the cost.</summary>
     internal const string ProbeWithoutChannel = ServerState + Sets;
+
+    /// <summary>The same for a follower whose applier has nothing to do, without the costly join of its workers.</summary>
+    internal const string ProbeAtRest = ServerState + ReceiverState + ApplierSwitch + Sets;
+
+    private const string ApplierSwitch =
+        "SELECT SERVICE_STATE AS state FROM performance_schema.replication_applier_status WHERE CHANNEL_NAME = '';";
 
     private const string ServerState =
         """
@@ -60,7 +66,7 @@ public static class Statements
 
         """;
 
-    private const string ChannelState =
+    private const string ReceiverState =
         """
         SELECT c.HOST AS host, c.PORT AS port, c.USER AS user, CONCAT(s.SOURCE_UUID, ' ') AS source_uuid, s.SERVICE_STATE AS state,
           s.LAST_ERROR_NUMBER AS error_number, s.LAST_ERROR_MESSAGE AS error_text,
@@ -69,6 +75,11 @@ public static class Statements
               s.LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP) AS queued_after
           FROM performance_schema.replication_connection_configuration c
           JOIN performance_schema.replication_connection_status s USING (CHANNEL_NAME) WHERE CHANNEL_NAME = '';
+
+        """;
+
+    private const string ApplierState =
+        """
         SELECT a.SERVICE_STATE AS state, COALESCE(NULLIF(w.error_number, 0), c.LAST_ERROR_NUMBER, 0) AS error_number,
           COALESCE(NULLIF(w.error_text, ''), c.LAST_ERROR_MESSAGE, '') AS error_text,
           TIMESTAMPDIFF(MICROSECOND, c.PROCESSING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6)) AS queued_age,

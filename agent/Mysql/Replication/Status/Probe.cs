@@ -20,6 +20,8 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
     private readonly MysqlSession _session = new(access) { Blocks = true };
     private readonly ClockDifference _clocks = new();
     private bool _hasChannel = true;
+    private bool _isAtRest;
+    private GtidSet _executed = GtidSet.Empty;
 
     public async Task<ProbeOutcome> RunAsync(CancellationToken cancellation)
     {
@@ -32,7 +34,10 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
         try
         {
             var answers = await _session.UseAsync(connection => Task.FromResult(Query(connection)), cancellation);
-            return new ProbeOutcome.Answered(Read(answers), Stopwatch.GetElapsedTime(started));
+            var status = Read(answers);
+            _isAtRest = status is { Applier.State: ReplicationState.On, AllApplied: true } && status.Executed.Equals(_executed);
+            _executed = status.Executed;
+            return new ProbeOutcome.Answered(status, Stopwatch.GetElapsedTime(started));
         }
         catch (OperationCanceledException)
         {
@@ -64,9 +69,21 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
             return [variables, counters, [], [], received, executed];
         }
 
+        if (_isAtRest && connection.QueryAll(Statements.ProbeAtRest) is var brief && ShowsRest(brief))
+        {
+            return brief;
+        }
+
         var answers = connection.QueryAll(Statements.Probe);
         _hasChannel = !answers[2].IsEmpty;
         return answers;
+    }
+
+    /// <summary>An applier that runs and has applied everything has no error, lag or statement.</summary>
+    private static bool ShowsRest(ImmutableArray<ImmutableArray<Row>> answers)
+    {
+        var (received, executed) = ReadSets(answers[4], answers[5]);
+        return answers[3] is [var applier] && State(applier.Text("state")) == ReplicationState.On && executed.Contains(received);
     }
 
     private ServerStatus Read(ImmutableArray<ImmutableArray<Row>> answers)
@@ -159,6 +176,11 @@ public sealed partial class Probe(ServerAccess access) : IAsyncDisposable
     /// <summary>MySQL's message contains rows and statements of clients, which must not leave this method.</summary>
     private static ApplierStatus Applier(Row row)
     {
+        if (!row.Has("error_number"))
+        {
+            return ApplierStatus.None with { State = State(row.Text("state")) };
+        }
+
         var number = (int)row.Number("error_number");
         var said = row.Text("error_text");
         var table = ApplierMessage.TableIn(said);

@@ -142,6 +142,14 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         await follower.AgentDoesAsync("SET GLOBAL read_only = OFF");
         await follower.ClientDoesAsync("SET SESSION sql_log_bin = 0", "INSERT INTO shop.orders (id, n) VALUES (9, 1)");
         await follower.AgentDoesAsync(Statements.CloseToWrites);
+        var busy = await follower.UntilAsync("all is applied", s => s.AllApplied);
+        for (var time = 0; time < 3; time++)
+        {
+            // From the third equal answer on, the probe asks less.
+            var atRest = await follower.StatusAsync();
+            Assert.Equal((busy.Applier, busy.Receiver, busy.Executed), (atRest.Applier, atRest.Receiver, atRest.Executed));
+        }
+
         await leader.ClientDoesAsync("INSERT INTO shop.orders (id, n) VALUES (9, 2)");
         for (var time = 0; time < 2; time++)
         {
