@@ -34,6 +34,7 @@ internal sealed class NodeLoop : IRingReceiver
     private readonly FrameSender _frames;
     private readonly SharedView _view;
     private readonly SecondCopies _copies = new();
+    private readonly RepeatedReports _reports = new();
     private readonly EventHistory _events = new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() * 1000);
     private long _nextCall;
     private long _leaseUntil;
@@ -141,7 +142,7 @@ internal sealed class NodeLoop : IRingReceiver
 
         try
         {
-            var message = PeerCodec.Decode(payload.Span);
+            var message = _reports.Decode(from, payload.Span);
             _frames.OnReceived(from, message);
             if (!Urgency.Of(message) || !_copies.IsDuplicate(BootClock.Now, from, asDatagram: false, payload.Span))
             {
