@@ -16,11 +16,21 @@ public sealed class CacheWarmer(ServerAccess agent, double share, CancellationTo
     /// <summary>In a full cache, each range is read again in one of so many rounds.</summary>
     private const int RefreshRounds = 10;
 
+    /// <summary>
+    /// InnoDB counts a page as not made young only after its first eviction, and never without innodb_old_blocks_time. Each instance of the
+    /// buffer pool has a row.
+    /// </summary>
+    private const string Pool =
+        "SELECT @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages,"
+        + " MIN(PAGES_NOT_MADE_YOUNG) > 0 OR @@innodb_old_blocks_time = 0 AS evicts"
+        + " FROM information_schema.INNODB_BUFFER_POOL_STATS";
+
     /// <summary>InnoDB evicts a page early unless it is read again after innodb_old_blocks_time, by default a second.</summary>
     private static readonly TimeSpan UntilYoung = TimeSpan.FromMilliseconds(1100);
 
     private HashSet<int> _read = [];
     private int _round;
+    private bool _evicted;
 
     /// <summary>Reads what is new since the last round. Returns the size of the leader's list in bytes.</summary>
     /// <param name="goesOn">Asked before each statement.</param>
@@ -32,16 +42,10 @@ public sealed class CacheWarmer(ServerAccess agent, double share, CancellationTo
         }
 
         await using var server = new TableReader(agent, cancellation);
-        var pool = (await server.RunAsync(
-            "SET SESSION transaction_isolation = 'READ-UNCOMMITTED', lock_wait_timeout = 1;"
-            + " SELECT @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages,"
-            + " VARIABLE_VALUE AS free"
-            + " FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Innodb_buffer_pool_pages_free'"))[0];
-        var poolPages = pool.Number("pages");
+        var pool = (await server.RunAsync($"SET SESSION transaction_isolation = 'READ-UNCOMMITTED', lock_wait_timeout = 1; {Pool}"))[0];
         var workingSet = JsonSerializer.Deserialize(offered, WorkingSetJson.Default.ListHotIndex)!;
-        var parts = PartsThatFit(workingSet, CachePublisher.ShareOf(poolPages));
-        var cacheIsFull = pool.Number("free") < poolPages / 4;
-        BeginRound(parts, cacheIsFull);
+        var parts = PartsThatFit(workingSet, CachePublisher.ShareOf(pool.Number("pages")));
+        BeginRound(parts, pool.Flag("evicts"));
 
         var unread = parts.FindAll(part => !_read.Contains(part.Id));
         foreach (var batch in Split(unread, BatchPages))
@@ -120,12 +124,21 @@ public sealed class CacheWarmer(ServerAccess agent, double share, CancellationTo
         return statements;
     }
 
-    /// <summary>Forgets the ranges that are no longer offered, and those whose turn it is to be read again.</summary>
-    private void BeginRound(List<Part> offered, bool cacheIsFull)
+    /// <summary>
+    /// Forgets the ranges that are no longer offered, and those whose turn it is to be read again. Until its first eviction, InnoDB does
+    /// not move a page that is read to the front of its list. So the ranges that were read until then are among the first to be evicted.
+    /// </summary>
+    private void BeginRound(List<Part> offered, bool evicts)
     {
         _round = (_round + 1) % RefreshRounds;
         _read = [.. offered.Select(part => part.Id).Where(_read.Contains)];
-        if (cacheIsFull)
+        var hasBegunToEvict = evicts && !_evicted;
+        _evicted = evicts;
+        if (hasBegunToEvict)
+        {
+            _read.Clear();
+        }
+        else if (evicts)
         {
             _ = _read.RemoveWhere(id => (uint)id % RefreshRounds == _round);
         }

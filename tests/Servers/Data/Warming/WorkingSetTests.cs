@@ -43,13 +43,10 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
     public async Task A_follower_reads_the_leaders_rows_from_its_cache_and_keeps_it_across_a_kill()
     {
         var ends = TestNode.Within(600);
-        await using var nodes = await TestNodes.StartAsync(template, 2, options => options with
-        {
-            Settings = options.Settings.SetItem("innodb_buffer_pool_size", "128M").SetItem("innodb_read_ahead_threshold", "0"),
-        });
+        await using var nodes = await StartAsync();
         var leader = nodes[0];
         var follower = nodes[1];
-        await Task.WhenAll(FillAsync(leader, "n"), FillAsync(follower, "CRC32(n)"));
+        await Task.WhenAll(FillAsync(leader, TablesOfAllShapes("n")), FillAsync(follower, TablesOfAllShapes("CRC32(n)")));
         var onLeader = await ReadsAsync(leader, hot: true);
         await using var publisher = new CachePublisher(TestNode.Access(leader.Options), leader.Options.DataDirectory, ends);
         _ = await publisher.SaveAsync(offers: true);
@@ -72,15 +69,57 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
         Assert.All(all, reads => Assert.True(reads is { Leader: > 60, Warmed: <= 3, Hot: <= 3, Cold: > 50 }, $"{reads}"));
     }
 
-    /// <summary>Leaves the server with these rows on its disk, and an empty cache.</summary>
-    private static async Task FillAsync(TestNode node, string order)
+    [Fact]
+    public async Task A_follower_whose_cache_fills_during_the_first_round_has_the_working_set_after_the_second()
+    {
+        // Two rows fill a page, and a cache holds about 7,000 pages.
+        const string Table = "CREATE TABLE wide (k INT PRIMARY KEY, pad VARBINARY(7000));"
+            + " INSERT wide SELECT n, REPEAT('p', 7000) FROM numbers ORDER BY n;"
+            + " INSERT wide SELECT n + 12000, REPEAT('p', 7000) FROM numbers ORDER BY n; ANALYZE TABLE wide;";
+        const string Hot = "k < 10000";
+        const string Cold = "k >= 14000";
+        var ends = TestNode.Within(600);
+        await using var nodes = await StartAsync();
+        var leader = nodes[0];
+        var follower = nodes[1];
+        await Task.WhenAll(FillAsync(leader, Table), FillAsync(follower, Table));
+        var hotPages = await ScanAsync(leader, Hot);
+        _ = await ScanAsync(follower, Cold);
+        await using var publisher = new CachePublisher(TestNode.Access(leader.Options), leader.Options.DataDirectory, ends);
+        _ = await publisher.SaveAsync(offers: true);
+        await leader.LeadAsync(acknowledgements: 0);
+
+        var source = ServerAccess.At(leader.Options.Host, leader.Options.Port, MysqldTemplate.Accounts.Cloning);
+        var warmer = new CacheWarmer(TestNode.Access(follower.Options), share: 1, ends);
+        _ = await warmer.RoundAsync(source, () => true);
+        _ = await warmer.RoundAsync(source, () => true);
+
+        var missed = await ScanAsync(follower, Hot);
+        log.WriteLine($"{missed} of {hotPages} pages were missing");
+        Assert.InRange(hotPages, 4_900, 5_200);
+        Assert.InRange(missed, 0, hotPages / 100);
+    }
+
+    /// <summary>Returns the number of pages that were read from the disk.</summary>
+    private static async Task<long> ScanAsync(TestNode node, string condition)
+    {
+        await using var agent = await node.AgentAsync();
+        var before = await CountAsync(agent, "Innodb_pages_read");
+        _ = await agent.RowAsync($"SELECT SUM(1) FROM `a-b`.wide WHERE {condition}");
+        return await CountAsync(agent, "Innodb_pages_read") - before;
+    }
+
+    private static string TablesOfAllShapes(string order) => string.Concat(Shapes.Select(shape => shape.Create(order)));
+
+    /// <summary>Leaves the server with these tables on its disk, and an empty cache.</summary>
+    private static async Task FillAsync(TestNode node, string tables)
     {
         await node.AgentDoesAsync(
             $"""
             SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0, time_zone = '+00:00', cte_max_recursion_depth = {Rows};
             CREATE SCHEMA `a-b`; USE `a-b`; CREATE TABLE numbers (n INT PRIMARY KEY);
             INSERT numbers WITH RECURSIVE r (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM r WHERE n < {Rows - 1}) SELECT n FROM r;
-            {string.Concat(Shapes.Select(shape => shape.Create(order)))}
+            {tables}
             SET GLOBAL innodb_max_dirty_pages_pct = 0
             """);
         await using (var agent = await node.AgentAsync())
@@ -118,6 +157,11 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
 
     private static async Task<long> CountAsync(DbConnection server, string name) =>
         (await server.RowAsync($"SHOW GLOBAL STATUS LIKE '{name}'")).Number("Value");
+
+    private Task<TestNodes> StartAsync() => TestNodes.StartAsync(template, 2, options => options with
+    {
+        Settings = options.Settings.SetItem("innodb_buffer_pool_size", "128M").SetItem("innodb_read_ahead_threshold", "0"),
+    });
 
     private sealed record Shape(string Name, string Columns, string Values, string Condition)
     {
