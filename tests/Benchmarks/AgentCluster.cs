@@ -30,14 +30,22 @@ internal sealed class AgentCluster(
 
     public bool OneFlush { get; init; }
 
+    /// <summary>It runs the program of the Debian package, instead of the stack's.</summary>
+    public bool IsNative { get; init; }
+
+    /// <summary>.NET compiles a method again after its 30th call, and some checks run only every five seconds.</summary>
+    public override TimeSpan Settling => BenchmarkPlan.Rest * 9;
+
     public string BackupFolder => BackupFolderOf(Path.GetDirectoryName(Home)!);
+
+    public string RingKeyFile => Path.Combine(Home, "ring.key");
 
     public string BackupKeyPath => Path.Combine(Home, "backup.key");
 
     private Dictionary<string, string> Settings => new(
         [.. settings?.ToArray() ?? [], .. Pool is null ? [] : new[] { KeyValuePair.Create("innodb_buffer_pool_size", Pool) }]);
 
-    private string RingKeyFile => Path.Combine(Home, "ring.key");
+    private string Agent => IsNative ? BenchmarkPlan.NativeAgent : Network.Agent;
 
     /// <param name="benchmark">The folder that has the homes of all clusters.</param>
     public static string BackupFolderOf(string benchmark) => Path.Combine("/dev/shm", Path.GetFileName(benchmark));
@@ -79,7 +87,7 @@ internal sealed class AgentCluster(
     }
 
     public override void StartNode(int node) =>
-        Network.Start(node, Node(node).LogFile, Network.Agent, "agent", "--config", Node(node).ConfigFile);
+        Network.Start(node, Node(node).LogFile, Agent, "agent", "--config", Node(node).ConfigFile);
 
     protected override void RestartMysqld(int node)
     {
@@ -163,7 +171,7 @@ internal sealed class AgentCluster(
     }
 
     private Task<string> CommandAsync(int at, params string[] words) => Network.RunAsync(
-        at, [Network.Agent, .. words, "--address", BenchmarkNetwork.Address(at), "--ring-key", RingKeyFile]);
+        at, [Agent, .. words, "--address", BenchmarkNetwork.Address(at), "--ring-key", RingKeyFile]);
 
     private ClusterNode Node(int node) => new(new SandboxNode(node, BenchmarkNetwork.Address(node), Folder(node)));
 

@@ -26,7 +26,7 @@ internal static class BenchmarkPlan
 
     public static bool Measures(string part) => Words.Count == 0 || Words.Contains(part);
 
-    /// <summary>How long an idle cluster settles, and how long it is measured then.</summary>
+    /// <summary>How long an idle cluster is measured.</summary>
     public static TimeSpan Rest { get; } = TimeSpan.FromSeconds(Number("REST", 20));
 
     /// <summary>How long each load of commits is measured.</summary>
@@ -34,6 +34,11 @@ internal static class BenchmarkPlan
 
     /// <summary>The program of the agent, compiled as it is on machines.</summary>
     public static string Agent => Text("AGENT") ?? Path.Combine(AppContext.BaseDirectory, "mysqlha");
+
+    /// <summary>The program of the Debian package.</summary>
+    /// <exception cref="FileNotFoundException">It could not be built, so its measurements cannot run.</exception>
+    public static string NativeAgent =>
+        Text("NATIVE") ?? throw new FileNotFoundException("there is no native build here: tools/package deb says why");
 
     /// <summary>
     /// A program that tools/fetch-balancer finds or fetches: the one that a variable names, else the repository's own.

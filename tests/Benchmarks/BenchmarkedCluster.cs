@@ -15,6 +15,9 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
     /// <summary>The value of innodb_buffer_pool_size; null: the agent's default.</summary>
     public string? Pool { get; set; }
 
+    /// <summary>How long after its start an idle cluster still does work that it does not repeat.</summary>
+    public virtual TimeSpan Settling => BenchmarkPlan.Rest;
+
     public virtual IReadOnlyList<int> Nodes => BenchmarkNetwork.Numbers;
 
     /// <summary>Starts all nodes, and performs any operator steps needed to form a cluster.</summary>

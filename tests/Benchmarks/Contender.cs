@@ -13,6 +13,10 @@ internal sealed record Contender(string Id, string Name, string Colour)
 
     public static Contender Sessions { get; } = new("session-proxy", "MySqlHaStack, port 6450", "ours");
 
+    public static Contender NativeLan { get; } = new("ours-native", "MySqlHaStack, direct, native", "ours");
+
+    public static Contender NativeSessions { get; } = new("native-proxy", "MySqlHaStack, port 6450, native", "ours");
+
     public static Contender Fast { get; } = new("ours-fast", "MySqlHaStack, port 6450, fast", "ours");
 
     public static Contender GroupDefault { get; } = new("gr-default", "Group Replication, defaults", "group");
@@ -42,7 +46,8 @@ internal sealed record Contender(string Id, string Name, string Colour)
 
     public static Contender Sized { get; } = new("ours-sized", "memory: 2G", "ours");
 
-    public static IReadOnlyList<Contender> All { get; } = [Sessions, Fast, Lan, GroupDefault, GroupTuned, LanPlain, BackedUp, Small, Sized];
+    public static IReadOnlyList<Contender> All { get; } =
+        [Sessions, Fast, Lan, NativeLan, GroupDefault, GroupTuned, LanPlain, BackedUp, Small, Sized];
 
     public static Contender OwnProxy { get; } = new("own-proxy", "MySqlHaStack, port 6446", "ours");
 
@@ -56,14 +61,19 @@ internal sealed record Contender(string Id, string Name, string Colour)
     public static IReadOnlyList<Contender> Routes { get; } = [OwnProxy, Haproxy, Router, Direct];
 
     /// <summary>The routes that can end the client's TLS and open their own to the server.</summary>
-    public static IReadOnlyList<Contender> TlsRoutes { get; } = [Sessions, Router];
+    public static IReadOnlyList<Contender> TlsRoutes { get; } = [Sessions, NativeSessions, Router];
 
     /// <summary>The systems whose commits are measured.</summary>
-    public static IReadOnlyList<Contender> Writing { get; } = [Lan, OneFlush, Bare, GroupTuned, GroupLazy, Single];
+    public static IReadOnlyList<Contender> Writing { get; } = BenchmarkPlan.Machines.Count > 0
+        ? [Lan, OneFlush, Bare, GroupTuned, GroupLazy, Single]
+        : [Lan, NativeLan, OneFlush, Bare, GroupTuned, GroupLazy, Single];
 
     /// <summary>In the order of the report's rows.</summary>
     public static IReadOnlyList<Contender> Named { get; } =
-        [Sessions, Fast, Lan, OneFlush, Bare, GroupDefault, GroupTuned, GroupLazy, Single, LanPlain, BackedUp, Small, Sized, .. Routes];
+    [
+        Sessions, NativeSessions, Fast, Lan, NativeLan, OneFlush, Bare, GroupDefault, GroupTuned, GroupLazy, Single, LanPlain, BackedUp,
+        Small, Sized, .. Routes,
+    ];
 
     /// <summary>
     /// Settings known to shorten Group Replication's failover (no delay between suspicion and expulsion) and to make commits cheaper with
@@ -78,6 +88,9 @@ internal sealed record Contender(string Id, string Name, string Colour)
     /// <summary>Whether its failovers are measured with clients that connect to the servers.</summary>
     public bool FailsOver => this == Lan || this == GroupDefault || this == GroupTuned;
 
+    /// <summary>Whether its CPU and memory are measured.</summary>
+    public bool ShowsCosts => this == Lan || this == NativeLan || this == GroupDefault;
+
     /// <summary>Whether the routes to its leader are measured, and nothing else.</summary>
     public bool Races => this == LanPlain;
 
@@ -91,6 +104,7 @@ internal sealed record Contender(string Id, string Name, string Colour)
     {
         var own = Path.Combine(home, Id);
         return this == Lan || this == Sessions ? new AgentCluster(network, own, "lan")
+            : this == NativeLan ? new AgentCluster(network, own, "lan") { IsNative = true }
             : this == Fast ? new AgentCluster(network, own, "fast")
             : this == LanPlain ? new AgentCluster(network, own, "balanced", ProxyRace.Settings)
             : this == BackedUp ? new AgentCluster(network, own, "balanced", backsUp: true)

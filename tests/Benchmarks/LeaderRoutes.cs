@@ -6,12 +6,13 @@ namespace MySqlHa.Tests.Benchmarks;
 
 /// <summary>
 /// The four routes from a client to the leader: the agent's proxy, HAProxy and MySQL Router, all on the same follower's host, and a direct
-/// connection. With <paramref name="endsTls"/> there are two: the session proxy, and MySQL Router with the same certificate.
+/// connection. With <paramref name="endsTls"/> there are three: the session proxy in both builds, and MySQL Router, with one certificate.
 /// </summary>
 internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluster, int leader, string folder, bool endsTls)
 {
     private const int HaproxyPort = 6600;
     private const int RouterPort = 6700;
+    private const int NativePort = 6800;
     private readonly Dictionary<Contender, LiveProcess> _processes = [];
 
     public int Leader { get; } = leader;
@@ -20,6 +21,8 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
     public int Host { get; } = cluster.Nodes.First(n => n != leader);
 
     private string HaproxyFile => Path.Combine(folder, "haproxy.cfg");
+
+    private string NativeAddress => $"{BenchmarkNetwork.Address(Host)}:{Digits(NativePort)}";
 
     private string RouterFile => Path.Combine(folder, "mysqlrouter.conf");
 
@@ -36,6 +39,7 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
         if (endsTls)
         {
             await network.KillAsync(ways.Host, p => p.Arguments.Contains("proxy")); // its agent starts another
+            ways.StartNativeProxy();
         }
         else
         {
@@ -57,6 +61,7 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
         foreach (var process in await network.ProcessesAsync(ways.Host))
         {
             var way = process.Arguments.Contains("agent") ? Contender.OwnProxy
+                : process.Arguments.Contains(ways.NativeAddress) ? Contender.NativeSessions
                 : process.Arguments.Contains("proxy") ? Contender.Sessions
                 : process.Arguments.Contains(ways.HaproxyFile) ? Contender.Haproxy
                 : process.Arguments.Contains(ways.RouterFile) ? Contender.Router
@@ -75,6 +80,7 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
     public int Port(Contender way) =>
         way == Contender.OwnProxy ? 6446
         : way == Contender.Sessions ? ProxySettings.SessionsPort
+        : way == Contender.NativeSessions ? NativePort
         : way == Contender.Haproxy ? HaproxyPort
         : way == Contender.Router ? RouterPort
         : 3306;
@@ -84,6 +90,10 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
         _processes.TryGetValue(way, out var process) ? ProcessCost.Of(process) : default;
 
     private void Start(string name, params string[] program) => network.Start(Host, Path.Combine(folder, name + ".log"), program);
+
+    private void StartNativeProxy() => Start(
+        "native-proxy", BenchmarkPlan.NativeAgent, "proxy", "--listen", NativeAddress, "--address", BenchmarkNetwork.Address(Host),
+        "--ring-key", cluster.RingKeyFile, "--certificate", cluster.TlsFiles(Host).Certificate);
 
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);
 

@@ -18,11 +18,15 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
     private const string After = "MiB after";
     private const int Sessions = 1000;
     private const int Seconds = 4;
+    private const int Turns = 6;
+
+    /// <summary>.NET compiles the busy code again meanwhile, and the followers apply the new table.</summary>
+    private const int WarmUpSeconds = 10;
 
     /// <summary>The servers still require TLS, so no route can be measured without it.</summary>
     public static IReadOnlyDictionary<string, string> Settings { get; } = new Dictionary<string, string> { ["max_connections"] = "4000" };
 
-    private IEnumerable<Contender> Order => run % 2 == 1 ? Contender.TlsRoutes : Contender.TlsRoutes.Reverse();
+    private IEnumerable<Contender> Order => OrderIn(turn: 0);
 
     /// <summary>Returns for each turn the queries per second and, as effort, the CPU microseconds of the proxy per query.</summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> LoadAsync(int connections, bool logsIn = false)
@@ -38,12 +42,12 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
         await load.PrepareAsync(ways.Address(Contender.Sessions), ways.Port(Contender.Sessions));
         foreach (var way in Order)
         {
-            // A warm-up, during which the followers apply the new table.
-            _ = await TurnAsync(way, () => load.LoadAsync(ways.Address(way), ways.Port(way), 1, pace: 0, seconds: 1, () => { }, () => { }));
+            _ = await TurnAsync(
+                way, () => load.LoadAsync(ways.Address(way), ways.Port(way), 4, pace: 0, WarmUpSeconds, () => { }, () => { }));
         }
 
         var (all, of) = (new List<(string, string, string, double)>(), logsIn ? Logins : ProxyRace.Of(connections));
-        foreach (var way in Order.Concat(Order.Reverse()))
+        foreach (var way in Enumerable.Range(0, Turns).SelectMany(OrderIn))
         {
             var (before, after) = (0.0, 0.0);
             var result = await TurnAsync(way, () => load.LoadAsync(
@@ -99,8 +103,11 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
         return all;
     }
 
+    private IEnumerable<Contender> OrderIn(int turn) =>
+        Contender.TlsRoutes.Select((_, i) => Contender.TlsRoutes[(i + turn + run) % Contender.TlsRoutes.Count]);
+
     /// <summary>Now and then, sysbench's driver fails at a login through MySQL Router. An error of the session proxy counts.</summary>
-    private static async Task<LoadResult> TurnAsync(Contender way, Func<Task<LoadResult>> run, int attempts = 10)
+    private static async Task<LoadResult> TurnAsync(Contender way, Func<Task<LoadResult>> run, int attempts = 30)
     {
         try
         {

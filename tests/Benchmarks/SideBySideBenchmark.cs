@@ -117,7 +117,7 @@ public sealed class SideBySideBenchmark
             var cluster = WarmLeader.Cluster(hosts, home);
             await MeasureOnAsync(
                 cluster, run, raw, home, WarmLeader.Id,
-                [(WarmLeader.Kind, WarmLeader.Cold, () => new WarmLeader(cluster).MeasureAsync(run))]);
+                [(WarmLeader.Kind, WarmLeader.Cold, () => new WarmLeader(hosts, cluster).MeasureAsync(run))]);
         }
     }
 
@@ -209,7 +209,7 @@ public sealed class SideBySideBenchmark
         (string, string, Measurement) Gap(Fault fault) =>
             ("gap", fault.Name, Own(async () => (await fault.MeasureAsync(cluster)).Select(n => (n.Kind, fault.Name, n.Value))));
 
-        if (contender.FailsOver && contender != Contender.GroupTuned)
+        if (contender.ShowsCosts)
         {
             yield return ("cpu", "rest, mysqld of leader", Own(() => RestAsync(cluster, network)));
             yield return ("cpu", "load, mysqld of leader", Own(() => WriteAsync(cluster, network)));
@@ -261,11 +261,12 @@ public sealed class SideBySideBenchmark
         BenchmarkedCluster cluster, BenchmarkNetwork network)
     {
         var leader = await cluster.ReadyAsync(within: 60);
-        await Task.Delay(BenchmarkPlan.Rest);
+        await Task.Delay(cluster.Settling);
         var before = await ProcessCost.ReadAsync(network, cluster.Nodes, leader);
         await Task.Delay(BenchmarkPlan.Rest);
         // The client is idle too, so its usage is meaningless.
-        return Costs("rest", before, await ProcessCost.ReadAsync(network, cluster.Nodes, leader)).Where(n => n.Of != "rest, client");
+        var costs = Costs("rest", before, await ProcessCost.ReadAsync(network, cluster.Nodes, leader));
+        return costs.Where(n => n.Of != "rest, client").Append(("settled", "seconds", cluster.Settling.TotalSeconds));
     }
 
     /// <summary>Measures acknowledged single-row transactions per second, and resource usage.</summary>

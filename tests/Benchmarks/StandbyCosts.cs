@@ -27,7 +27,6 @@ internal sealed class StandbyCosts(RegionPair pair)
         await using var regions = new RegionPair(server);
         var costs = new StandbyCosts(regions);
         await costs.StartAsync();
-        await costs.CommitsAsync();
         await costs.PlannedPauseAsync();
         await costs.PlannedPauseAsync();
         await costs.LagAsync();
@@ -44,33 +43,10 @@ internal sealed class StandbyCosts(RegionPair pair)
     private async Task StartAsync()
     {
         await pair.StartAsync();
-        await pair.StartUnfollowedAsync();
-        foreach (var region in (Region[])[pair.Primary, pair.Standby, pair.Third])
+        foreach (var region in (Region[])[pair.Primary, pair.Standby])
         {
             _ = await region.RunAsync("backup", "verify", "--wait", "--queue");
         }
-    }
-
-    /// <summary>Both primaries write at the same time, so the machine's noise and the standby's use of the cores affect both.</summary>
-    private async Task CommitsAsync()
-    {
-        const int Rounds = 7;
-        const int WarmUp = 300;
-        const int PerRound = WarmUp + 1000;
-        for (var round = 0; round < Rounds; round++)
-        {
-            await using var alone = new ShopWriters(pair.Third, Shop.Chains);
-            await using var followed = new ShopWriters(pair.Primary, Shop.Chains);
-            await Task.WhenAll(alone.UntilMoreAsync(PerRound), followed.UntilMoreAsync(PerRound));
-            Add("commit alone", MedianOf(alone));
-            Add("commit followed", MedianOf(followed));
-        }
-
-        _ = await pair.Third.RunAsync("down");
-        await pair.UntilEqualAsync();
-
-        static double MedianOf(ShopWriters writers) =>
-            new Sample(writers.Acknowledged.Skip(WarmUp).Select(entry => (entry.EndedAt - entry.SentAt).TotalMilliseconds)).Median;
     }
 
     private async Task PlannedPauseAsync()

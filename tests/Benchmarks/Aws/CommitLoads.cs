@@ -24,9 +24,12 @@ internal sealed class CommitLoads(BenchmarkNetwork hosts, BenchmarkedCluster clu
     private const double MaxStolenPercent = 3;
     private static readonly int Seconds = BenchmarkPlan.LoadSeconds;
 
-    /// <summary>The number of writers, and their commits per second together; 0: as fast as possible.</summary>
+    /// <summary>
+    /// The number of writers, and their commits per second together; 0: as fast as possible. The light loads come last, because the work
+    /// that follows a cluster's start would show in their slowest commits.
+    /// </summary>
     public static IReadOnlyList<(string Name, int Writers, int Pace)> All { get; } =
-        [(One, 1, 0), (Paced, 8, 150), (Eight, 8, 0), ("32 writers", 32, 0)];
+        [("32 writers", 32, 0), (Eight, 8, 0), (Paced, 8, 150), (One, 1, 0)];
 
     /// <summary>Repeats a load during which the hypervisor took the cores away. The last attempt counts.</summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync(string name, int writers, int pace)

@@ -7,12 +7,12 @@ using static System.FormattableString;
 namespace MySqlHa.Tests.Benchmarks;
 
 /// <summary>How soon a new leader serves a working set as fast as the old one: 256 MiB, in 16 pieces of a table of 1 GiB.</summary>
-internal sealed class WarmLeader(AgentCluster cluster)
+internal sealed class WarmLeader(BenchmarkNetwork hosts, AgentCluster cluster)
 {
     public const string Part = "warm";
     public const string Id = "ours-warm";
     public const string Kind = "recovery";
-    public const string Cold = "switchover before the followers are warm";
+    public const string Cold = "mysqld killed before the followers are warm";
 
     private const int Pieces = 64;
 
@@ -26,6 +26,7 @@ internal sealed class WarmLeader(AgentCluster cluster)
     private static readonly Dictionary<string, string> NoThreadCache = new() { ["thread_cache_size"] = "0" };
 
     private volatile bool _isAsked;
+    private int? _crashed;
 
     public static IReadOnlyList<string> Kinds { get; } = [Kind, "before", "share", "pages"];
 
@@ -39,19 +40,21 @@ internal sealed class WarmLeader(AgentCluster cluster)
         async Task MeasureAsync(string name, Func<int, Task> change)
         {
             var values = await ChangeAsync(quarter, change);
+            StartCrashedNode();
             BenchmarkPlan.Log($"{name}: {string.Join(", ", values.Select(Sample.Text))}");
             numbers.AddRange(Kinds.Zip(values, (kind, value) => (Id, kind, name, value)));
         }
 
         var first = await cluster.ReadyAsync(within: 300);
-        var second = (first % 3) + 1;
         await FillAsync(first);
         await ScanAsync(first, quarter);
-        await MeasureAsync(Cold, leader => cluster.SwitchoverAsync(leader, second));
+        await MeasureAsync(Cold, CrashAsync);
 
+        var second = await cluster.ReadyAsync(within: 300);
+        await FillAsync(second);
         await ScanAsync(second, --quarter);
         numbers.Add((Id, "warming", "seconds", await UntilFollowersRestAsync(second)));
-        await MeasureAsync("mysqld killed", cluster.KillMysqldAsync);
+        await MeasureAsync("mysqld killed", CrashAsync);
         await MeasureAsync("switchover", leader => cluster.SwitchoverAsync(leader, cluster.Nodes.Except([leader, second]).First()));
         await MeasureAsync("rolling restart", cluster.RestartAllAsync);
         return numbers;
@@ -75,6 +78,33 @@ internal sealed class WarmLeader(AgentCluster cluster)
                 | TestLibc.sched_setscheduler((int)thread[0][0].Number("id"), Policy, [1])) != 0)
         {
             throw new NotSupportedException("threads cannot get a real-time priority; run the benchmark outside of a container");
+        }
+    }
+
+    /// <summary>
+    /// The node is stopped when another one leads. Its start would take processor time from the reads, whatever their priority, where two
+    /// cores are threads of one.
+    /// </summary>
+    private async Task CrashAsync(int leader)
+    {
+        var witness = cluster.Nodes.First(node => node != leader);
+        var epoch = (await AgentCluster.ViewAsync(witness)).Epoch;
+        await cluster.KillMysqldAsync(leader);
+        await BenchmarkedCluster.UntilAsync("another node leads", within: 60, async () =>
+            await AgentCluster.ViewAsync(witness) is { LeaderWritable: true } view && view.Epoch > epoch);
+        if (BenchmarkPlan.Machines.Count == 0)
+        {
+            await hosts.KillAllAsync(leader);
+            _crashed = leader;
+        }
+    }
+
+    private void StartCrashedNode()
+    {
+        if (_crashed is { } node)
+        {
+            cluster.StartNode(node);
+            _crashed = null;
         }
     }
 

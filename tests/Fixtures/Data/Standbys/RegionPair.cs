@@ -69,13 +69,6 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
         await OpenShopAsync(Primary);
     }
 
-    /// <summary>Starts <see cref="Third"/> like a primary of one node, at a place in the bucket that no standby follows.</summary>
-    public async Task StartUnfollowedAsync()
-    {
-        await CreateAtAsync($"{Bucket}-unfollowed", Third, nodes: 1, isStandby: false);
-        await OpenShopAsync(Third);
-    }
-
     /// <summary>Returns when the standby can be promoted.</summary>
     public async Task StartStandbyAsync(Region region, int nodes)
     {
@@ -203,18 +196,13 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
             return;
         }
 
-        await CreateAtAsync(Bucket, region, nodes, isStandby);
-    }
-
-    private async Task CreateAtAsync(string bucket, Region region, int nodes, bool isStandby)
-    {
         var proxy = await S3Proxy.StartAsync(store!.Address);
         proxy.Latency = Latency;
         _proxies.Add(region, proxy);
         region.Configure(
             nodes,
             isStandby ? "standby-of: auto" : "",
-            "backup:", $"  to: {bucket}", $"  key: {Key}", $"  endpoint: {proxy.Address}", $"  credentials: {Credentials}", "  rate: 200");
+            "backup:", $"  to: {Bucket}", $"  key: {Key}", $"  endpoint: {proxy.Address}", $"  credentials: {Credentials}", "  rate: 200");
         await region.StartAsync();
     }
 }
