@@ -59,21 +59,12 @@ public static class DataDirectory
     public static (string Cluster, string Node) OwnerOf(string directory) =>
         ReadMark(directory) is { } mark ? (mark.Cluster ?? "", mark.Node ?? "") : ("", "");
 
-    /// <summary>
-    /// Called after a clone and before mysqld starts. CLONE leaves the relay log, and brings the donor's replication settings. The applier
-    /// would read the old files again, and apply the very transactions that the clone was to remove.
-    /// </summary>
+    /// <summary>Called after a clone and before mysqld starts. Deletes the files of the old data that CLONE leaves.</summary>
     public static void ForgetReplacedData(string directory)
     {
         DataInUse.RequireNoServer(directory);
-        foreach (var file in Directory.GetFiles(directory, "relay.*"))
-        {
-            if (Path.GetExtension(file) is ['.', .. var ending] && (ending == "index" || ending.All(char.IsAsciiDigit)))
-            {
-                File.Delete(file); // not relay.ibd, which may be a tablespace
-            }
-        }
-
+        DeleteRelayLog(directory);
+        DeleteDoublewriteFiles(directory);
         ForgetServerUuid(directory);
     }
 
@@ -88,6 +79,33 @@ public static class DataDirectory
 
     /// <summary>Where a data directory is built before it is renamed into its place.</summary>
     internal static string Building(string directory) => directory + ".initialising";
+
+    /// <summary>
+    /// CLONE brings the donor's replication settings. The applier would read the old files again, and apply the very transactions that the
+    /// clone was to remove.
+    /// </summary>
+    private static void DeleteRelayLog(string directory)
+    {
+        foreach (var file in Directory.GetFiles(directory, "relay.*"))
+        {
+            if (Path.GetExtension(file) is ['.', .. var ending] && (ending == "index" || ending.All(char.IsAsciiDigit)))
+            {
+                File.Delete(file); // not relay.ibd, which may be a tablespace
+            }
+        }
+    }
+
+    /// <summary>
+    /// InnoDB ignores them only at the first start. After a later crash, it would copy an old page over each new one that was not yet
+    /// written, and skip that page's redo log if the old data had a higher log sequence number.
+    /// </summary>
+    private static void DeleteDoublewriteFiles(string directory)
+    {
+        foreach (var file in Directory.GetFiles(directory, "#ib_*dblwr"))
+        {
+            File.Delete(file);
+        }
+    }
 
     private static Mark? ReadMark(string directory)
     {

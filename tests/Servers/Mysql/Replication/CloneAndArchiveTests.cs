@@ -96,6 +96,42 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
         }
     }
 
+    /// <summary>The old data has a longer redo log than the donor's, and its last pages are in the doublewrite files.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_crash_after_a_clone_restores_no_page_of_the_replaced_data()
+    {
+        string[] table = ["CREATE DATABASE shop", "CREATE TABLE shop.notes (id INT PRIMARY KEY, text VARBINARY(7000))"];
+        await using var nodes = await TestNodes.StartAsync(template, 2);
+        var (donor, node) = (nodes[0], nodes[1]);
+        await donor.LeadAsync(acknowledgements: 0);
+        await donor.ClientDoesAsync(table);
+        await node.LeadAsync(acknowledgements: 0);
+        await node.ClientDoesAsync([.. table, Fill('a'), Fill('b'), Fill('c')]);
+        await node.KillAsync();
+        await node.StartAgainAsync();
+
+        _ = (await node.Server.CloneAsync(From(donor), new Reports([]), TestNode.Within(120))).OrThrow();
+        _ = await node.Mysqld.Exited.WaitAsync(TestNode.Within(60));
+        Assert.NotEmpty(DoublewriteFiles());
+        DataDirectory.ForgetReplacedData(node.Options.DataDirectory);
+        Assert.Empty(DoublewriteFiles()); // whether their pages would do harm depends on when InnoDB writes
+        await node.StartAgainAsync();
+        await node.LeadAsync(acknowledgements: 0);
+        await node.ClientDoesAsync(Fill('n'));
+        await node.KillAsync();
+        await node.StartAgainAsync();
+
+        await node.AgentDoesAsync("SET GLOBAL offline_mode = OFF");
+        Assert.Equal("900 of 900", await node.ClientReadsAsync("CONCAT(SUM(text = REPEAT('n', 7000)), ' of ', COUNT(*)) FROM shop.notes"));
+
+        string[] DoublewriteFiles() => Directory.GetFiles(node.Options.DataDirectory, "*.dblwr");
+
+        static string Fill(char letter) =>
+            "REPLACE shop.notes WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < 900)"
+            + $" SELECT n, REPEAT('{letter}', 7000) FROM r";
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
     public async Task A_clone_that_cannot_begin_leaves_the_data_as_it_was()
