@@ -17,6 +17,9 @@ public sealed record ShownCertificate(string CertificateFile, string AuthorityFi
     /// <summary>The file in the data directory that mysqld uses unless another one is configured.</summary>
     public const string Usual = "server-cert.pem";
 
+    /// <summary>An agent reads the file every second, and parsing a certificate is costly.</summary>
+    private static ParsedFile _lastAuthority = new("", "");
+
     /// <summary>
     /// Whether somebody else gave this mysqld its certificate: by its settings, or by files in the data directory that MySQL did not make.
     /// </summary>
@@ -31,7 +34,7 @@ public sealed record ShownCertificate(string CertificateFile, string AuthorityFi
             return false;
         }
 
-        using var certificate = Read(Path.Combine(directory, Usual)).FirstOrDefault();
+        using var certificate = Parse(TextOf(Path.Combine(directory, Usual))).FirstOrDefault();
         return certificate is not null && !certificate.Issuer.Contains(MadeByMysql, StringComparison.Ordinal);
     }
 
@@ -39,26 +42,47 @@ public sealed record ShownCertificate(string CertificateFile, string AuthorityFi
     /// Returns the CA that verifies clients of accounts with <c>REQUIRE X509</c>: the one in the settings, otherwise the one in the data
     /// directory. As PEM; empty: none.
     /// </summary>
-    public static string AuthorityOfClients(MysqldOptions options) => string.Concat(
-        Read(Path.Combine(options.DataDirectory, MysqldSettings.AuthorityIn(options) ?? Authority))
-            .Select(c => c.ExportCertificatePem() + "\n"));
+    public static string AuthorityOfClients(MysqldOptions options)
+    {
+        var text = TextOf(Path.Combine(options.DataDirectory, MysqldSettings.AuthorityIn(options) ?? Authority));
+        var last = _lastAuthority;
+        if (last.Text != text)
+        {
+            last = new ParsedFile(text, string.Concat(Parse(text).Select(certificate => certificate.ExportCertificatePem() + "\n")));
+            _lastAuthority = last;
+        }
 
-    /// <summary>Empty if the file is missing or damaged; mysqld reports such problems itself.</summary>
-    private static X509Certificate2Collection Read(string path)
+        return last.Certificates;
+    }
+
+    /// <summary>Empty if the file is missing or unreadable; mysqld reports such problems itself.</summary>
+    private static string TextOf(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? File.ReadAllText(path) : "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>Empty if the text is damaged.</summary>
+    private static X509Certificate2Collection Parse(string text)
     {
         var found = new X509Certificate2Collection();
         try
         {
-            if (File.Exists(path))
-            {
-                found.ImportFromPem(File.ReadAllText(path));
-            }
+            found.ImportFromPem(text);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (CryptographicException)
         {
             found.Clear();
         }
 
         return found;
     }
+
+    private sealed record ParsedFile(string Text, string Certificates);
 }

@@ -19,6 +19,9 @@ public sealed class MysqldCertificate
     private readonly X509Certificate2 _certificate;
     private readonly HashSet<string> _names;
 
+    /// <summary>The key that was last verified as the issuer. An agent asks every second, and verifying a signature is costly.</summary>
+    private RingKey? _issuer;
+
     private MysqldCertificate(X509Certificate2 certificate, string pem)
     {
         _certificate = certificate;
@@ -58,13 +61,24 @@ public sealed class MysqldCertificate
     /// </summary>
     /// <param name="present">The present certificate; null: there is none yet.</param>
     public static RingKey IssuerFor(RingKeys keys, MysqldCertificate? present) =>
-        (present is null ? null : keys.VoucherOf(present._certificate)) ?? keys.First;
+        (present is null ? null : keys.All.FirstOrDefault(present.IsFrom)) ?? keys.First;
 
     /// <summary>
     /// Whether the certificate can be kept: this authority issued it, it contains at least these hosts, and it does not expire soon. It is
     /// also replaced if the clock has jumped.
     /// </summary>
     public bool Serves(RingKey key, IEnumerable<string> hosts, DateTimeOffset now) =>
-        key.Vouches(_certificate) && HostCertificate.Plain(hosts).All(_names.Contains)
+        IsFrom(key) && HostCertificate.Plain(hosts).All(_names.Contains)
         && now - _certificate.NotBefore > Before / 3 && _certificate.NotAfter - now > After / 2;
+
+    private bool IsFrom(RingKey key)
+    {
+        var isIssuer = ReferenceEquals(key, _issuer) || key.Vouches(_certificate);
+        if (isIssuer)
+        {
+            _issuer = key;
+        }
+
+        return isIssuer;
+    }
 }
