@@ -23,8 +23,11 @@ public sealed class CachePublisher(
 
     private TableReader? _offering;
 
-    /// <summary>A follower needs the rest of its cache for what it applies, and for the pages at the edges of ranges.</summary>
-    public static long ShareOf(long pages) => pages * 3 / 4;
+    /// <summary>
+    /// InnoDB protects only 63 % of its cache from scans, such as the checks of rows. Of a larger set, a follower would lose the ranges
+    /// that it read first, which may be the hottest.
+    /// </summary>
+    public static long ShareOf(long pages) => pages * 3 / 5;
 
     /// <summary>Returns how many pages the buffer pool can hold. Throws what <see cref="Outcomes"/> handles.</summary>
     public async Task<long> SaveAsync(bool offers)

@@ -28,6 +28,7 @@ public sealed class CacheWarmer(ServerAccess agent, double share, CancellationTo
     /// <summary>InnoDB evicts a page early unless it is read again after innodb_old_blocks_time, by default a second.</summary>
     private static readonly TimeSpan UntilYoung = TimeSpan.FromMilliseconds(1100);
 
+    private HashSet<int> _offered = [];
     private HashSet<int> _read = [];
     private int _round;
     private bool _evicted;
@@ -127,14 +128,19 @@ public sealed class CacheWarmer(ServerAccess agent, double share, CancellationTo
     /// <summary>
     /// Forgets the ranges that are no longer offered, and those whose turn it is to be read again. Until its first eviction, InnoDB does
     /// not move a page that is read to the front of its list. So the ranges that were read until then are among the first to be evicted.
+    /// Many new ranges also push out those that were read before them, in place of those that are no longer offered.
     /// </summary>
     private void BeginRound(List<Part> offered, bool evicts)
     {
         _round = (_round + 1) % RefreshRounds;
-        _read = [.. offered.Select(part => part.Id).Where(_read.Contains)];
+        var pages = offered.Sum(part => (long)part.Range.Pages);
+        var newPages = offered.Where(part => !_offered.Contains(part.Id)).Sum(part => (long)part.Range.Pages);
+        _offered = [.. offered.Select(part => part.Id)];
+        _read.IntersectWith(_offered);
         var hasBegunToEvict = evicts && !_evicted;
+        var isMuchNew = evicts && newPages > pages / RefreshRounds;
         _evicted = evicts;
-        if (hasBegunToEvict)
+        if (hasBegunToEvict || isMuchNew)
         {
             _read.Clear();
         }

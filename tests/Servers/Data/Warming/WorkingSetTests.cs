@@ -76,8 +76,8 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
         const string Table = "CREATE TABLE wide (k INT PRIMARY KEY, pad VARBINARY(7000));"
             + " INSERT wide SELECT n, REPEAT('p', 7000) FROM numbers ORDER BY n;"
             + " INSERT wide SELECT n + 12000, REPEAT('p', 7000) FROM numbers ORDER BY n; ANALYZE TABLE wide;";
-        const string Hot = "k < 10000";
-        const string Cold = "k >= 14000";
+        const string Hot = "wide WHERE k < 9000";
+        const string Cold = "wide WHERE k >= 12000";
         var ends = TestNode.Within(600);
         await using var nodes = await StartAsync();
         var leader = nodes[0];
@@ -96,16 +96,61 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
 
         var missed = await ScanAsync(follower, Hot);
         log.WriteLine($"{missed} of {hotPages} pages were missing");
-        Assert.InRange(hotPages, 4_900, 5_200);
+        Assert.InRange(hotPages, 4_400, 4_700);
         Assert.InRange(missed, 0, hotPages / 100);
     }
 
+    [Fact]
+    public async Task A_follower_keeps_the_unchanged_part_of_a_working_set_through_a_change_of_the_rest_and_a_scan()
+    {
+        // Two rows fill a page. InnoDB protects about 4,500 pages from scans, so the first three tables do not fit together.
+        static string Table(string name, int rows) => $"CREATE TABLE {name} (k INT PRIMARY KEY, pad VARBINARY(7000));"
+            + $" INSERT {name} SELECT n, REPEAT('p', 7000) FROM numbers WHERE n < {rows} ORDER BY n; ANALYZE TABLE {name};";
+        var always = Table("always", 3_000);
+        var earlier = Table("earlier", 5_000);
+        var later = Table("later", 5_000);
+        var cold = Table("cold1", 9_000) + Table("cold2", 9_000);
+        var ends = TestNode.Within(600);
+        await using var nodes = await StartAsync(count: 3);
+        var follower = nodes[2];
+        await Task.WhenAll(
+            FillAsync(nodes[0], always + earlier),
+            FillAsync(nodes[1], always + later),
+            FillAsync(follower, always + earlier + later + cold));
+        var warmer = new CacheWarmer(TestNode.Access(follower.Options), share: 1, ends);
+        async Task ScanColdTablesAsync()
+        {
+            _ = await ScanAsync(follower, "cold1");
+            _ = await ScanAsync(follower, "cold2");
+        }
+
+        async Task WarmAsync(TestNode leader, string table)
+        {
+            Assert.InRange(await ScanAsync(leader, "always"), 1_400, 1_600);
+            _ = await ScanAsync(leader, table);
+            await using var publisher = new CachePublisher(TestNode.Access(leader.Options), leader.Options.DataDirectory, ends);
+            _ = await publisher.SaveAsync(offers: true);
+            await leader.LeadAsync(acknowledgements: 0);
+            var source = ServerAccess.At(leader.Options.Host, leader.Options.Port, MysqldTemplate.Accounts.Cloning);
+            _ = await warmer.RoundAsync(source, () => true);
+        }
+
+        await ScanColdTablesAsync();
+        await WarmAsync(nodes[0], "earlier");
+        await WarmAsync(nodes[1], "later");
+        await ScanColdTablesAsync();
+
+        var missed = await ScanAsync(follower, "always");
+        log.WriteLine($"{missed} pages were missing");
+        Assert.InRange(missed, 0, 15);
+    }
+
     /// <summary>Returns the number of pages that were read from the disk.</summary>
-    private static async Task<long> ScanAsync(TestNode node, string condition)
+    private static async Task<long> ScanAsync(TestNode node, string rows)
     {
         await using var agent = await node.AgentAsync();
         var before = await CountAsync(agent, "Innodb_pages_read");
-        _ = await agent.RowAsync($"SELECT SUM(1) FROM `a-b`.wide WHERE {condition}");
+        _ = await agent.RowAsync($"SELECT SUM(1) FROM `a-b`.{rows}");
         return await CountAsync(agent, "Innodb_pages_read") - before;
     }
 
@@ -158,7 +203,7 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
     private static async Task<long> CountAsync(DbConnection server, string name) =>
         (await server.RowAsync($"SHOW GLOBAL STATUS LIKE '{name}'")).Number("Value");
 
-    private Task<TestNodes> StartAsync() => TestNodes.StartAsync(template, 2, options => options with
+    private Task<TestNodes> StartAsync(int count = 2) => TestNodes.StartAsync(template, count, options => options with
     {
         Settings = options.Settings.SetItem("innodb_buffer_pool_size", "128M").SetItem("innodb_read_ahead_threshold", "0"),
     });
