@@ -38,12 +38,12 @@ internal sealed class AgentCluster(
 
     public string BackupFolder => BackupFolderOf(Path.GetDirectoryName(Home)!);
 
-    public string RingKeyFile => Path.Combine(Home, "ring.key");
-
     public string BackupKeyPath => Path.Combine(Home, "backup.key");
 
     private Dictionary<string, string> Settings => new(
         [.. settings?.ToArray() ?? [], .. Pool is null ? [] : new[] { KeyValuePair.Create("innodb_buffer_pool_size", Pool) }]);
+
+    private string RingKeyFile => Path.Combine(Home, "ring.key");
 
     private string Agent => IsNative ? BenchmarkPlan.NativeAgent : Network.Agent;
 
@@ -148,6 +148,8 @@ internal sealed class AgentCluster(
         (Path.Combine(Node(node).Data, "run", "tls", "server.pem"), Path.Combine(Node(node).Data, "run", "tls", "ca.pem"));
 
     public ClientAccount Client => _client ?? throw new InvalidOperationException("the cluster was not started");
+
+    public string ConfigFolder(int node) => Path.GetDirectoryName(Node(node).ConfigFile)!;
 
     public static Task<ClusterView> ViewAsync(int node) => ClusterNode.ClusterViewAtAsync(BenchmarkNetwork.Address(node), within: 1);
 

@@ -91,9 +91,10 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
 
     private void Start(string name, params string[] program) => network.Start(Host, Path.Combine(folder, name + ".log"), program);
 
+    /// <summary>In the node's folder it finds agent.yaml, and by it the ring's token.</summary>
     private void StartNativeProxy() => Start(
-        "native-proxy", BenchmarkPlan.NativeAgent, "proxy", "--listen", NativeAddress, "--address", BenchmarkNetwork.Address(Host),
-        "--ring-key", cluster.RingKeyFile, "--certificate", cluster.TlsFiles(Host).Certificate);
+        "native-proxy", "env", $"--chdir={cluster.ConfigFolder(Host)}", BenchmarkPlan.NativeAgent, "proxy", "--listen", NativeAddress,
+        "--address", BenchmarkNetwork.Address(Host), "--certificate", cluster.TlsFiles(Host).Certificate);
 
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);
 
