@@ -15,6 +15,10 @@ internal static class DsnCommand
     private const string UsualFile = "mysqlha-ca.pem";
     private const int LongestKeyFile = 1 << 20;
 
+    /// <summary>An agent reports its certificate a lease after its start, and a second after that of mysqld.</summary>
+    private static readonly TimeSpan CertificatePatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.25);
+
     private static readonly string[] KeyMarks =
         ["MYSQLHA-RING-KEY-", "MYSQLHA-BACKUP-KEY-", "PRIVATE KEY-----"];
 
@@ -123,10 +127,36 @@ internal static class DsnCommand
     private static bool HasOnlyLettersDigitsAnd(string signs, string text) =>
         text.All(c => char.IsAsciiLetterOrDigit(c) || signs.Contains(c));
 
+    /// <summary>Gives members that have just started the time to report their certificates.</summary>
+    private static async Task<ClusterView> ViewWithCertificatesAsync(
+        ClusterClient client, CancellationToken cancellation)
+    {
+        var began = client.Clock.GetTimestamp();
+        while (true)
+        {
+            var view = await client.ViewAsync(cancellation);
+            var isAwaited = view.Members.Any(MayReportCertificate);
+            if (!isAwaited || client.Clock.GetElapsedTime(began) >= CertificatePatience)
+            {
+                return view;
+            }
+
+            await Task.Delay(Pause, client.Clock, cancellation);
+        }
+    }
+
+    private static bool Serves(MemberView member) => member.Voter || member.Standing == MemberStanding.Learner;
+
+    private static bool MayReportCertificate(MemberView member) =>
+        Serves(member) && member is { Liveness: MemberLiveness.Alive, Certificate: "" };
+
     private static async Task<int> RunAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
-        var view = await client.ViewAsync(cancellation);
+        var path = parse.GetValue(WriteAuthority);
+        var view = path is null
+            ? await client.ViewAsync(cancellation)
+            : await ViewWithCertificatesAsync(client, cancellation);
         if (view.Proxy is not { } proxy)
         {
             var node = view.NameOf(view.Self);
@@ -135,7 +165,7 @@ internal static class DsnCommand
                 $"{node} runs no proxy: remove 'proxy: false', or upgrade its agent");
         }
 
-        var serving = view.Members.Where(m => m.Voter || m.Standing == MemberStanding.Learner);
+        var serving = view.Members.Where(Serves);
         IReadOnlyList<string> hosts = [.. serving.Select(m => m.Address.Host)];
         if (hosts.Count == 0)
         {
@@ -143,7 +173,6 @@ internal static class DsnCommand
         }
 
         var only = parse.GetValue(Driver);
-        var path = parse.GetValue(WriteAuthority);
         var tool = SchemaChangeTool.All.SingleOrDefault(t => t.Name == only);
         var portOfTools = proxy.Sessions?.Port ?? proxy.ReadWrite.Port;
         var port = tool is null ? ChosenPort(parse, view, proxy) : portOfTools;

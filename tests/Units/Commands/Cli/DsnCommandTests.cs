@@ -121,6 +121,25 @@ public sealed class DsnCommandTests
     }
 
     [Fact]
+    public async Task The_CA_file_is_written_once_a_member_that_has_just_started_reports_its_certificate()
+    {
+        var settled = WithClusterCertificates();
+        var starting = settled with { Members = settled.Members.SetItem(1, settled.Members[1] with { Certificate = "" }) };
+        await using var api = await RunningApi.StartAsync(starting);
+        using var directory = new TemporaryDirectory();
+        var key = RingKey.Create("test");
+        key.Save(directory.File("ring.key"));
+        var views = 0;
+        api.Changing = () => Interlocked.Increment(ref views) <= 4 ? starting : settled;
+
+        var run = await CommandLineRun.AgainstAsync(
+            api, "dsn", "--plain", "--ring-key", directory.File("ring.key"), "--write-ca", directory.File("ca.pem"));
+
+        run.Expect(0);
+        Assert.Equal(key.AuthorityPem, await File.ReadAllTextAsync(directory.File("ca.pem")));
+    }
+
+    [Fact]
     public async Task The_CA_file_replaces_an_earlier_one_but_no_key()
     {
         await using var api = await RunningApi.StartAsync(WithClusterCertificates());
