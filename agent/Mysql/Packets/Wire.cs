@@ -151,7 +151,7 @@ public sealed class Wire : IDisposable
         var fits = await ReadAsync(message, limit);
         if (!fits)
         {
-            throw new InvalidDataException($"a packet is longer than the {limit} bytes that are allowed here");
+            throw new InvalidDataException($"a packet is too long: only {limit} bytes are allowed here");
         }
 
         var bytes = message.Written.ToArray();
