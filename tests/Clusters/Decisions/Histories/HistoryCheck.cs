@@ -6,8 +6,6 @@ namespace MySqlHa.Tests.Clusters.Histories;
 /// </summary>
 internal static class HistoryCheck
 {
-    private const int MaxCycles = 20;
-
     public static IReadOnlyList<Anomaly> Check(IReadOnlyList<ListTransaction> history)
     {
         var orders = new ListOrders(history);
@@ -24,7 +22,7 @@ internal static class HistoryCheck
 
         ConnectByTime(graph, history, orders, ended);
         graph.Close();
-        return [.. orders.Anomalies, .. graph.Components().Take(MaxCycles).Select(t => Describe(graph, t.ToHashSet(), history))];
+        return [.. orders.Anomalies, .. graph.Components().Select(t => Describe(graph, t.ToHashSet(), history))];
     }
 
     private static void Connect(DependencyGraph graph, ListOrders orders, ListTransaction transaction, int number)
@@ -99,14 +97,16 @@ internal static class HistoryCheck
     private static Anomaly Describe(DependencyGraph graph, HashSet<int> component, IReadOnlyList<ListTransaction> history)
     {
         const Dependency Plain = Dependency.Write | Dependency.Read;
+        // A component gets one name. The kinds that one server never shows come first, so that the usual ones cannot hide them.
         (string Kind, Dependency Closing, Dependency Others)[] kinds =
         [
             ("G0", Dependency.Write, Dependency.Write),
             ("G1c", Dependency.Read, Plain),
-            ("G-single", Dependency.Older, Plain),
-            ("G2", Dependency.Older, Plain | Dependency.Older),
             ("G0-realtime", Dependency.Write, Dependency.Write | Dependency.Time),
             ("G1c-realtime", Dependency.Read, Plain | Dependency.Time),
+            ("stale-read", Dependency.Older, Dependency.Time),
+            ("G-single", Dependency.Older, Plain),
+            ("G2", Dependency.Older, Plain | Dependency.Older),
             ("G-single-realtime", Dependency.Older, Plain | Dependency.Time),
             ("G2-realtime", Dependency.Older, Plain | Dependency.Older | Dependency.Time),
         ];

@@ -87,7 +87,24 @@ public sealed class HistoryCheckTests
             "G2",
             Done(0, 50, ListStep.Reads(1), ListStep.Append(2, 2)), Done(0, 50, ListStep.Reads(2), ListStep.Append(1, 1)),
             Done(60, 5, ListStep.Reads(1, 1), ListStep.Reads(2, 2)));
-        Finds("G-single-realtime", Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1)), Done(20, 5, ListStep.Reads(1, 1)));
+        Finds("stale-read", Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1)), Done(20, 5, ListStep.Reads(1, 1)));
+    }
+
+    [Fact]
+    public void A_stale_read_is_found_among_many_write_skews()
+    {
+        ListTransaction[] stale = [Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1)), Done(20, 5, ListStep.Reads(1, 1))];
+        var skews = Enumerable.Range(1, 50).SelectMany(n => WriteSkew(began: n * 100, x: n * 2, y: (n * 2) + 1));
+
+        var kinds = HistoryCheck.Check([.. stale, .. skews]).CountBy(anomaly => anomaly.Kind).ToDictionary();
+
+        Assert.Equal(new Dictionary<string, int> { ["stale-read"] = 1, ["G2"] = 50 }, kinds);
+
+        static ListTransaction[] WriteSkew(int began, long x, long y) =>
+        [
+            Done(began, 50, ListStep.Reads(x), ListStep.Append(y, y)), Done(began, 50, ListStep.Reads(y), ListStep.Append(x, x)),
+            Done(began + 60, 5, ListStep.Reads(x, x), ListStep.Reads(y, y)),
+        ];
     }
 
     [Fact]

@@ -129,6 +129,10 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
                 kinds[level] = [.. Check(clients, level, $"alone-{level.Replace(' ', '-')}").Select(a => a.Kind)];
             }
 
+            var staged = await StagedOrders.RunAsync(LocalAsync);
+            var stagedKinds = staged.SelectMany(HistoryCheck.Check).Select(a => a.Kind).ToList();
+            Assert.Equal(["G-single", "G2", "G-single-realtime", "G2-realtime"], stagedKinds);
+            kinds[ListClients.RepeatableRead].UnionWith(stagedKinds);
             return kinds;
         }
         finally

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Diagnostics;
-using System.Globalization;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 
@@ -147,7 +146,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
                 {
                     var append = lists.Append(random);
                     steps.Add(append);
-                    await connection.ExecuteAsync(Insert(append)).WaitAsync(Timeout);
+                    await connection.ExecuteAsync(ListTable.Insert(append)).WaitAsync(Timeout);
                 }
                 else
                 {
@@ -157,7 +156,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
             }
 
             outcome = Outcome.Unknown;
-            await connection.ExecuteAsync(autocommit ? Insert(steps[0]) : "COMMIT").WaitAsync(Timeout);
+            await connection.ExecuteAsync(autocommit ? ListTable.Insert(steps[0]) : "COMMIT").WaitAsync(Timeout);
             outcome = Outcome.Committed;
         }
         catch (DbException e) when (Refusals.Contains(MysqlDriver.ErrorNumber(e)))
@@ -180,17 +179,8 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         return outcome == Outcome.Committed || staysUsable;
     }
 
-    private static string Insert(ListStep append) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"INSERT INTO lists.list VALUES ({append.List}, '{append.Appended}')"
-            + $" ON DUPLICATE KEY UPDATE items = CONCAT(items, ',{append.Appended}')");
-
-    private async Task<ImmutableArray<long>> ReadAsync(DbConnection connection, long list)
-    {
-        var sql = string.Create(CultureInfo.InvariantCulture, $"SELECT items FROM lists.list WHERE id = {list}");
-        var rows = await connection.QueryAsync(sql).WaitAsync(Timeout);
-        return rows is [var row] ? [.. row.Text("items").Split(',').Select(v => long.Parse(v, CultureInfo.InvariantCulture))] : [];
-    }
+    private Task<ImmutableArray<long>> ReadAsync(DbConnection connection, long list) =>
+        ListTable.ReadAsync(connection, list).WaitAsync(Timeout);
 
     private static bool IsServerFailure(Exception e) =>
         e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException
