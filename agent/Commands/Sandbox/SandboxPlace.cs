@@ -112,10 +112,17 @@ public sealed class SandboxPlace
     }
 
     /// <summary>Returns the folder for all sandboxes: the one in MYSQLHA_SANDBOX_HOME, otherwise the default.</summary>
-    public static string DefaultHome() =>
-        Environment.GetEnvironmentVariable("MYSQLHA_SANDBOX_HOME") is { Length: > 0 } home
-            ? home
-            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData), "mysqlha", "sandbox");
+    public static string DefaultHome()
+    {
+        if (Environment.GetEnvironmentVariable("MYSQLHA_SANDBOX_HOME") is { Length: > 0 } home)
+        {
+            return home;
+        }
+
+        // Without the option, a folder that does not exist yet has an empty path, which means the working directory.
+        var data = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
+        return Path.Combine(data, "mysqlha", "sandbox");
+    }
 
     /// <summary>
     /// Returns an account, by default the application's, of the sandbox to which the node with this address belongs; null: there is none.
