@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Contracts.Runner;
 
-/// <summary>tests/frozen in a small repository, whose ./test prints a file and keeps a result.</summary>
+/// <summary>tests/frozen in a small repository, with a stand-in for ./test.</summary>
 public sealed class FrozenCopyTests : IDisposable
 {
     private const string Commit = "git add -A && git -c user.name=test -c user.email=test@example.invalid commit -qm change";
@@ -30,6 +30,39 @@ public sealed class FrozenCopyTests : IDisposable
         Assert.Contains("lacks the changes that are not committed", edited, StringComparison.Ordinal);
         Assert.Equal(["first", "first", "second"], await File.ReadAllLinesAsync(_folder.File("TestResults/results")));
         Assert.Equal(1, exit);
+    }
+
+    [Theory(Skip = "needs git", SkipUnless = nameof(Has.Git), SkipType = typeof(Has))]
+    [InlineData("INT")]
+    [InlineData("TERM")]
+    public async Task A_signal_stops_the_runner_and_fails_the_run(string signal)
+    {
+        var test = $"""
+            #!/usr/bin/env bash
+            cd "$(dirname "$0")" && . '{Repository.Root}/tests/stages'
+            PATH=$PWD:$PATH tier=nightly
+            lanes Units
+            """;
+        const string Runner = """
+            #!/bin/sh
+            trap 'echo the runner stops; exit 1' TERM
+            touch TestResults/started
+            for _ in $(seq 600); do sleep 0.1; done
+            """;
+        await File.WriteAllTextAsync(_folder.File("test"), test);
+        await File.WriteAllTextAsync(_folder.File("dotnet"), Runner);
+        _ = await Shell($"mkdir tests && cp '{Repository.Root}/tests/frozen' tests && cp '{Repository.Root}/.gitignore' .").RunAsync();
+        _ = await Shell($"git init -q && chmod +x test dotnet && {Commit}").RunAsync();
+
+        var (exit, output, _) = await Shell($"""
+            env --default-signal=INT tests/frozen --nightly &
+            until [ -e TestResults/started ] || ! kill -0 $!; do sleep 0.1; done
+            kill -{signal} $! && wait $!
+            """).TryAsync();
+
+        Assert.Contains("the runner stops\ntest: interrupted\n", output, StringComparison.Ordinal);
+        Assert.EndsWith("0 passed, 1 failed\n", output, StringComparison.Ordinal);
+        Assert.NotEqual(0, exit);
     }
 
     private ProgramCall Shell(string script) => new("sh", "-c", script) { Folder = _folder.Path };
