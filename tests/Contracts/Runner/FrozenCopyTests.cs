@@ -19,9 +19,8 @@ public sealed class FrozenCopyTests : IDisposable
             #!/bin/sh
             cd "$(dirname "$0")" && cat version | tee -a TestResults/results && [ "$1" != --fail ]
             """;
-        await File.WriteAllTextAsync(_folder.File("test"), Test);
-        _ = await Shell($"mkdir tests && cp '{Repository.Root}/tests/frozen' tests && cp '{Repository.Root}/.gitignore' .").RunAsync();
-        _ = await Shell($"git init -q && chmod +x test && echo first >version && {Commit}").RunAsync();
+        await File.WriteAllTextAsync(_folder.File("version"), "first\n");
+        await CreateRepositoryAsync(Test);
 
         var edited = await Shell("echo second >version && tests/frozen --nightly").RunAsync();
         _ = await Shell($"{Commit} && tests/frozen --nightly --resume").RunAsync();
@@ -49,10 +48,9 @@ public sealed class FrozenCopyTests : IDisposable
             touch TestResults/started
             for _ in $(seq 600); do sleep 0.1; done
             """;
-        await File.WriteAllTextAsync(_folder.File("test"), test);
         await File.WriteAllTextAsync(_folder.File("dotnet"), Runner);
-        _ = await Shell($"mkdir tests && cp '{Repository.Root}/tests/frozen' tests && cp '{Repository.Root}/.gitignore' .").RunAsync();
-        _ = await Shell($"git init -q && chmod +x test dotnet && {Commit}").RunAsync();
+        _ = await Shell("chmod +x dotnet").RunAsync();
+        await CreateRepositoryAsync(test);
 
         var (exit, output, _) = await Shell($"""
             env --default-signal=INT tests/frozen --nightly &
@@ -63,6 +61,14 @@ public sealed class FrozenCopyTests : IDisposable
         Assert.Contains("the runner stops\ntest: interrupted\n", output, StringComparison.Ordinal);
         Assert.EndsWith("0 passed, 1 failed\n", output, StringComparison.Ordinal);
         Assert.NotEqual(0, exit);
+    }
+
+    /// <summary>Commits the folder's files, with tests/frozen and this script as ./test.</summary>
+    private async Task CreateRepositoryAsync(string test)
+    {
+        await File.WriteAllTextAsync(_folder.File("test"), test);
+        _ = await Shell($"mkdir tests && cp '{Repository.Root}/tests/frozen' tests && cp '{Repository.Root}/.gitignore' .").RunAsync();
+        _ = await Shell($"git init -q && chmod +x test && {Commit}").RunAsync();
     }
 
     private ProgramCall Shell(string script) => new("sh", "-c", script) { Folder = _folder.Path };
