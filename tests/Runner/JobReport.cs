@@ -1,12 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace MySqlHa.Tests.Runner;
 
 /// <summary>Turns the JSON messages of xunit into results, and into a log for people.</summary>
 /// <param name="maySkip">Whether a case may be skipped for lack of a program. If not, such a skip is a failure.</param>
 /// <param name="record">Gets each result, with the whole text of a failure.</param>
-internal sealed class JobReport(Job job, bool maySkip, TextWriter log, Action<Result, string> record)
+internal sealed partial class JobReport(Job job, bool maySkip, TextWriter log, Action<Result, string> record)
 {
     /// <summary>Words in the reasons for skips that no installation can avoid.</summary>
     private static readonly string[] OfTheKernel = ["Linux 6.", "cgroup v1"];
@@ -92,11 +93,22 @@ internal sealed class JobReport(Job job, bool maySkip, TextWriter log, Action<Re
 
     private void Record(Result result, string details)
     {
-        _last = result with { Message = details.Split('\n')[0] };
+        _last = result with { Message = details.Split('\n')[0], Places = PlacesOf(details) };
         _hasFailure |= result.Outcome == Outcome.Failed;
         log.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {result.Outcome} {result.Test}\n{details}");
         record(_last, details);
     }
+
+    /// <summary>Libraries have frames with files too, but theirs are not on this machine.</summary>
+    private static string PlacesOf(string details)
+    {
+        var ours = Frame().Matches(details).Where(frame => File.Exists(frame.Groups["file"].Value));
+        var places = ours.Select(frame => $"{Path.GetFileName(frame.Groups["file"].Value)}:{frame.Groups["line"]}");
+        return string.Join(", ", places.Distinct());
+    }
+
+    [GeneratedRegex(@" in (?<file>/.+\.cs):line (?<line>\d+)")]
+    private static partial Regex Frame();
 
     private static string ErrorOf(JsonNode message) =>
         string.Join('\n', message["Messages"]!.AsArray().Concat(message["StackTraces"]?.AsArray() ?? []));

@@ -17,11 +17,17 @@ internal sealed class Summary(IReadOnlyList<TestCase> cases, Func<TestCase, Resu
         .. Section("Slowest", _results.OrderByDescending(r => r.Seconds).Take(Slowest).Select(r => $"{r.Seconds:0} s {r.Test}")),
         .. Section("Skipped", With(Outcome.Skipped).Select(r => $"{r.Test}: {r.Message}")),
         .. Section("Not run", _notRun),
-        .. Section("Failed", With(Outcome.Failed).Select(r => $"{r.Test}: {r.Message}")),
+        .. Section("Failed", With(Outcome.Failed).SelectMany(FailureLines)),
         $"Cases: {Passed} passed, {Failed} failed or not run, {With(Outcome.Skipped).Count()} skipped",
     ];
 
     private IEnumerable<Result> With(Outcome outcome) => _results.Where(result => result.Outcome == outcome);
+
+    private static IEnumerable<string> FailureLines(Result failure)
+    {
+        var headline = $"{failure.Test}: {failure.Message}";
+        return failure.Places.Length == 0 ? [headline] : [headline, $"  at {failure.Places}"];
+    }
 
     private static IEnumerable<string> Section(string heading, IEnumerable<string> entries)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MySqlHa.Tests.Runner;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -126,6 +127,25 @@ public sealed class RunnerTests : IDisposable
                 "Cases: 0 passed, 2 failed or not run, 0 skipped",
             ],
             summary.Lines.TakeLast(5));
+    }
+
+    [Fact]
+    public void The_summary_names_the_lines_at_which_a_case_failed()
+    {
+        var own = Assert.Throws<FormatException>(() => Guid.Parse("")).StackTrace;
+        var trace = $"   at Driver.Read() in /_/src/Driver.cs:line 7\n{own}";
+        var failed = new JsonObject
+        {
+            ["$type"] = "test-failed",
+            ["TestCaseUniqueID"] = "a",
+            ["Messages"] = new JsonArray("Failed to read."),
+            ["StackTraces"] = new JsonArray(trace),
+        };
+
+        var lines = new Summary([First], Play(trouble: null, Starting, failed.ToJsonString(), Finished).Newest).Lines.ToList();
+
+        Assert.Equal("  Clusters.OneTests.a: Failed to read.", lines[^3]);
+        Assert.Matches(@"^    at RunnerTests\.cs:\d+$", lines[^2]);
     }
 
     [Theory]
