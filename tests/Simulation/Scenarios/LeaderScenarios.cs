@@ -25,6 +25,22 @@ internal static class LeaderScenarios
         s.DemandLeader(5, s[1], s[2]);
     });
 
+    /// <summary>n0 reads no more acknowledgements. Its clients keep sending commits, which n1 and n2 receive.</summary>
+    public static readonly Scenario AcksUnread = new("writes go on when a leader reads no acknowledgements and clients keep sending", 3, s =>
+    {
+        var followers = s.AllBut(0).ToList();
+        followers.ForEach(f => f.Mysqld.AcksLost = true);
+        for (var commit = 0; commit < 300 && !s.Opened(2); commit++)
+        {
+            _ = s.Write(s[0]);
+            s.For(0.05);
+        }
+
+        s.Demand("Answered", s.Opened(2), "writes are blocked while clients keep sending");
+        followers.ForEach(f => f.Mysqld.AcksLost = false);
+        s.DemandLeader(5, s[1], s[2]);
+    });
+
     /// <summary>
     /// T is only in n0's binary log when mysqld dies, and the restart commits it. n0 leads again, but no client may read T before a marker
     /// is acknowledged. Then n0 fails, and n1 leads without T, which was never confirmed.

@@ -9,7 +9,7 @@ internal static partial class RuleTable
 {
     public static readonly IReadOnlyList<RuleRow> Rows =
     [
-        .. RepairRows, .. SessionRows, .. LinkRows, .. UpgradeRows, .. RebootRows, .. OneFlushRules.Rows, .. StandbyRows.All,
+        .. AckRows, .. RepairRows, .. SessionRows, .. LinkRows, .. UpgradeRows, .. RebootRows, .. OneFlushRules.Rows, .. StandbyRows.All,
         new("R1", PromiseScenarios.KeptPromise, "promises are not kept on disk",
             new() { Faults = new CoreFaults { ForgetsPromises = true } }, "NothingLost"),
         new("R1", PromiseScenarios.FencedFirst, "a leader promises unfenced",
@@ -113,9 +113,6 @@ internal static partial class RuleTable
             new() { Mysqld = new MysqldRules { MarkBeforeOpening = false } }, "NothingReadIsUndone"),
         new("R10", LeaderScenarios.UnsettledUnread, "a new leader is read from whoever else has what it applied",
             new() { Mysqld = new MysqldRules { HideUnsettled = false } }, "NothingReadIsUndone"),
-        new("R12", LeaderScenarios.LostAcknowledgements, "where four markers wait no other is written",
-            new() { Core = new NodeRules { RepeatMarkers = false }, Mysqld = new MysqldRules { ReplaceStuckLeader = false } },
-            "MajorityLeads"),
         new("R10", RewindScenarios.HostBack, "the tail is cut without an archive",
             new() { Effects = new EffectFaults { CutsUnarchived = true } }, "NothingSilent"),
         new("R10", RewindScenarios.HostBack, "more is cut than the next epoch lacks",
@@ -162,8 +159,6 @@ internal static partial class RuleTable
             new() { Mysqld = new MysqldRules { CloneBeforeCommits = false } }, "Copied"),
         new("Clones", CloneScenarios.BlockedByCommits, "a clone goes on waiting for commits that wait for it",
             new() { Mysqld = new MysqldRules { AbandonBlockedClone = false } }, "Answered"),
-        new("R12", CloneScenarios.BlockedByCommits, "a leader is killed as soon as a follower has the commits that waited for long",
-            new() { Mysqld = new MysqldRules { LetAcksArrive = false } }, "Answered"),
         new("Clones", CloneScenarios.LostAgain, "a leader that is started anew waits for who has long been missing",
             new() { Core = new NodeRules { RememberMissingAckers = false } }, "Undisturbed"),
         new("Clones", CloneScenarios.NotCloneable, "a node's data is given up before it is asked whether it could be cloned",
@@ -194,12 +189,6 @@ internal static partial class RuleTable
         new("R11", LeaderScenarios.FrozenGuard, "a promise only sets a variable",
             new() { Effects = new EffectFaults { KeepsReceiving = true } }, "NothingLost"),
 
-        new("R12", LeaderScenarios.SemiSyncOff, "semi-sync that went off stays off",
-            new() { Mysqld = new MysqldRules { RestoreSemiSync = false } }, "NothingLost"),
-        new("R12", LeaderScenarios.LostBesideRotation, "what no marker can free is waited for",
-            new() { Mysqld = new MysqldRules { ReplaceStuckLeader = false } }, "Answered"),
-        new("R12", LeaderScenarios.LostAcknowledgement, "no marker for clients that wait",
-            new() { Mysqld = new MysqldRules { MarkForWaiters = false } }, "Answered"),
 
         new("Writable", LeaderScenarios.ReadOnlyByHand, "a leader that somebody made read-only stays so",
             new() { Mysqld = new MysqldRules { ReopenLeader = false } }, "MajorityLeads"),

@@ -11,6 +11,7 @@ internal sealed class MysqldReconciler(NodeContext node)
 {
     private (string? What, Instant Since) _difference;
     private Instant? _surplusSince;
+    private GtidSet _heldCommits = GtidSet.Empty;
     private Instant? _ackersHoldSince;
     private MysqldInput? _decidedOn; // the input of _act, cached because most steps change nothing
     private MysqldAction _act = null!;
@@ -37,7 +38,8 @@ internal sealed class MysqldReconciler(NodeContext node)
             _decidedOn = observed;
             _act = Preconditions.Checked(MysqldPolicy.Decide(observed), observed);
             _surplusSince = _act.Why.Code == "surplus-seen" ? _surplusSince ?? node.Now : null;
-            _ackersHoldSince = Fencing.AckersHoldWaitingCommits(observed) ? _ackersHoldSince ?? node.Now : null;
+            _heldCommits = Fencing.HeldByAckers(observed);
+            _ackersHoldSince = _heldCommits.IsEmpty ? null : _ackersHoldSince ?? node.Now;
             node.Repairs.Observe(observed);
         }
 
@@ -84,6 +86,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         RepairsFailed = node.Repairs.Failures,
         CannotReceiveForLong = node.Receiver.ForLong,
         AckersMissing = node.Clones.AckersMissing,
+        HeldCommits = _heldCommits,
         AcksAreOverdue = _ackersHoldSince is { } held && node.Now - held >= node.Timing.Lease * 2,
         DonorWaitsInVain = node.Clones.DonorWaitsInVain,
         MarkerAcknowledged = node.Effects.MarkerAcknowledged == node.State.Current?.Number,

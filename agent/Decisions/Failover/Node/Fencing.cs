@@ -136,7 +136,7 @@ public static class Fencing
         }
 
         var acksMayArrive = !input.AcksAreOverdue && input.Rules.LetAcksArrive;
-        if (acksMayArrive || !AckersHoldWaitingCommits(input))
+        if (acksMayArrive || HeldByAckers(input).IsEmpty)
         {
             return null;
         }
@@ -203,22 +203,25 @@ public static class Fencing
     }
 
     /// <summary>
-    /// R12: usually a marker completes commits whose acknowledgement was lost. But while mysqld changes to the next binary log file, it
-    /// waits for these commits and accepts no new ones. If it is killed, no client is told OK, and nothing is lost, because the followers
-    /// have the commits. This does not apply to transactions that are still on their way to the followers.
+    /// R12: the commits that have waited for long although enough followers hold them; empty: there are none, or some are still on their
+    /// way. Usually a marker completes them. It cannot while mysqld waits for them to change to the next binary log file, or if mysqld has
+    /// stopped reading acknowledgements. If it is killed, no client is told OK, and nothing is lost, because the followers have them.
     /// </summary>
-    public static bool AckersHoldWaitingCommits(MysqldInput input)
+    public static GtidSet HeldByAckers(MysqldInput input)
     {
         var waiting = input.Mysqld.LongUnderWay;
         if (waiting.IsEmpty || input.State.Current is not { AcksNeeded: > 0 } open)
         {
-            return false;
+            return GtidSet.Empty;
         }
 
+        // Commits that begin later only queue behind these. While clients keep sending, one of them is nearly always on its way.
+        var noneHasCompleted = !input.HeldCommits.IsEmpty && waiting.Contains(input.HeldCommits);
+        var awaited = noneHasCompleted && input.Rules.IgnoreLaterCommits ? input.HeldCommits : waiting;
         var holders = open.Ackers.Select(input.ReportOf).Count(report =>
             report is { Mysqld: MysqldState.Running, Status: { ReceiverRunning: true } status }
-            && status.Holds.Contains(waiting));
-        return holders >= open.AcksNeeded;
+            && status.Holds.Contains(awaited));
+        return holders >= open.AcksNeeded ? awaited : GtidSet.Empty;
     }
 
     /// <summary>

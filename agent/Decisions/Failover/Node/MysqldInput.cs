@@ -107,8 +107,11 @@ public sealed record MysqldInput
     /// <summary>This node leads, and for a long time too few followers have been attached to acknowledge a commit.</summary>
     public bool AckersMissing { get; init; }
 
+    /// <summary>What <see cref="Fencing.HeldByAckers"/> returned at the last decision.</summary>
+    public GtidSet HeldCommits { get; init; } = GtidSet.Empty;
+
     /// <summary>
-    /// <see cref="Fencing.AckersHoldWaitingCommits"/> has been true for two leases. A follower that has just received the commits may
+    /// There have been <see cref="HeldCommits"/> for two leases. A follower that has just received the commits may
     /// report them before the leader's agent sees that they are complete, or before a marker completes them.
     /// </summary>
     public bool AcksAreOverdue { get; init; }

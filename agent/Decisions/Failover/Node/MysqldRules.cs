@@ -177,6 +177,9 @@ public sealed record MysqldRules
     /// <summary>R12: followers that have just received commits which waited for long get time to acknowledge them.</summary>
     public bool LetAcksArrive { get; internal init; } = true;
 
+    /// <summary>R12: that time does not begin again with each new commit.</summary>
+    public bool IgnoreLaterCommits { get; internal init; } = true;
+
     /// <summary>R8: a leader that hands over stops when the other nodes' clients know its successor.</summary>
     public bool AnnounceBeforeStop { get; internal init; } = true;
 

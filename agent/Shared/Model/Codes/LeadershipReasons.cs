@@ -126,8 +126,8 @@ internal static class LeadershipReasons
             "Send the statement again"),
         new(["acknowledgements-lost"],
             "Acknowledgements were lost while `mysqld` started a new binary log "
-            + "file, so commits would wait for ever. `mysqld` is killed, and a "
-            + "follower that has the commits leads",
+            + "file, or it has stopped reading them, so commits would wait for ever. "
+            + "`mysqld` is killed, and a follower that has the commits leads",
             "Nothing. If it happens again, check the network between the nodes"),
     ]);
 
