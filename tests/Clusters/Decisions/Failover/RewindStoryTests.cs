@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Failover;
 using MySqlHa.Linux;
@@ -50,7 +51,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
             // From here on, commits reach only the leader, as in a network partition of any length.
             var (agent, accounts) = await ConnectAsAgentAsync(data);
             await using var connection = agent;
-            _ = await Leading.LockOutAsync(agent, [.. before.Nodes.Select(n => accounts.Replication(NodeId.Parse(n.Id!)).User)]);
+            await CutOffAsync(agent, [.. before.Nodes.Select(n => accounts.Replication(NodeId.Parse(n.Id!)).User)]);
             commit = SqlClient.DoAsync(client, $"INSERT INTO t.tail (word) VALUES ('{_unacknowledged}')", within: 60);
             await Eventually.HoldsAsync("the row is in the binary log", () => IsLogged(data) || commit.IsCompleted, seconds: 30);
             Assert.True(IsLogged(data), "the commit has ended, and the row is not in the binary log");
@@ -81,6 +82,17 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         await AssertArchiveAsync(whole, before.Nodes[leader - 1].Id!);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
         await probe.EveryRowIsEverywhereAsync(cluster);
+    }
+
+    /// <summary>
+    /// Returns when no dump thread of these accounts can send. Under writes a killed one may never end (<see cref="StuckAcksTests"/>), and
+    /// the cluster would replace the leader before the test has crashed it.
+    /// </summary>
+    private static async Task CutOffAsync(DbConnection agent, IReadOnlyList<string> users)
+    {
+        const string Ending = "SELECT ID FROM performance_schema.processlist WHERE STATE = 'Waiting to finalize termination'";
+        await agent.ExecuteAsync(AccountStatements.LockAccounts(users, locked: true));
+        _ = await Kills.AllAsync(agent, $"{Statements.SessionsOf(users)} AND ID NOT IN ({Ending})");
     }
 
     /// <summary>The history and the census name the archive, and mysqlbinlog reads it.</summary>
