@@ -26,7 +26,7 @@ internal static class LeaderScenarios
     });
 
     /// <summary>n0 reads no more acknowledgements. Its clients keep sending commits, which n1 and n2 receive.</summary>
-    public static readonly Scenario AcksUnread = new("writes go on when a leader reads no acknowledgements and clients keep sending", 3, s =>
+    public static readonly Scenario AcksUnread = new("a leader that reads no acknowledgements is replaced while clients write", 3, s =>
     {
         var followers = s.AllBut(0).ToList();
         followers.ForEach(f => f.Mysqld.AcksLost = true);

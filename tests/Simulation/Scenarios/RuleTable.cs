@@ -9,7 +9,8 @@ internal static partial class RuleTable
 {
     public static readonly IReadOnlyList<RuleRow> Rows =
     [
-        .. AckRows, .. RepairRows, .. SessionRows, .. LinkRows, .. UpgradeRows, .. RebootRows, .. OneFlushRules.Rows, .. StandbyRows.All,
+        .. AckRows.All,
+        .. RepairRows, .. SessionRows, .. LinkRows, .. UpgradeRows, .. RebootRows, .. OneFlushRules.Rows, .. StandbyRows.All,
         new("R1", PromiseScenarios.KeptPromise, "promises are not kept on disk",
             new() { Faults = new CoreFaults { ForgetsPromises = true } }, "NothingLost"),
         new("R1", PromiseScenarios.FencedFirst, "a leader promises unfenced",

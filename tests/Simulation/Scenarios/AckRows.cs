@@ -3,10 +3,10 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R12: commits wait for acknowledgements.</summary>
-internal static partial class RuleTable
+/// <summary>The rows of R12: commits wait for acknowledgements.</summary>
+internal static class AckRows
 {
-    private static RuleRow[] AckRows =>
+    public static RuleRow[] All =>
     [
         new("R12", LeaderScenarios.LostAcknowledgements, "where four markers wait no other is written",
             new() { Core = new NodeRules { RepeatMarkers = false }, Mysqld = new MysqldRules { ReplaceStuckLeader = false } },
