@@ -140,7 +140,10 @@ public static class Statements
     internal const string StopReceiver = "STOP REPLICA IO_THREAD FOR CHANNEL ''";
 
     internal const string Receiver =
-        "SELECT SERVICE_STATE AS receiver FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = ''";
+        """
+        SELECT SERVICE_STATE AS receiver, LAST_ERROR_NUMBER AS error_number FROM performance_schema.replication_connection_status
+          WHERE CHANNEL_NAME = ''
+        """;
 
     /// <summary>
     /// The password is in this statement, so the server does not store it; otherwise dumps, clones and backups would contain it. The

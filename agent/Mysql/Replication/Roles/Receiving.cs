@@ -51,7 +51,7 @@ internal static class Receiving
         await connection.ExecuteAsync(disconnect + Statements.EventScheduler(on: false));
         if (!led && channel is not null && FollowsAlready(semiSync, channel, order))
         {
-            return await FinishAsync(connection, order, keptRelayLog: true);
+            return await FinishAsync(connection, order, keptRelayLog: true, startedReceiver: false);
         }
 
         await StopReceiverAsync(connection);
@@ -83,7 +83,7 @@ internal static class Receiving
             await connection.ExecuteAsync(Statements.RequireNoAcknowledgement);
         }
 
-        return await FinishAsync(connection, order, keeps);
+        return await FinishAsync(connection, order, keeps, startedReceiver: true);
     }
 
     /// <param name="receiver">The answer to <see cref="Statements.Receiver"/>.</param>
@@ -283,16 +283,21 @@ internal static class Receiving
         && channel.Flag("auto_position")
         && channel.Flag("tls");
 
-    private static async Task<Following> FinishAsync(DbConnection connection, FollowOrder order, bool keptRelayLog)
+    private static async Task<Following> FinishAsync(DbConnection connection, FollowOrder order, bool keptRelayLog, bool startedReceiver)
     {
         _ = await LinkChannel.RemoveAsync(connection);
         var timeout = Task.Delay(order.ConnectTimeout);
+        if (startedReceiver)
+        {
+            await RepeatFailedLoginAsync(connection, order, timeout);
+        }
+
         Row channel;
         bool acknowledging;
         do
         {
             // The full status query costs the server milliseconds, which would slow a connecting receiver.
-            while (!timeout.IsCompleted && await IsConnectingAsync(connection))
+            while (!timeout.IsCompleted && await LoginAsync(connection) is not null)
             {
                 await Task.Delay(2);
             }
@@ -318,10 +323,32 @@ internal static class Receiving
         return new Following(Probe.Receiver(channel), keptRelayLog, acknowledging);
     }
 
-    private static async Task<bool> IsConnectingAsync(DbConnection connection)
+    /// <summary>
+    /// A new leader that locks clients out also disconnects a receiver that is logging in. MySQL would try again only after a second, and
+    /// commits would wait that long. The error depends on how far the login has come, so every error counts, but only once.
+    /// </summary>
+    private static async Task RepeatFailedLoginAsync(DbConnection connection, FollowOrder order, Task timeout)
+    {
+        while (!timeout.IsCompleted && await LoginAsync(connection) is { } login)
+        {
+            var hasFailed = login.Number("error_number") != 0;
+            if (hasFailed)
+            {
+                await StopReceiverAsync(connection);
+                RequireAllowed(order);
+                await connection.ExecuteAsync(Statements.StartReceiver(order));
+                return;
+            }
+
+            await Task.Delay(2);
+        }
+    }
+
+    /// <summary>The receiver's state while it tries to connect; otherwise null.</summary>
+    private static async Task<Row?> LoginAsync(DbConnection connection)
     {
         var receiver = await connection.QueryAsync(Statements.Receiver);
-        return receiver is [var row] && row.Text("receiver") == "CONNECTING";
+        return receiver is [var row] && row.Text("receiver") == "CONNECTING" ? row : null;
     }
 
     private static void RequireAllowed(FollowOrder order)
