@@ -67,8 +67,12 @@ internal static class ClusterAlarms
             return new Alarm(Alarm.NoLeader, $"{leader} leads, and writes are paused while they move to a standby");
         }
 
-        var commitsWait = !view.LeaderCommits || PossibleAckers(view) < view.AcksNeeded;
-        return commitsWait ? new Alarm(Alarm.WritesWait, $"{leader} leads, and commits wait: too few followers receive") : null;
+        if (PossibleAckers(view) < view.AcksNeeded)
+        {
+            return new Alarm(Alarm.WritesWait, $"{leader} leads, and commits wait: too few followers receive");
+        }
+
+        return view.LeaderCommits ? null : new Alarm(Alarm.WritesWait, $"{leader} leads, and commits wait for acknowledgements");
     }
 
     /// <summary>A cluster that is fenced or being promoted neither takes writes nor follows, so these phases must not last.</summary>

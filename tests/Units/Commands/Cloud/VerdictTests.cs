@@ -93,6 +93,15 @@ public sealed class VerdictTests
         Assert.Equal(codes.Length == 0 && view.Verdict.Planned.IsEmpty, forPage.GetProperty("level").ValueEquals("ok"));
     }
 
+    [Theory]
+    [InlineData("no receiver", "commits wait: too few followers receive")]
+    [InlineData("commits wait", "commits wait for acknowledgements")]
+    public void The_alarm_for_waiting_writes_blames_the_followers_only_if_they_do_not_receive(string name, string text)
+    {
+        var alarm = Assert.Single(States[name].View.Verdict.Alarms, alarm => alarm.Code == Alarm.WritesWait);
+        Assert.EndsWith(text, alarm.Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Each_alarm_has_a_state_here_and_a_rule_for_Prometheus()
     {
