@@ -53,6 +53,7 @@ public sealed record DumpFile(string Name, long Length, Func<Stream> Open)
                             new GZipStream(stream, CompressionMode.Decompress));
                         break;
                     case [0x28, 0xb5, 0x2f, 0xfd, ..] or [>= 0x50 and <= 0x5f, 0x2a, 0x4d, 0x18, ..]: // Zstandard, or its skippable frame
+                        // .NET's own ZstandardStream takes a frame with a damaged start for the end of the file.
                         stream = new PeekedStream(
                             new DecompressionStream(stream, leaveOpen: false));
                         break;

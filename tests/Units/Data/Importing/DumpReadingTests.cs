@@ -35,6 +35,13 @@ public sealed class DumpReadingTests
         Assert.All(Enumerable.Range(4, dump.Length - 4), length => Refuses(dump[..length], "cut off"));
     }
 
+    [Fact]
+    public void A_damaged_start_of_a_later_Zstandard_frame_is_noticed()
+    {
+        var frame = Dumps.Pack("zstd");
+        Refuses([.. frame, 0, .. frame[1..]], "damaged");
+    }
+
     [Theory]
     [InlineData("", "\\'", "\\\\")]
     [InlineData("ANSI_QUOTES", "''", "\\\\")]
