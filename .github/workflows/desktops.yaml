@@ -46,7 +46,7 @@ jobs:
           grep -q '^mysqlha: ' told
           [ "$(wc -l <told)" -eq 1 ]
       - id: version
-        run: echo "${{ matrix.os }}=$(dotnet infra/bin/Debug/net10.0/infra.dll agent-version linux-arm64)" >>"$GITHUB_OUTPUT"
+        run: echo "${{ matrix.os }}=$(dotnet infra/bin/Debug/net11.0/infra.dll agent-version linux-arm64)" >>"$GITHUB_OUTPUT"
 
   same-agent:
     needs: desktop

@@ -62,17 +62,10 @@ public sealed class OldVersionsOnMachinesTests(StackFixture fixture) : IClassFix
         _ = await SqlClient.DoAsync(connection, "CREATE TABLE kept.t (id INT PRIMARY KEY)", within: 10);
     }
 
-    /// <summary>The release's libraries with the .NET of today's agent, because the machines have none.</summary>
     private static async Task<string> PackageAsync(string version, string commit, string output)
     {
-        using var agent = new TemporaryDirectory();
-        var runtime = Directory.GetFiles(Programs.Tool("contained-agent")!).Where(file => Path.GetFileName(file) != "mysqlha.deps.json");
-        foreach (var file in runtime.Concat(Directory.GetFiles(Programs.Tool($"released-agent {commit}")!, "*.dll")))
-        {
-            File.Copy(file, agent.File(Path.GetFileName(file)), overwrite: true);
-        }
-
+        var agent = Programs.Tool($"released-agent {commit}")!;
         var architecture = await Shell.MustAsync("dpkg", "--print-architecture");
-        return DebianPackage.Write(agent.Path, version, architecture.Trim(), output);
+        return DebianPackage.Write(agent, version, architecture.Trim(), output);
     }
 }

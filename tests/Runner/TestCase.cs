@@ -16,7 +16,7 @@ internal sealed record TestCase(string Id, string DisplayName, string Class, IRe
     public string Name => DisplayName[Prefix.Length..] + (OnNewestMysql ? " on MySQL 9" : "");
 
     public static string AssemblyOf(string project) =>
-        Path.Combine(Repository.Root, "tests", project, "bin/Release/net10.0", $"{Prefix}{project}.dll");
+        Path.Combine(Repository.Root, "tests", project, "bin/Release/net11.0", $"{Prefix}{project}.dll");
 
     public static async Task<TestCase[]> ListAsync(string project)
     {

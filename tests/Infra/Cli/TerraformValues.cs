@@ -30,11 +30,11 @@ internal static class TerraformValues
     }
 
     /// <summary>The value with Terraform's names.</summary>
-    public static JsonNode Raw(Packed value) => JsonNode.Parse(MessagePackSerializer.ConvertToJson(value.Data.Memory))!;
+    public static JsonNode Raw(Packed value) => JsonNode.Parse(MessagePackSerializer.ConvertToJson(value.Data.Span))!;
 
     /// <summary>A list appears under its singular and its plural name.</summary>
     public static JsonObject? Unpack(Packed value) =>
-        Renamed(JsonNode.Parse(MessagePackSerializer.ConvertToJson(value.Data.Memory)))?.AsObject();
+        Renamed(JsonNode.Parse(MessagePackSerializer.ConvertToJson(value.Data.Span)))?.AsObject();
 
     private static JsonNode? Renamed(JsonNode? value) => value switch
     {

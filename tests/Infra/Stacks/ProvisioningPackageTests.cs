@@ -81,7 +81,7 @@ public sealed class ProvisioningPackageTests : IDisposable
               }
             }
             """);
-        _ = await RunAsync(folder, "npm", "install", "--no-audit", "--no-fund", "typescript@5");
+        _ = await RunAsync(folder, "npm", "install", "--no-audit", "--no-fund", "typescript@7");
         string[] strict = ["--strict", "--noEmit", "--module", "nodenext", "--moduleResolution", "nodenext", "mysqlha.d.ts", "index.ts"];
         _ = await RunAsync(folder, Path.Combine(folder, "node_modules", ".bin", "tsc"), strict);
     }
@@ -145,7 +145,7 @@ public sealed class ProvisioningPackageTests : IDisposable
     private static string Packages => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
-    /// <summary>Creates a folder with a single-file project.</summary>
+    /// <summary>Creates a folder with a single-file project for .NET 10, as programs that use a released component are.</summary>
     private string CreateProject(string name, string source)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_work, name)).FullName;
@@ -155,6 +155,7 @@ public sealed class ProvisioningPackageTests : IDisposable
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>
+                <RollForward>Major</RollForward>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
               </PropertyGroup>
