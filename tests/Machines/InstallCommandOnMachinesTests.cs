@@ -51,7 +51,7 @@ public sealed class InstallCommandOnMachinesTests(InstallFixture fixture) : ICla
         var again = await TypeAsync("mysqlha install db1 db2 db3 --json");
 
         again.Expect(0);
-        Assert.Equal("unchanged", JsonDocument.Parse(again.Output).RootElement.GetProperty("outcome").GetString());
+        Assert.Equal("unchanged", JsonElement.Parse(again.Output).GetProperty("outcome").GetString());
         Assert.Equal(before, await Task.WhenAll(fixture.Machines.Select(machine => fixture.TypeAsync(machine, Processes))));
 
         _ = await fixture.TypeAsync(fixture.Named("db2"), "mysqlha stop --yes; rm /etc/mysqlha/agent.yaml; rm -r /var/lib/mysqlha/*");

@@ -17,7 +17,7 @@ internal sealed record ListedBackups(DateTimeOffset? Until, IReadOnlyList<JsonEl
 
     /// <summary>Null: they cannot be listed yet.</summary>
     private static ListedBackups? Read(string answer) =>
-        answer.StartsWith('{') && JsonDocument.Parse(answer).RootElement.TryGetProperty("backups", out var backups)
+        answer.StartsWith('{') && JsonElement.Parse(answer).TryGetProperty("backups", out var backups)
             ? backups.Deserialize<ListedBackups>(JsonSerializerOptions.Web)
             : null;
 }

@@ -213,7 +213,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
     {
         try
         {
-            return JsonDocument.Parse(text, AsTyped).RootElement;
+            return JsonElement.Parse(text, AsTyped);
         }
         catch (JsonException)
         {

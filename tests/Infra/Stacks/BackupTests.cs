@@ -106,7 +106,7 @@ public sealed class BackupTests : IDisposable
     public async Task The_machines_may_use_only_the_backup_bucket()
     {
         var run = await StackRun.OfAsync();
-        var statements = JsonDocument.Parse(run.Named("backups-rights").Text("policy")!).RootElement.GetProperty("Statement");
+        var statements = JsonElement.Parse(run.Named("backups-rights").Text("policy")!).GetProperty("Statement");
         var rights = statements.EnumerateArray().Select(s => $"{s.GetProperty("Action")} {s.GetProperty("Resource")}");
         Assert.Equal(
             [

@@ -120,7 +120,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
              "members":[{"number":1,"id":"1a000000000000000000000000000001","name":"db1","address":{"host":"h"},"liveness":"alive",
                "voter":true}]}
             """;
-        var view = JsonDocument.Parse(View).RootElement.GetProperty("serviceGroup").GetRawText();
+        var view = JsonElement.Parse(View).GetProperty("serviceGroup").GetRawText();
         var least = Encoding.UTF8.GetBytes(Least.Replace("""{"name":"production"}""", view, StringComparison.Ordinal));
         await using var agent = new FakeAgent { Answer = _ => FakeAgent.Http(200, "application/json", least) };
         (await CommandLineRun.OfAsync("status", "--address", agent.Address)).Expect(3);

@@ -231,7 +231,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
 
         const string Refused = "The body is not a valid operator request: ";
         return Detail().Match(answer) is { Success: true } found
-            && JsonDocument.Parse($"[{found.Groups[1].Value}]").RootElement[0].GetString() is { } detail
+            && JsonElement.Parse($"[{found.Groups[1].Value}]")[0].GetString() is { } detail
             && detail.StartsWith(Refused, StringComparison.Ordinal) && !FileTargets.IsClear(detail[Refused.Length..])
             ? "an unclear refusal"
             : null;

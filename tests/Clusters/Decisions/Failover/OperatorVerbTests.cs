@@ -56,7 +56,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
 
         var (exit, output, errors) = await SandboxProgram.TryAsync("drill", "--yes", "--json", "--kind", kind);
         await cluster.AssertAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
-        var report = JsonDocument.Parse(output).RootElement;
+        var report = JsonElement.Parse(output);
         Assert.Equal(0, report.GetProperty("lost").GetInt32());
         Assert.Equal(0, report.GetProperty("twice").GetInt32());
         Assert.True(report.GetProperty("acknowledged").GetInt32() >= 100);
@@ -92,7 +92,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         var (exit, output, errors) = await SandboxProgram.TryAsync("drill", "--yes", "--json", "--kind", kind, "--sessions", "--repeat=2");
 
         await cluster.AssertAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
-        var report = JsonDocument.Parse(output).RootElement;
+        var report = JsonElement.Parse(output);
         Assert.Equal(64, report.GetProperty("clients").GetInt32());
         Assert.True(report.GetProperty("sessions").GetProperty("ok").GetInt32() >= 64);
         Assert.True(await cluster[(await cluster.HealthyAsync(within: 30)).LeaderNumber].EpochAsync() >= epoch + 2);

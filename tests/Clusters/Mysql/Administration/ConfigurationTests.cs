@@ -112,7 +112,7 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
     }
 
     private static async Task<JsonElement> ConfigurationAsync() =>
-        JsonDocument.Parse((await MysqlhaProgram.RunAsync("config", "--json")).Output).RootElement;
+        JsonElement.Parse((await MysqlhaProgram.RunAsync("config", "--json")).Output);
 
     private static List<JsonElement> Members(JsonElement configuration) => [.. configuration.GetProperty("members").EnumerateArray()];
 

@@ -87,7 +87,7 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
     private static JsonElement Read((int Exit, string Output, string Errors) run)
     {
         Assert.True(run.Exit == 0, run.Errors);
-        return JsonDocument.Parse(run.Output).RootElement.GetProperty("load");
+        return JsonElement.Parse(run.Output).GetProperty("load");
     }
 
     private static async Task<long> IdOfAsync(DbConnection connection) =>

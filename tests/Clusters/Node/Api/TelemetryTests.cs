@@ -96,7 +96,7 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnCluster
     [
         .. from request in _receiver.Requests
            where request.Path == "/hook" && request.Headers["MySqlHa-Event"] == code
-           let body = JsonDocument.Parse(request.Body).RootElement
+           let body = JsonElement.Parse(request.Body)
            select (body.GetProperty("id").GetString()!, body.GetProperty("text").GetString()!, body.GetProperty("epoch").GetInt64()),
     ];
 

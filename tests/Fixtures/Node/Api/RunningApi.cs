@@ -112,7 +112,7 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
     {
         var (_, body, response) = await SendAsync(HttpMethod.Get, path);
         Assert.StartsWith("application/", response.Content.Headers.ContentType?.MediaType, StringComparison.Ordinal);
-        return JsonDocument.Parse(body).RootElement;
+        return JsonElement.Parse(body);
     }
 
     public async ValueTask DisposeAsync()

@@ -177,7 +177,7 @@ public sealed class ProgramTests : IDisposable
         var json = await CommandLineRun.OfAsync("version", "--json");
 
         Assert.Matches(@"^mysqlha \d+\.\d+\.\d+", text.Output);
-        Assert.Equal(text.Output.Trim(), $"mysqlha {JsonDocument.Parse(json.Output).RootElement.GetProperty("version").GetString()}");
+        Assert.Equal(text.Output.Trim(), $"mysqlha {JsonElement.Parse(json.Output).GetProperty("version").GetString()}");
     }
 
     [Fact]

@@ -130,7 +130,7 @@ public sealed class ReadingCommandTests
         var run = await CommandLineRun.AgainstAsync(api, command, "--json");
 
         run.Expect(0);
-        var root = JsonDocument.Parse(run.Output).RootElement;
+        var root = JsonElement.Parse(run.Output);
         Assert.Equal(property is null ? JsonValueKind.Array : JsonValueKind.Object, root.ValueKind);
         Assert.True(property is null || root.TryGetProperty(property, out _));
     }

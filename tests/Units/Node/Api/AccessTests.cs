@@ -47,7 +47,7 @@ public sealed class AccessTests : IDisposable
 
             Assert.Equal(status, got);
             Assert.Equal(status == 401, challenge is not null);
-            Assert.Equal(code, status == 200 ? null : JsonDocument.Parse(text).RootElement.GetProperty("code").GetString());
+            Assert.Equal(code, status == 200 ? null : JsonElement.Parse(text).GetProperty("code").GetString());
             Assert.Equal(status == 200 ? [new StepDownRequest(7)] : [], api.Asked);
         }
     }

@@ -148,7 +148,7 @@ public sealed class HealthEndpointTests
         var (status, body, _) = await api.SendAsync(HttpMethod.Get, path);
 
         Assert.Equal(400, status);
-        Assert.Contains(words, JsonDocument.Parse(body).RootElement.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains(words, JsonElement.Parse(body).GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.Equal(400, (await api.SendAsync(HttpMethod.Options, path)).Status);
         Assert.Equal(400, (await api.SendAsync(HttpMethod.Head, path)).Status);
     }

@@ -78,7 +78,7 @@ public sealed class OperatorEndpointTests
         Assert.Equal(status, (int)response.StatusCode);
         Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.ToString());
         var body = await response.Content.ReadAsByteArrayAsync();
-        var members = JsonDocument.Parse(body).RootElement.EnumerateObject().ToDictionary(m => m.Name, m => m.Value.ToString());
+        var members = JsonElement.Parse(body).EnumerateObject().ToDictionary(m => m.Name, m => m.Value.ToString());
         Assert.Equal(["code", "detail", "outcome", "reason", "status", "title", "type"], members.Keys.Order());
         Assert.Equal(
             ("about:blank", title, $"{status}", "of \"something\"", "because"),
@@ -107,8 +107,8 @@ public sealed class OperatorEndpointTests
         var (status, body) = await PostAsync(api, json);
 
         Assert.Equal(400, status);
-        Assert.Equal("bad-request", JsonDocument.Parse(body).RootElement.GetProperty("code").GetString());
-        Assert.Equal(400, JsonDocument.Parse(body).RootElement.GetProperty("status").GetInt32());
+        Assert.Equal("bad-request", JsonElement.Parse(body).GetProperty("code").GetString());
+        Assert.Equal(400, JsonElement.Parse(body).GetProperty("status").GetInt32());
         Assert.Empty(api.Asked);
     }
 
@@ -124,7 +124,7 @@ public sealed class OperatorEndpointTests
         var (got, body) = await PostAsync(api, StepDown, type, origin);
 
         Assert.Equal(status, got);
-        Assert.Equal(code, JsonDocument.Parse(body).RootElement.GetProperty("code").GetString());
+        Assert.Equal(code, JsonElement.Parse(body).GetProperty("code").GetString());
         Assert.Empty(api.Asked);
     }
 

@@ -114,7 +114,7 @@ public sealed class V1Tests
                     $"{place} does not document status {status}");
                 var schema = promised.GetProperty("content").GetProperty(response.Content.Headers.ContentType!.MediaType!)
                     .GetProperty("schema");
-                Assert.Empty(check.Validate(schema, JsonDocument.Parse(text).RootElement, place));
+                Assert.Empty(check.Validate(schema, JsonElement.Parse(text), place));
             }
         }
 
@@ -209,7 +209,7 @@ public sealed class V1Tests
             {"s":{"type":"object","properties":{"a":{"type":["string","null"]},"n":{"$ref":"#/w"}},"required":["a"]},"w":{"enum":["x"]}}
             """).RootElement;
         var check = new SchemaCheck(doctored);
-        string[] Against(string json) => [.. check.Validate(doctored.GetProperty("s"), JsonDocument.Parse(json).RootElement)];
+        string[] Against(string json) => [.. check.Validate(doctored.GetProperty("s"), JsonElement.Parse(json))];
         Assert.Empty(Against("""{"a":null,"n":"x"}"""));
         Assert.Equal("$: a is missing", Assert.Single(Against("{}")));
         Assert.Equal("$: b is not in the schema", Assert.Single(Against("""{"a":"","b":1}""")));

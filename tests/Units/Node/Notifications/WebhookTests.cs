@@ -31,7 +31,7 @@ public sealed class WebhookTests
         var request = (await receiver.UntilAsync("one post", r => r.Count == 1))[0];
         Assert.Equal("/hook", request.Path);
         Assert.Equal("epoch-opened", request.Headers["MySqlHa-Event"]);
-        var body = JsonDocument.Parse(request.Body).RootElement;
+        var body = JsonElement.Parse(request.Body);
         Assert.Equal($"{_view.ClusterId}-120-epoch-opened", body.GetProperty("id").GetString());
         Assert.Equal(body.GetProperty("id").GetString(), request.Headers["MySqlHa-Id"]);
         Assert.Equal("epoch 7: db1 leads", body.GetProperty("text").GetString());

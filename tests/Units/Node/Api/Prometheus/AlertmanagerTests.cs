@@ -52,7 +52,7 @@ public sealed partial class AlertmanagerTests
             var chat = string.Concat(sent.Where(r => r.Path == "/services/slack").Select(r => Encoding.UTF8.GetString(r.Body)));
             Assert.Contains("production: no node takes writes", chat, StringComparison.Ordinal);
             Assert.Contains("staging", chat, StringComparison.Ordinal);
-            var page = JsonDocument.Parse(sent.First(r => r.Path == "/v2/enqueue").Body).RootElement;
+            var page = JsonElement.Parse(sent.First(r => r.Path == "/v2/enqueue").Body);
             Assert.Equal("the-routing-key", page.GetProperty("routing_key").GetString());
             Assert.Equal("production: no node takes writes", page.GetProperty("payload").GetProperty("summary").GetString());
             await Eventually.HoldsAsync(
