@@ -86,7 +86,7 @@ internal static class ClientOptions
             var output = parse.InvocationConfiguration.Output;
             if (parse.GetValue(Json))
             {
-                await output.WriteLineAsync(await client.ReadAsync(name, cancellation));
+                output.WriteLine(await client.ReadAsync(name, cancellation));
             }
             else
             {
@@ -156,7 +156,7 @@ internal static class ClientOptions
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            await parse.InvocationConfiguration.Error.WriteLineAsync("mysqlha: interrupted");
+            parse.InvocationConfiguration.Error.WriteLine("mysqlha: interrupted");
             return ExitCodes.Error;
         }
     }

@@ -36,13 +36,13 @@ internal static class ProgressWait
             var (state, ofMembers) = await PollAsync(client, stateOf, cancellation);
             if (state.IsDone)
             {
-                await messages.WriteLineAsync(PlainText.OneLine(state.Text));
+                messages.WriteLine(PlainText.OneLine(state.Text));
                 return ExitCodes.Ok;
             }
 
             if (state != shown)
             {
-                await messages.WriteLineAsync($"  {PlainText.OneLine(state.Text)}");
+                messages.WriteLine($"  {PlainText.OneLine(state.Text)}");
                 shown = state;
             }
 

@@ -13,7 +13,7 @@ internal static class OwnCommand
         {
             while (await process.StandardOutput.ReadLineAsync(cancellation) is { } line)
             {
-                await output.WriteLineAsync(line);
+                output.WriteLine(line);
             }
 
             await process.WaitForExitAsync(cancellation);

@@ -14,7 +14,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
     public async Task<SandboxExit> StatusAsync(bool json, CancellationToken cancellation)
     {
         var (view, processes) = await SettledViewAsync(cancellation);
-        await output.WriteAsync(
+        output.Write(
             json
                 ? StatusDocument.Of(place.Nodes, processes, view, ClientAccount.Of(place.Nodes)).ToJson() + "\n"
                 : StatusTable.Of(place.Nodes, processes, await census.WithQuotationsAsync(view, cancellation)));
@@ -92,7 +92,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
         using var reader = new StreamReader(file);
         do
         {
-            await output.WriteAsync(await reader.ReadToEndAsync(cancellation));
+            output.Write(await reader.ReadToEndAsync(cancellation));
             await output.FlushAsync(cancellation);
             if (follow)
             {

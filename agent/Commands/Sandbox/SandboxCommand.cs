@@ -335,17 +335,17 @@ public static class SandboxCommand
             }
             catch (SandboxException e)
             {
-                await Console.Error.WriteLineAsync($"sandbox: {e.Message}");
+                Console.Error.WriteLine($"sandbox: {e.Message}");
                 return (int)e.Exit;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or RingKeyException)
             {
-                await Console.Error.WriteLineAsync($"sandbox: {e.Message}");
+                Console.Error.WriteLine($"sandbox: {e.Message}");
                 return (int)SandboxExit.Error;
             }
             catch (OperationCanceledException)
             {
-                await Console.Error.WriteLineAsync("sandbox: interrupted; the nodes keep running");
+                Console.Error.WriteLine("sandbox: interrupted; the nodes keep running");
                 return (int)SandboxExit.Error;
             }
         });

@@ -63,7 +63,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
         }
 
         var what = started.Count > 0 ? "started" : frozen ? "thawed" : "is already running";
-        await output.WriteLineAsync($"{node.Name} ({node.Ip}) {what}; {await FirstStatusAsync(node, cancellation)}");
+        output.WriteLine($"{node.Name} ({node.Ip}) {what}; {await FirstStatusAsync(node, cancellation)}");
         return SandboxExit.Fine;
     }
 
@@ -81,7 +81,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
         await WaitForExitAsync(agents, Deadline, cancellation);
         foreach (var agent in agents.Where(a => a.Alive))
         {
-            await output.WriteLineAsync($"the agent of {node.Name} did not end within {Deadline.TotalSeconds:0} s of SIGTERM: killed");
+            output.WriteLine($"the agent of {node.Name} did not end within {Deadline.TotalSeconds:0} s of SIGTERM: killed");
             _ = Signal.Send(agent, Signal.Kill);
         }
 
@@ -92,7 +92,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
         }
 
         var what = agents.Count > 0 ? "restarted" : "was dead: started";
-        await output.WriteLineAsync($"the agent of {node.Name} {what}; {await FirstStatusAsync(node, cancellation)}");
+        output.WriteLine($"the agent of {node.Name} {what}; {await FirstStatusAsync(node, cancellation)}");
         return SandboxExit.Fine;
     }
 
@@ -100,14 +100,14 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
     {
         await new NetworkPartition(place).CutAsync(node, fromClients, cancellation);
         var whom = fromClients ? "everybody" : "the other nodes; clients still reach it";
-        await output.WriteLineAsync($"{node.Name} ({node.Ip}) is cut off from {whom}; heal undoes it");
+        output.WriteLine($"{node.Name} ({node.Ip}) is cut off from {whom}; heal undoes it");
         return SandboxExit.Fine;
     }
 
     public async Task<SandboxExit> HealAsync(CancellationToken cancellation)
     {
         await new NetworkPartition(place).HealAsync(cancellation);
-        await output.WriteLineAsync("all partitions are removed");
+        output.WriteLine("all partitions are removed");
         return SandboxExit.Fine;
     }
 
@@ -127,7 +127,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
         }
 
         var words = await FirstStatusAsync(node, cancellation);
-        await output.WriteLineAsync($"{node.Name} ({node.Ip}) is a new machine with an empty disk; {words}");
+        output.WriteLine($"{node.Name} ({node.Ip}) is a new machine with an empty disk; {words}");
         return SandboxExit.Fine;
     }
 
@@ -160,13 +160,13 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
             {
                 foreach (var kept in SandboxRemoval.Delete(place))
                 {
-                    await output.WriteLineAsync($"{kept} stays, because another cluster may use these backups; delete it when none does");
+                    output.WriteLine($"{kept} stays, because another cluster may use these backups; delete it when none does");
                 }
             }
         }
 
         var data = keepData ? $"; its data stays in {place.Directory}" : " and its data is removed";
-        await output.WriteLineAsync($"the sandbox at {place.BaseIp} is down{data}");
+        output.WriteLine($"the sandbox at {place.BaseIp} is down{data}");
         return SandboxExit.Fine;
     }
 

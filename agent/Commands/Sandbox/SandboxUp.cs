@@ -106,7 +106,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             _ = await new SandboxFaults(place, census, output).RestartAsync(node, cancellation);
         }
 
-        await output.WriteLineAsync(
+        output.WriteLine(
             started.Count == 0
                 ? $"all {place.Nodes.Count} nodes are already running"
                 : $"starting {string.Join(", ", started.Select(n => $"{n.Name} ({n.Ip})"))}, timing {place.Settings!.Timing}");
@@ -153,7 +153,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
     {
         if (!isNew)
         {
-            await output.WriteLineAsync(
+            output.WriteLine(
                 "this sandbox already has data, so nothing is restored: --restore-from applies only to a new one; run 'down' first");
             return;
         }
@@ -333,7 +333,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
     {
         foreach (var node in place.Nodes.Skip(nodes).Reverse())
         {
-            await output.WriteLineAsync($"{node.Name} ({node.Ip}) leaves");
+            output.WriteLine($"{node.Name} ({node.Ip}) leaves");
             await new SandboxActions(place, census, output).RemoveAsync(node, cancellation);
             await new SandboxFaults(place, census, output).EndAsync(node, cancellation);
             place.Prepare(place.Settings! with { Nodes = node.Number - 1 });

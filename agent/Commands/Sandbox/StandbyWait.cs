@@ -55,7 +55,7 @@ internal sealed class StandbyWait(SandboxPlace place, TextWriter output)
             return false;
         }
 
-        await output.WriteLineAsync(standby.HasPassword
+        output.WriteLine(standby.HasPassword
             ? "note: the login of client.cnf is refused; check that it works on the primary"
             : "note: client.cnf does not work until the primary has sent the application's password;"
                 + " start the primary, or log in with the password that you used there");

@@ -76,7 +76,7 @@ public sealed class MachineActions(MachinePlace place, TextWriter writer)
         }
 
         await CleanUp.AllAsync(place);
-        await writer.WriteLineAsync("nothing of the machines is left");
+        writer.WriteLine("nothing of the machines is left");
         return 0;
     }
 
@@ -94,19 +94,19 @@ public sealed class MachineActions(MachinePlace place, TextWriter writer)
                 ["running"] = n.Machine.IsRunning,
                 ["role"] = n.Role,
             });
-            await writer.WriteLineAsync(new JsonArray([.. all]).ToJsonString(Indented));
+            writer.WriteLine(new JsonArray([.. all]).ToJsonString(Indented));
             return 0;
         }
 
         if (nodes.Length == 0)
         {
-            await writer.WriteLineAsync("there are no machines: run up to create them");
+            writer.WriteLine("there are no machines: run up to create them");
         }
 
         foreach (var (machine, role) in nodes)
         {
             var record = machine.Record;
-            await writer.WriteLineAsync($"  {record.Name,-8} {record.Address,-14} {(machine.IsRunning ? "runs" : "off"),-5} {role}");
+            writer.WriteLine($"  {record.Name,-8} {record.Address,-14} {(machine.IsRunning ? "runs" : "off"),-5} {role}");
         }
 
         return 0;
@@ -157,7 +157,7 @@ public sealed class MachineActions(MachinePlace place, TextWriter writer)
     {
         var machine = await FindAsync(node, cancellation);
         await machine.PowerOffAsync();
-        await writer.WriteLineAsync($"{machine.Record.Name} ({machine.Record.Address}) is off; start brings it back");
+        writer.WriteLine($"{machine.Record.Name} ({machine.Record.Address}) is off; start brings it back");
         return 0;
     }
 
@@ -166,7 +166,7 @@ public sealed class MachineActions(MachinePlace place, TextWriter writer)
         var machine = await FindAsync(node, cancellation);
         await machine.BootAsync(await _root.FolderAsync());
         await machine.WaitForSshAsync(TimeSpan.FromSeconds(60), cancellation);
-        await writer.WriteLineAsync($"{machine.Record.Name} ({machine.Record.Address}) runs");
+        writer.WriteLine($"{machine.Record.Name} ({machine.Record.Address}) runs");
         return 0;
     }
 
@@ -174,7 +174,7 @@ public sealed class MachineActions(MachinePlace place, TextWriter writer)
     {
         var machine = await FindAsync(node, cancellation);
         await machine.DeleteAsync();
-        await writer.WriteLineAsync($"{machine.Record.Name} ({machine.Record.Id}) is deleted; its data volume is not");
+        writer.WriteLine($"{machine.Record.Name} ({machine.Record.Id}) is deleted; its data volume is not");
         return 0;
     }
 
@@ -183,14 +183,14 @@ public sealed class MachineActions(MachinePlace place, TextWriter writer)
         var machine = await FindAsync(node, cancellation);
         var fault = machine.Record.Fault;
         await machine.HealAsync(await _root.FolderAsync());
-        await writer.WriteLineAsync($"{machine.Record.Name}: {(fault == MachineFault.None ? "had no fault" : $"{fault} is over")}");
+        writer.WriteLine($"{machine.Record.Name}: {(fault == MachineFault.None ? "had no fault" : $"{fault} is over")}");
         return 0;
     }
 
     public async Task<int> ConsoleAsync(string node, CancellationToken cancellation)
     {
         var machine = await FindAsync(node, cancellation);
-        await writer.WriteAsync(File.Exists(machine.ConsoleFile) ? await File.ReadAllTextAsync(machine.ConsoleFile, cancellation) : "");
+        writer.Write(File.Exists(machine.ConsoleFile) ? await File.ReadAllTextAsync(machine.ConsoleFile, cancellation) : "");
         return 0;
     }
 

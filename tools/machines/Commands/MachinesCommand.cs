@@ -141,7 +141,7 @@ public static class MachinesCommand
             }
             catch (MachinesException e)
             {
-                await Console.Error.WriteLineAsync($"machines: {e.Message}");
+                Console.Error.WriteLine($"machines: {e.Message}");
                 return 1;
             }
         });

@@ -88,7 +88,7 @@ internal static class RingRotateCommand
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            await configuration.Error.WriteLineAsync("mysqlha: interrupted");
+            configuration.Error.WriteLine("mysqlha: interrupted");
             return ExitCodes.Error;
         }
     }

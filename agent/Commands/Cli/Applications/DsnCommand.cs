@@ -207,7 +207,7 @@ internal static class DsnCommand
 
         if (only is not null)
         {
-            await output.WriteLineAsync(forms.Single(d => d.Name == only).Of(wanted));
+            output.WriteLine(forms.Single(d => d.Name == only).Of(wanted));
             return ExitCodes.Ok;
         }
 

@@ -132,7 +132,7 @@ internal sealed class BackupSource : IAsyncDisposable
         if (isAmbiguous && await CommonPrimaryAsync(places, s3, keys, cancellation) is { } primary)
         {
             preferred = primary;
-            await parse.InvocationConfiguration.Error.WriteLineAsync(
+            parse.InvocationConfiguration.Error.WriteLine(
                 $"note: the default is the current primary, {StandbyView.NameOf(primary)}; "
                 + "--cluster chooses another cluster");
         }

@@ -113,13 +113,13 @@ internal static class FindCommand
             if (isJson)
             {
                 var json = JsonSerializer.Serialize(found, RestoreJson.Default.FoundTransaction);
-                await output.WriteAsync((count == 0 ? "[" : ",\n") + json);
+                output.Write((count == 0 ? "[" : ",\n") + json);
             }
             else
             {
                 var committed = RestorePoint.TextOf(one.Committed);
                 var summary = PlainText.OneLine(found.Summary());
-                await output.WriteAsync($"{committed,-27}  {one.Gtid}  {summary}\n");
+                output.Write($"{committed,-27}  {one.Gtid}  {summary}\n");
             }
 
             count++;
@@ -127,11 +127,11 @@ internal static class FindCommand
 
         if (isJson)
         {
-            await output.WriteAsync(count == 0 ? "[]\n" : "]\n");
+            output.Write(count == 0 ? "[]\n" : "]\n");
         }
         else if (count == 0)
         {
-            await output.WriteAsync(
+            output.Write(
                 $"no such transaction from {RestorePoint.TextOf(from)} to "
                 + $"{RestorePoint.TextOf(to)}\n");
         }

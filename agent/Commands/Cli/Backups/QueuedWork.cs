@@ -32,7 +32,7 @@ internal static class QueuedWork
                 obstacle = answer.Reason.Text;
             }
 
-            await progress.WriteLineAsync($"waiting: {PlainText.OneLine(obstacle)}");
+            progress.WriteLine($"waiting: {PlainText.OneLine(obstacle)}");
             var pause = TimeSpan.FromSeconds(Math.Min(round, LongestPauseSeconds));
             await Task.Delay(pause, client.Clock, cancellation);
         }

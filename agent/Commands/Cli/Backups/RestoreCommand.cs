@@ -89,16 +89,16 @@ internal static class RestoreCommand
         if (isJson)
         {
             var report = RestoreReport.Of("done", origin.Vault.Cluster, plan, plan.Notes.Concat(notes));
-            await output.WriteLineAsync(report.ToJson());
+            output.WriteLine(report.ToJson());
             return;
         }
 
         foreach (var note in notes)
         {
-            await output.WriteLineAsync($"note: {note}");
+            output.WriteLine($"note: {note}");
         }
 
-        await output.WriteLineAsync(
+        output.WriteLine(
             $"Restored to '{directory}'. "
             + "To create a cluster from it, set 'adopt: true' in one node's agent.yaml.");
     }
@@ -119,7 +119,7 @@ internal static class RestoreCommand
         catch (Exception e) when (e is BackupStorageException or RestoreFailedException
             && RestoreRun.CanResume(directory))
         {
-            await messages.WriteLineAsync(
+            messages.WriteLine(
                 $"note: what was fetched stays in '{directory}'; "
                 + "repeat the command to go on, or empty it");
             throw;

@@ -36,13 +36,13 @@ internal sealed record RestoreOrigin(BackupVault Vault, RestorePoint Point)
                 var exact = hasBackups
                     ? $"--cluster {theirs.Cluster} has them all"
                     : "that cluster has no backups here";
-                await notes.WriteLineAsync(
+                notes.WriteLine(
                     $"warning: {then}, "
                     + $"so the result may lack commits from before that time; {exact}");
                 return asked;
             }
 
-            await notes.WriteLineAsync($"note: {then}, so its backups are used");
+            notes.WriteLine($"note: {then}, so its backups are used");
         }
 
         if (isNamed || !await former.WasLostBeforeAsync(time, cancellation))
@@ -50,7 +50,7 @@ internal sealed record RestoreOrigin(BackupVault Vault, RestorePoint Point)
             return new RestoreOrigin(theirs, point);
         }
 
-        await notes.WriteLineAsync(
+        notes.WriteLine(
             "note: that primary was lost before that time, and not replaced yet, "
             + "so all of its archive is restored");
         return new RestoreOrigin(theirs, new RestorePoint.Latest());

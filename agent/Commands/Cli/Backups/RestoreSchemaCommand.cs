@@ -125,7 +125,7 @@ internal static class RestoreSchemaCommand
             restore.Notes.AddRange(notes);
             return plan;
         }, cancellation);
-        await output.WriteLineAsync(FormattableString.Invariant(
+        output.WriteLine(FormattableString.Invariant(
             $"The cluster has the schema {Quoted.Of(order.As)} now. Its tables, {tables} in all, are the same as in the backup."));
         restore.Notes.ForEach(output.WriteLine);
         CommandOutput.PrintIfJson(parse, new JsonObject

@@ -135,7 +135,7 @@ internal static class DrillCommand
             var isRemoved = await clients.RemoveAsync();
             if (!isRemoved)
             {
-                await parse.InvocationConfiguration.Error.WriteLineAsync(
+                parse.InvocationConfiguration.Error.WriteLine(
                     $"mysqlha: the schema {DrillClients.Schema} could not be removed; "
                     + "remove it by hand");
             }

@@ -40,13 +40,13 @@ internal sealed class DrillRun(
         var done = 1;
         for (; done < rounds && last.Back is not null; done++)
         {
-            await progress.WriteLineAsync(
+            progress.WriteLine(
                 $"round {done} of {rounds}: "
                 + $"{Name(LeaderOf(last.After))} leads epoch {last.After.Epoch}");
             (var change, answer) = await ChangeAsync(await ReadyAsync(cancellation), cancellation);
             if (change is null)
             {
-                await progress.WriteLineAsync(
+                progress.WriteLine(
                     $"mysqlha: round {done + 1} failed: {answer.Reason.Text}");
                 last = last with { After = await cluster.ViewAsync(cancellation) };
                 break;

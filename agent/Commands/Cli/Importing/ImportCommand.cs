@@ -88,7 +88,7 @@ internal static class ImportCommand
         {
             if (parse.GetValue(ClientOptions.Json))
             {
-                await parse.InvocationConfiguration.Output.WriteLineAsync(report.ToJson());
+                parse.InvocationConfiguration.Output.WriteLine(report.ToJson());
             }
         }
     }

@@ -96,7 +96,7 @@ internal static class LinkCommand
         catch (ClientException e)
         {
             var error = parse.InvocationConfiguration.Error;
-            await error.WriteLineAsync($"sandbox: {PlainText.OneLine(e.Message)}");
+            error.WriteLine($"sandbox: {PlainText.OneLine(e.Message)}");
             return e.ExitCode;
         }
     }
@@ -277,7 +277,7 @@ internal static class LinkCommand
             ];
             foreach (var line in lines)
             {
-                await parse.InvocationConfiguration.Output.WriteLineAsync(PlainText.OneLine(line));
+                parse.InvocationConfiguration.Output.WriteLine(PlainText.OneLine(line));
             }
         }
 
@@ -293,7 +293,7 @@ internal static class LinkCommand
         var text = parse.GetValue(ClientOptions.Json)
             ? JsonSerializer.Serialize(link, ViewJson.Default.LinkView)
             : string.Join('\n', Lines(link));
-        await parse.InvocationConfiguration.Output.WriteLineAsync(text);
+        parse.InvocationConfiguration.Output.WriteLine(text);
         return link.Problem is null ? ExitCodes.Ok : ExitCodes.Error;
     }
 }

@@ -113,12 +113,12 @@ internal static class AgentCommand
             if (run is null)
             {
                 var good = $"{options.Name} of group {options.Group}: the configuration is valid";
-                await parse.InvocationConfiguration.Output.WriteLineAsync(good);
+                parse.InvocationConfiguration.Output.WriteLine(good);
                 // The check may run on another machine, or before everything is installed, so these are not errors of the file.
                 var missing = StartChecks.Problems(options);
                 if (missing.Count > 0)
                 {
-                    await error.WriteLineAsync(
+                    error.WriteLine(
                         "the agent cannot start on this machine yet:\n  "
                         + $"{string.Join("\n  ", missing)}");
                 }
@@ -136,12 +136,12 @@ internal static class AgentCommand
         }
         catch (ConfigurationException e)
         {
-            await error.WriteLineAsync(
+            error.WriteLine(
                 $"mysqlha: the agent cannot start with this configuration ({e.Problems.Length} "
                 + "to fix):");
             foreach (var problem in e.Problems)
             {
-                await error.WriteLineAsync($"  {problem}");
+                error.WriteLine($"  {problem}");
             }
 
             return ExitCodes.Usage;

@@ -32,7 +32,7 @@ internal static class GuardCommand
         var directory = parse.GetRequiredValue(Data);
         if (!Directory.Exists(directory))
         {
-            await parse.InvocationConfiguration.Error.WriteLineAsync(
+            parse.InvocationConfiguration.Error.WriteLine(
                 $"mysqlha: --data '{directory}' is not a directory: "
                 + "pass the agent's 'data' directory");
             return ExitCodes.Usage;

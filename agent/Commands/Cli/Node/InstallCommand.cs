@@ -130,7 +130,7 @@ internal static class InstallCommand
             var report = await Installer.RunAsync(request, ssh, steps.WriteLine, cancellation);
             if (isJson)
             {
-                await output.WriteLineAsync(report.ToJson());
+                output.WriteLine(report.ToJson());
             }
             else
             {
@@ -146,12 +146,12 @@ internal static class InstallCommand
         }
         catch (InstallException e)
         {
-            await error.WriteLineAsync($"mysqlha: {e.Message}");
+            error.WriteLine($"mysqlha: {e.Message}");
             return ExitCodes.Error;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            await error.WriteLineAsync(
+            error.WriteLine(
                 "mysqlha: interrupted; run the same command again to continue");
             return ExitCodes.Error;
         }

@@ -134,7 +134,7 @@ internal static class StopCommand
         var answer = await client.AskAsync(new StepDownRequest(view.Epoch), cancellation);
         if (answer.Outcome == OperatorOutcome.Done)
         {
-            await CommandOutput.Messages(parse).WriteLineAsync(answer.Reason.Text);
+            CommandOutput.Messages(parse).WriteLine(answer.Reason.Text);
             return true;
         }
 

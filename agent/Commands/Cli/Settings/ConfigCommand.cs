@@ -197,7 +197,7 @@ internal static class ConfigCommand
         if (parse.GetValue(ClientOptions.Json))
         {
             var json = JsonSerializer.Serialize(known, ViewJson.Default.ConfigurationView);
-            await output.WriteLineAsync(json);
+            output.WriteLine(json);
             return ExitCodes.Ok;
         }
 

@@ -53,7 +53,7 @@ internal static partial class ConfigEdit
             }
             else
             {
-                await parse.InvocationConfiguration.Error.WriteLineAsync(Kept(file));
+                parse.InvocationConfiguration.Error.WriteLine(Kept(file));
             }
 
             return await OperatorCall.PrintAsync(parse, answer);

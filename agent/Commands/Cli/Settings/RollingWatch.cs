@@ -67,7 +67,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         if (answer.Outcome == OperatorOutcome.Done && beginsNothing)
         {
             _outcome = answer;
-            await output.WriteLineAsync(answer.Reason.Text);
+            output.WriteLine(answer.Reason.Text);
             return ExitCodes.Ok;
         }
 
@@ -80,8 +80,8 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
 
         if (rolling.Reboots)
         {
-            await output.WriteLineAsync(answer.Reason.Text);
-            await output.WriteLineAsync(
+            output.WriteLine(answer.Reason.Text);
+            output.WriteLine(
                 "It continues without this command; "
                 + "'mysqlha status' on any node shows the progress");
         }

@@ -233,7 +233,7 @@ internal static class StackCommand
             // Pulumi shows the errors of all machines together. To a script, other exit codes are answers.
             var line = $"{step.Node} ({client.Addresses[0].Host}): {e.Message}, "
                 + "then run pulumi up again";
-            await parse.InvocationConfiguration.Error.WriteLineAsync(PlainText.OneLine(line));
+            parse.InvocationConfiguration.Error.WriteLine(PlainText.OneLine(line));
             return ExitCodes.Error;
         }
     }

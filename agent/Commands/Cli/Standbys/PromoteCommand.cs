@@ -59,7 +59,7 @@ internal static class PromoteCommand
         var messages = CommandOutput.Messages(parse);
         if (own is { LacksWayBack: true })
         {
-            await messages.WriteLineAsync($"warning: {own.Caveat}");
+            messages.WriteLine($"warning: {own.Caveat}");
         }
 
         var run = new PromoteRun(members, view, limit, messages, cancellation);
@@ -77,7 +77,7 @@ internal static class PromoteCommand
         var code = await OperatorCall.PrintAsync(parse, answer);
         if (code == ExitCodes.Ok)
         {
-            await messages.WriteLineAsync(string.Join('\n', NextSteps(parse, answer.Promotion)));
+            messages.WriteLine(string.Join('\n', NextSteps(parse, answer.Promotion)));
         }
 
         return code;

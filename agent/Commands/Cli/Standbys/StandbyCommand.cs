@@ -132,7 +132,7 @@ internal static class StandbyCommand
             .. StandbyLines.Of(standby, DateTimeOffset.UtcNow),
             .. LostLines(parse, view),
         ];
-        await parse.InvocationConfiguration.Output.WriteLineAsync(parse.GetValue(ClientOptions.Json)
+        parse.InvocationConfiguration.Output.WriteLine(parse.GetValue(ClientOptions.Json)
             ? JsonSerializer.Serialize(standby, ViewJson.Default.StandbyView)
             : string.Join('\n', lines));
         return standby.Problem is null ? ExitCodes.Ok : ExitCodes.Error;

@@ -24,7 +24,7 @@ internal static class CensusCommand
         var output = parse.InvocationConfiguration.Output;
         if (parse.GetValue(ClientOptions.Json))
         {
-            await output.WriteLineAsync(await client.ReadAsync("census", cancellation));
+            output.WriteLine(await client.ReadAsync("census", cancellation));
             return ExitCodes.Ok;
         }
 
@@ -36,7 +36,7 @@ internal static class CensusCommand
             var others = groups.Where(g => g.Group != view.ServiceGroup).ToList();
             if (others.Count > 0)
             {
-                await output.WriteLineAsync("\nother groups of the ring, by gossip:");
+                output.WriteLine("\nother groups of the ring, by gossip:");
                 ServicesCommand.Write(others, output);
             }
         }

@@ -86,7 +86,7 @@ internal static partial class CompareCommand
         var lines = parse.GetValue(ClientOptions.Json)
             ? [JsonSerializer.Serialize(results, ViewJson.Default.ComparedMemberArray)]
             : results.SelectMany(r => Lines(r, leader)).Concat(Advice(results));
-        await output.WriteLineAsync(string.Join('\n', lines));
+        output.WriteLine(string.Join('\n', lines));
         return ExitCodeOf([.. results.Select(r => r.Answer)]);
     }
 
@@ -104,7 +104,7 @@ internal static partial class CompareCommand
         while (answer.Comparison is { Done: false } progress)
         {
             request = request with { Comparison = progress.Id };
-            await error.WriteLineAsync($"{member.Name}: {Counted(progress)} so far");
+            error.WriteLine($"{member.Name}: {Counted(progress)} so far");
             answer = await AskAsync(client, request, cancellation);
         }
 

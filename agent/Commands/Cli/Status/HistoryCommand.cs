@@ -38,7 +38,7 @@ internal static class HistoryCommand
         if (parse.GetValue(ClientOptions.Json))
         {
             var path = only ? "v1/audit" : "history";
-            await output.WriteLineAsync(await client.ReadAsync(path, cancellation));
+            output.WriteLine(await client.ReadAsync(path, cancellation));
             return ExitCodes.Ok;
         }
 
@@ -53,7 +53,7 @@ internal static class HistoryCommand
         {
             if (await FetchAuditAsync(client, cancellation) is { Count: > 0 } asked)
             {
-                await output.WriteLineAsync();
+                output.WriteLine();
                 Write([.. asked.Skip(asked.Count - LastRequests)], output);
             }
         }

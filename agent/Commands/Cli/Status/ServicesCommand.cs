@@ -80,7 +80,7 @@ internal static class ServicesCommand
         var wanted = parse.GetValue(Group);
         if (wanted is null && parse.GetValue(ClientOptions.Json))
         {
-            await output.WriteLineAsync(await client.ReadAsync(Path, cancellation));
+            output.WriteLine(await client.ReadAsync(Path, cancellation));
             return ExitCodes.Ok;
         }
 
@@ -102,7 +102,7 @@ internal static class ServicesCommand
         if (parse.GetValue(ClientOptions.Json))
         {
             var json = JsonSerializer.Serialize(group, ViewJson.Default.GroupView);
-            await output.WriteLineAsync(json);
+            output.WriteLine(json);
         }
         else
         {

@@ -29,7 +29,7 @@ internal static class StatusCommand
         if (parse.GetValue(ClientOptions.Json))
         {
             var json = JsonSerializer.Serialize(view, ViewJson.Default.ClusterView);
-            await output.WriteLineAsync(json);
+            output.WriteLine(json);
         }
         else
         {

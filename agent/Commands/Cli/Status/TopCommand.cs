@@ -73,7 +73,7 @@ internal static class TopCommand
         var lines = TopFrame.Of(null, view, TimeSpan.Zero, events, width, height: 40, colours: false);
         foreach (var line in lines)
         {
-            await output.WriteLineAsync(line);
+            output.WriteLine(line);
         }
 
         return ViewText.Leader(view) is null ? ExitCodes.NoLeader : ExitCodes.Ok;
@@ -86,7 +86,7 @@ internal static class TopCommand
         var events = new List<ClusterEvent>();
         ClusterView? before = null;
         var seenAt = 0L;
-        await output.WriteAsync(Begin);
+        output.Write(Begin);
         try
         {
             while (true)
@@ -113,7 +113,7 @@ internal static class TopCommand
 
                 // The rest of each line and of the screen is cleared after writing, which avoids flicker.
                 var screen = string.Join("\e[K\r\n", lines.Take(TerminalSize.Now().Height));
-                await output.WriteAsync("\e[H" + screen + "\e[K\e[J");
+                output.Write("\e[H" + screen + "\e[K\e[J");
                 await output.FlushAsync(cancellation);
                 var quits = await WaitForQuitAsync(every, cancellation);
                 if (quits)
@@ -128,7 +128,7 @@ internal static class TopCommand
         }
         finally
         {
-            await output.WriteAsync(End);
+            output.Write(End);
             await output.FlushAsync(CancellationToken.None);
         }
     }

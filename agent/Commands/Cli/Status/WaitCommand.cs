@@ -184,7 +184,7 @@ internal static class WaitCommand
             throw new ClientException(ExitCodes.Error, text);
         }
 
-        await CommandOutput.Messages(parse).WriteLineAsync(text);
+        CommandOutput.Messages(parse).WriteLine(text);
         return ExitCodes.Ok;
     }
 
