@@ -79,7 +79,7 @@ internal sealed class NoteExchange(
             await earlier;
             await RunAsync(cancellation => primary == Self ? ShareAsync(record, cancellation) : ReadAsync(primary, cancellation));
         });
-        return Task.WhenAny(_running, Task.Delay(TimeSpan.FromSeconds(1), leads));
+        return _running.EndsWithinAsync(TimeSpan.FromSeconds(1), leads);
     }
 
     private StandbyStatus StatusOf(string standby)

@@ -89,7 +89,7 @@ public sealed class LeaderLink(IVerifiedNode node)
         var running = work(valid.Token);
         while (!running.IsCompleted && isValid())
         {
-            _ = await Task.WhenAny(running, Task.Delay(Poll, CancellationToken.None));
+            _ = await running.EndsWithinAsync(Poll, CancellationToken.None);
         }
 
         await valid.CancelAsync();

@@ -67,8 +67,8 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         }
 
         job.AskedAt = Stopwatch.GetTimestamp();
-        var first = await Task.WhenAny(job.Work, Task.Delay(AnswerAfter, cancellation));
-        if (first != job.Work)
+        var hasEnded = await job.Work.EndsWithinAsync(AnswerAfter, cancellation);
+        if (!hasEnded)
         {
             return Done("comparing", "the comparison is under way", job.View);
         }

@@ -31,7 +31,7 @@ public static class ServerCalls
         var running = work(limit.Token);
         var spent = TimeSpan.Zero;
         var wasBusy = false;
-        while (await Task.WhenAny(running, Task.Delay(deadline, CancellationToken.None)) != running)
+        while (!await running.EndsWithinAsync(deadline, CancellationToken.None))
         {
             spent += deadline;
             var isBusyNow = await isBusy(spent);

@@ -214,9 +214,9 @@ public sealed partial class LocalServer : IAsyncDisposable
         // writable again.
         var demoting = RunAsync(
             _demotion, connection => DemoteAloneAsync(connection, limit.Token), limit.Token);
-        var first = await Task.WhenAny(demoting, Task.Delay(timeout, CancellationToken.None));
+        var hasEnded = await demoting.EndsWithinAsync(timeout, CancellationToken.None);
         ImmutableArray<ServerSession> ended = [];
-        if (first != demoting)
+        if (!hasEnded)
         {
             ended = await EndWritersAsync(until: demoting, limit.Token);
         }

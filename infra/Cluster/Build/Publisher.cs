@@ -52,7 +52,8 @@ internal sealed class Publisher : IDisposable
         var lines = new List<string>();
         var read = Task.WhenAll(ReadAsync(_process.StandardOutput, lines), ReadAsync(_process.StandardError, lines));
         var ended = Task.WhenAll(read, _process.WaitForExitAsync());
-        while (await Task.WhenAny(ended, Task.Delay(ProgressInterval)) != ended)
+        using var reports = new PeriodicTimer(ProgressInterval);
+        while (await Task.WhenAny(ended, reports.WaitForNextTickAsync().AsTask()) != ended)
         {
             progress(_phase);
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.Connections;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
@@ -26,7 +27,7 @@ internal sealed class SizeFigures
         var clock = Stopwatch.StartNew();
         var working = work();
         var memory = 0.0;
-        while (await Task.WhenAny(working, Task.Delay(500)) != working)
+        while (!await working.EndsWithinAsync(TimeSpan.FromMilliseconds(500)))
         {
             memory = Math.Max(memory, cluster is null ? 0 : MemoryOf(cluster));
         }

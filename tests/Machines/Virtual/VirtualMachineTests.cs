@@ -89,7 +89,7 @@ public sealed class VirtualMachineTests(VirtualStack stack) : IClassFixture<Virt
         await using var client = await stack.ConnectAsync();
 
         var up = stack.UpAsync(GrownGib);
-        while (await Task.WhenAny(up, Task.Delay(1000)) != up)
+        while (!await up.EndsWithinAsync(TimeSpan.FromMilliseconds(1000)))
         {
             await WriteAsync(client);
         }

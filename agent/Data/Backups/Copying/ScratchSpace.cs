@@ -1,3 +1,5 @@
+using MySqlHa.Connections;
+
 namespace MySqlHa.Backups;
 
 /// <summary>Runs work beside mysqld, and cancels it before the disk or the memory is full.</summary>
@@ -83,8 +85,8 @@ internal sealed class ScratchSpace(string folder, Func<string, long> free, Func<
         string? lack = null;
         while (true)
         {
-            var first = await Task.WhenAny(working, Task.Delay(Interval, CancellationToken.None));
-            if (first == working || ending.IsCancellationRequested)
+            var hasEnded = await working.EndsWithinAsync(Interval, CancellationToken.None);
+            if (hasEnded || ending.IsCancellationRequested)
             {
                 break;
             }

@@ -63,7 +63,7 @@ internal sealed class LogArchiving(
         while (!cancellation.IsCancellationRequested)
         {
             var round = Task.Run(() => TryArchiveAsync(cancellation), CancellationToken.None);
-            while (await Task.WhenAny(round, Task.Delay(Every, CancellationToken.None)) != round)
+            while (!await round.EndsWithinAsync(Every, CancellationToken.None))
             {
                 // A call to a bucket takes half a minute to fail, and one to a folder may hang for ever.
                 ReportIfLate();

@@ -110,7 +110,7 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
                 await Kills.SessionAsync(connection, writer.Id);
             }
 
-            _ = await Task.WhenAny(until, Task.Delay(50));
+            _ = await until.EndsWithinAsync(TimeSpan.FromMilliseconds(50));
         }
 
         return [.. ended.Values];

@@ -27,7 +27,7 @@ internal sealed class CloneWatch(MysqlSession session, CloneThrottle throttle, T
         var cloning = clone(ends.Token);
         var observing = Task.CompletedTask;
         var hasStalled = false;
-        while (!hasStalled && !await EndsWithinAsync(cloning, Interval))
+        while (!hasStalled && !await cloning.EndsWithinAsync(Interval, CancellationToken.None))
         {
             // A frozen server does not answer this query either, so it is not awaited.
             if (observing.IsCompleted)
@@ -40,7 +40,7 @@ internal sealed class CloneWatch(MysqlSession session, CloneThrottle throttle, T
         }
 
         // A late adjustment must not follow the caller's reset of the limit.
-        _ = await EndsWithinAsync(observing, Interval * 10);
+        _ = await observing.EndsWithinAsync(Interval * 10, CancellationToken.None);
         await ends.CancelAsync();
         var outcome = await cloning;
         if (hasStalled && outcome is Outcome<Nothing>.Unknown unknown)
@@ -50,9 +50,6 @@ internal sealed class CloneWatch(MysqlSession session, CloneThrottle throttle, T
 
         return outcome;
     }
-
-    private static async Task<bool> EndsWithinAsync(Task task, TimeSpan time) =>
-        await Task.WhenAny(task, Task.Delay(time, CancellationToken.None)) == task;
 
     private string WhereItStands() =>
         $"The clone stands still after {_last.DoneBytes >> 20} MiB, in the stage '{_last.Stage}'; check the disks and the donor.";

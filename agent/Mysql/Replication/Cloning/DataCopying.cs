@@ -168,7 +168,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         while (IsLeftBehind() && !timeout.IsCancellationRequested)
         {
             _ = await EndAsync();
-            _ = await Task.WhenAny(ended.Task, Task.Delay(20, CancellationToken.None));
+            _ = await ended.Task.EndsWithinAsync(TimeSpan.FromMilliseconds(20), CancellationToken.None);
         }
 
         return outcome;

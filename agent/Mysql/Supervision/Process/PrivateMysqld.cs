@@ -53,7 +53,8 @@ public static class PrivateMysqld
     public static async Task WhileWorkingAsync(RunningMysqld mysqld, Task work, string phase, TimeSpan? patience = null)
     {
         var job = new TimedJob(patience ?? Patience, TimeProvider.System);
-        while (await Task.WhenAny(work, Task.Delay(TimeSpan.FromSeconds(1))) != work)
+        using var looks = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        while (await Task.WhenAny(work, looks.WaitForNextTickAsync().AsTask()) != work)
         {
             if (job.HasStalledAfter(ProcessUsage.WorkOf(mysqld.Pid).AsJob(phase)))
             {

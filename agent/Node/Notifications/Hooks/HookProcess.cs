@@ -69,7 +69,8 @@ internal static class HookProcess
             var reading = Task.WhenAll(
                 output.ReadAsync(process.StandardOutput, ends.Token), output.ReadAsync(process.StandardError, ends.Token));
             await process.WaitForExitAsync(ends.Token);
-            await Task.WhenAny(reading, Task.Delay(TimeSpan.FromMilliseconds(200), CancellationToken.None));
+            await reading.WaitAsync(TimeSpan.FromMilliseconds(200), CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return new HookOutcome(process.ExitCode, output.LastLine(), "");
         }
         catch (OperationCanceledException)

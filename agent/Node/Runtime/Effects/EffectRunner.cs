@@ -182,7 +182,8 @@ internal sealed class EffectRunner : IAsyncDisposable
         try
         {
             // A leader's mysqld is just being killed. A follower's runs on, and its files are left alone.
-            _ = await Task.WhenAny(Running?.Exited ?? _host.Gone, Task.Delay(PurgeTimeout, stopping));
+            var exited = Running?.Exited ?? _host.Gone;
+            _ = await exited.EndsWithinAsync(PurgeTimeout, stopping);
             _ = await FreeDiskAsync(had);
         }
         catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException)

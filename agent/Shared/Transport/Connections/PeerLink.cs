@@ -64,7 +64,9 @@ internal sealed class PeerLink : IAsyncDisposable
             var renewal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             Volatile.Write(ref _renewal, renewal);
             await made.Replaced.CancelAsync();
-            _ = await Task.WhenAny(renewal.Task, _work, Task.Delay(LinkLimits.Handshake)); // the connection may have been lost just now
+            Task renewedOrEnded = Task.WhenAny(renewal.Task, _work);
+            // The connection may have been lost just now.
+            await renewedOrEnded.WaitAsync(LinkLimits.Handshake).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -76,7 +76,7 @@ public sealed class SnapshotTests(MysqldTemplate template) : IClassFixture<Mysql
             Access, LeaderLock.Tables(tables, urgent: true), _ => Task.FromResult(0), _limit, acrossLink: true);
         foreach (var holder in holders)
         {
-            _ = await Task.WhenAny(locking, Task.Delay(600));
+            _ = await locking.EndsWithinAsync(TimeSpan.FromMilliseconds(600));
             await holder.DisposeAsync();
         }
 

@@ -210,7 +210,7 @@ public sealed class ElectionTests(ElectionServer server)
         await work.ExecuteAsync("BEGIN");
         await work.ExecuteAsync($"CALL mysqlha_election.fence('{_jobs}', 1)");
         var forced = server.CallAsync($"force_leader('{_jobs}', 'b', 60000)");
-        Assert.NotSame(forced, await Task.WhenAny(forced, Task.Delay(300)));
+        Assert.False(await forced.EndsWithinAsync(TimeSpan.FromMilliseconds(300)));
         await work.ExecuteAsync("COMMIT");
         Assert.Equal(2, (await forced).Number("term"));
         var message = await server.RefusedAsync($"BEGIN; CALL mysqlha_election.fence('{_jobs}', 1)", state: "45001");

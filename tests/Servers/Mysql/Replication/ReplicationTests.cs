@@ -137,7 +137,7 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         var order = new PromoteOrder(1, () => Task.FromResult(true)) { LockedOut = [MysqldTemplate.Accounts.Replication.User] };
         using var timeout = new CancellationTokenSource();
         var never = node.Server.PromoteAsync(order with { Recorded = kept.Task.WaitAsync(timeout.Token) }, TestNode.Within(40));
-        Assert.NotSame(never, await Task.WhenAny(never, Task.Delay(500)));
+        Assert.False(await never.EndsWithinAsync(TimeSpan.FromMilliseconds(500)));
         await timeout.CancelAsync();
         Assert.IsNotType<Outcome<Promoted>.Done>(await never);
         Assert.True((await node.StatusAsync()).SuperReadOnly);

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.ServerHarness;
@@ -171,7 +172,7 @@ public sealed class TailReplayTests(MysqldTemplate template) : IClassFixture<Mys
         var commit = server.RunAsync("XA COMMIT 'late'");
         _ = await server.Node.UntilAsync("a commit waits", status => status.SemiSync.WaitSessions == 1, seconds: 30);
         var rotation = RotateAsync();
-        _ = await Task.WhenAny(rotation, Task.Delay(TimeSpan.FromSeconds(10)));
+        _ = await rotation.EndsWithinAsync(TimeSpan.FromSeconds(10));
         await server.Node.AgentDoesAsync("SET GLOBAL rpl_semi_sync_source_enabled = OFF");
         await Task.WhenAll(commit, rotation).WaitAsync(TestNode.Within(60));
         _ = await server.RunAsync(Insert(2));

@@ -1,4 +1,5 @@
 using System.Text;
+using MySqlHa.Connections;
 using MySqlHa.Forwarding;
 using MySqlHa.Model;
 using MySqlHa.Tests.Support;
@@ -39,7 +40,7 @@ public sealed class EarlyLoginTests : ProxyFixture
         await GreetingServer.SendAllAsync(client.Socket, turns == 1 ? request : "more"u8.ToArray());
         var kept = client.ReadAsync(1);
         await Eventually.HoldsAsync("the server has replied", () => Arrived(proxy, turns) && proxy.Counters[ProxyCount.Waited] == 1);
-        Assert.NotSame(kept, await Task.WhenAny(kept, Task.Delay(300)));
+        Assert.False(await kept.EndsWithinAsync(TimeSpan.FromMilliseconds(300)));
         proxy.Follow(To(server));
         Assert.Equal("abcd"[turns..(turns + 1)], Encoding.ASCII.GetString(await kept));
         Assert.Equal(0, proxy.Counters[ProxyCount.ClosedByEpoch]);
@@ -73,7 +74,7 @@ public sealed class EarlyLoginTests : ProxyFixture
         Assert.Equal(asked, await client.ReadAsync(asked.Length));
         await GreetingServer.SendAllAsync(client.Socket, Record(30));
         var kept = client.ReadAsync(welcome.Length);
-        Assert.NotSame(kept, await Task.WhenAny(kept, Task.Delay(300)));
+        Assert.False(await kept.EndsWithinAsync(TimeSpan.FromMilliseconds(300)));
         proxy.Follow(To(server));
         Assert.Equal(welcome, await kept);
     }
@@ -254,7 +255,7 @@ public sealed class EarlyLoginTests : ProxyFixture
         Assert.Equal("b"u8.ToArray(), await client.ReadAsync(1));
         await GreetingServer.SendAllAsync(client.Socket, Record(40));
         var rest = client.ReadToEndAsync();
-        Assert.NotSame(rest, await Task.WhenAny(rest, Task.Delay(300)));
+        Assert.False(await rest.EndsWithinAsync(TimeSpan.FromMilliseconds(300)));
         _ = gate.Release();
         Assert.Empty(await rest);
     }

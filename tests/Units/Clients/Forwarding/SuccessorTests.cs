@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using MySqlHa.Connections;
 using MySqlHa.Forwarding;
 using MySqlHa.Model;
 using MySqlHa.Tests.Support;
@@ -107,7 +108,7 @@ public sealed class SuccessorTests : ProxyFixture
 
         await GreetingServer.SendAllAsync(client.Socket, EarlyLoginTests.Record(50));
         var last = client.ReadAsync(1);
-        Assert.NotSame(last, await Task.WhenAny(last, Task.Delay(300)));
+        Assert.False(await last.EndsWithinAsync(TimeSpan.FromMilliseconds(300)));
         proxy.Follow(To(next, epoch: 2));
         Assert.Equal("x"u8.ToArray(), await last);
     }

@@ -205,9 +205,9 @@ public sealed class V1Tests
     [Fact]
     public void The_schema_check_detects_violations()
     {
-        var doctored = JsonDocument.Parse("""
+        var doctored = JsonElement.Parse("""
             {"s":{"type":"object","properties":{"a":{"type":["string","null"]},"n":{"$ref":"#/w"}},"required":["a"]},"w":{"enum":["x"]}}
-            """).RootElement;
+            """);
         var check = new SchemaCheck(doctored);
         string[] Against(string json) => [.. check.Validate(doctored.GetProperty("s"), JsonElement.Parse(json))];
         Assert.Empty(Against("""{"a":null,"n":"x"}"""));
