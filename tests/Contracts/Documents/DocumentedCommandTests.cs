@@ -28,7 +28,7 @@ public sealed partial class DocumentedCommandTests
     [InlineData("   $ mysqlha explain --explode", "has no --explode")]
     [InlineData("$ mysqlha switchover --too node2", "has no --too")]
     [InlineData("$ mysqlha pause now", "Unrecognized")]
-    [InlineData("$ mysqlha reinit", "Required argument missing")]
+    [InlineData("$ mysqlha reinit", "Required argument 'N' missing")]
     [InlineData("$ mysqlha reinit --nonsense", "has no --nonsense")]
     [InlineData("$ ./sandbox up --nodes 4", "3, 5 or 7")]
     [InlineData("$ ./sandbox kill leader --frozen   # thaws", "has no --frozen")]

@@ -106,10 +106,10 @@ public sealed class AgentSourcesTests : IDisposable
     {
         var sources = Copy();
         var version = sources.Version("linux-x64");
-        Assert.Matches(@"^10\.0\.\d+$", sources.Runtime);
+        Assert.Matches(@"^11\.0\.\d+$", sources.Runtime);
         var project = File.ReadAllText(PathOf("agent/agent.csproj"));
-        Write("agent/agent.csproj", project.Replace($">{sources.Runtime}<", ">10.0.999<", StringComparison.Ordinal));
-        Assert.Equal("10.0.999", sources.Runtime);
+        Write("agent/agent.csproj", project.Replace($">{sources.Runtime}<", ">11.0.999<", StringComparison.Ordinal));
+        Assert.Equal("11.0.999", sources.Runtime);
         Assert.NotEqual(version, sources.Version("linux-x64"));
     }
 

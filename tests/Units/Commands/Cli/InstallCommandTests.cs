@@ -15,7 +15,7 @@ public sealed class InstallCommandTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Theory]
-    [InlineData("install", "Required argument missing")]
+    [InlineData("install", "Required argument 'HOST[=ADDRESS]' missing")]
     [InlineData("install db1=fd00::1", "'db1=fd00::1' is not allowed; allowed: HOST or HOST=ADDRESS")]
     [InlineData("install db1 ann@-oProxyCommand=x", "'ann@-oProxyCommand=x' is not allowed")]
     [InlineData("install db1 --group a.b", "--group: 'a.b' is not allowed; allowed: letters")]

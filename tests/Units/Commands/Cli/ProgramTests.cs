@@ -142,7 +142,7 @@ public sealed class ProgramTests : IDisposable
 
     [Theory]
     [InlineData("explode", 2, "", "machines: Unrecognized command or argument 'explode'.")]
-    [InlineData("kill", 2, "", "machines: Required argument missing for command: 'kill'.")]
+    [InlineData("kill", 2, "", "machines: Required argument 'node' missing for command: 'kill'.")]
     [InlineData("--help", 0, "Usage:\n  ./sandbox --machines [command] [options]", "")]
     [InlineData("kill --help", 0, "Usage:\n  ./sandbox --machines kill <node> [options]", "")]
     public async Task The_machines_sandbox_reports_usage_errors_without_the_full_help(string words, int code, string said, string wrong)
