@@ -46,7 +46,7 @@ internal sealed class RingHandshake(RingIdentity identity)
             return refusal;
         }
 
-        var seen = new HandshakeState(Identity);
+        var seen = new HandshakeState(Identity) { IsServer = true };
         return await ShakeAsync(connection, seen, async stream =>
         {
             await stream.AuthenticateAsServerAsync((_, hello, _, _) =>
@@ -59,7 +59,7 @@ internal sealed class RingHandshake(RingIdentity identity)
                 return Refusal(RingRefusal.HandshakeVersion, OtherVersion);
             }
 
-            if (!seen.ServerName.StartsWith(seen.Identity.Self.Hex, StringComparison.Ordinal))
+            if (!seen.NamesThisNode)
             {
                 return Refusal(RingRefusal.OtherNode, $"node {seen.Peer} expects a different node here; this is {seen.Identity.Self}");
             }
@@ -86,7 +86,7 @@ internal sealed class RingHandshake(RingIdentity identity)
             var read = await stream.ReadAsync(welcome, deadline);
             return read == 1 && welcome[0] == Welcome
                 ? new HandshakeOutcome.Proven(seen.Peer, stream, seen.Keys)
-                : new HandshakeOutcome.Ended($"the peer hung up instead of accepting this node; {RingLog.IfOtherKey}");
+                : NotAccepted();
         });
     }
 
@@ -179,6 +179,15 @@ internal sealed class RingHandshake(RingIdentity identity)
             return Refusal(RingRefusal.OtherKey, $"it belongs to a ring with another key; {RingLog.IfRotated(seen.Identity.Keys)}");
         }
 
+        // A peer on .NET 11 that rejects this node's certificate sends this alert. Older ones finish the handshake, and hang up.
+        var isRejected = seen.HasRingName && Innermost(error).Contains("alert handshake failure", StringComparison.Ordinal);
+        if (isRejected)
+        {
+            return seen is { IsServer: true, NamesThisNode: false }
+                ? Refusal(RingRefusal.OtherNode, $"it expects a different node here; this is {seen.Identity.Self}")
+                : NotAccepted();
+        }
+
         return (seen.Refusal, error) switch
         {
             (RingRefusal.NoCertificate, _) => Refusal(RingRefusal.NoCertificate, "it speaks TLS but shows no certificate"),
@@ -198,10 +207,12 @@ internal sealed class RingHandshake(RingIdentity identity)
     }
 
     private static bool IsNameOfOtherRing(HandshakeState seen) =>
-        seen.ServerName.EndsWith(NameSuffix, StringComparison.Ordinal)
+        seen.HasRingName
         && !seen.Identity.Keys.Fingerprints.Any(f => seen.ServerName.EndsWith($".{f}{NameSuffix}", StringComparison.Ordinal));
 
     private static HandshakeOutcome.Refused Refusal(RingRefusal reason, string sentence) => new(reason, sentence);
+
+    private static HandshakeOutcome.Ended NotAccepted() => new($"the peer hung up instead of accepting this node; {RingLog.IfOtherKey}");
 
     private static string Innermost(Exception e) => e.GetBaseException().Message;
 
@@ -213,6 +224,12 @@ internal sealed class RingHandshake(RingIdentity identity)
         internal RingIdentity Identity => identity;
 
         internal string ServerName { get; set; } = "";
+
+        internal bool IsServer { get; init; }
+
+        internal bool HasRingName => ServerName.EndsWith(NameSuffix, StringComparison.Ordinal);
+
+        internal bool NamesThisNode => ServerName.StartsWith(identity.Self.Hex, StringComparison.Ordinal);
 
         internal NodeId Peer { get; private set; }
 

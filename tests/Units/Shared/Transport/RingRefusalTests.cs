@@ -245,6 +245,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
                 return _member.Counters.Refused(RingRefusal.OtherNode) > 0
                     && _member.Log.Lines.Any(l => l.Id == 2010 && l.Text.Contains(_node.Id.Short, StringComparison.Ordinal));
             });
+        await AssertLoggedOnceAsync(_node, RingRefusal.OtherNode, 1);
         Assert.Equal(0, _member.Counters.Connects);
         Assert.Equal(0, _member.Counters.FramesSent);
         Assert.Equal(0, _node.Counters.Accepts);

@@ -153,6 +153,7 @@ public sealed class RotationTests(ITestOutputHelper output)
         });
         Assert.Empty(a.Frames);
         Assert.Empty(b.Frames);
+        Assert.Equal(0, refused.Counters.Refused(RingRefusal.HandshakeFailed));
         Assert.Contains(refuses.Log.Lines, l => HasHint(l.Text)
             && l.Text.Contains($"this node uses {States[one == 0 ? one : other]}", StringComparison.Ordinal));
 
