@@ -227,8 +227,8 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
         }
 
         return options.Credentials is { } file
-            ? new AmazonS3Client(CredentialsOf(file), config)
-            : new AmazonS3Client(config);
+            ? new S3Client(CredentialsOf(file), config)
+            : new S3Client(config);
     }
 
     private BackupStorageException Refused(string why) =>
