@@ -59,7 +59,8 @@ internal static unsafe class SocketPassing
             for (var i = 0; i < count; i++)
             {
                 var handle = new SafeSocketHandle(control.Descriptors[i], ownsHandle: true);
-                sockets.Add(new Socket(handle));
+                // Otherwise .NET copies the descriptor's mode, and no connection that the socket accepts waits in a synchronous call.
+                sockets.Add(new Socket(handle) { Blocking = true });
             }
         }
 
