@@ -1,5 +1,6 @@
 using MySqlHa.Administration;
 using MySqlHa.Connections;
+using MySqlHa.Runtime;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -35,7 +36,11 @@ public sealed class MysqldTemplate : IAsyncLifetime
     /// </summary>
     internal MysqldOptions Options { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Options = await Original.Value;
+    public async ValueTask InitializeAsync()
+    {
+        PoolThreads.AllowBlocking(); // as in an agent: each probe of a frozen server blocks a thread
+        Options = await Original.Value;
+    }
 
     public ValueTask DisposeAsync()
     {
