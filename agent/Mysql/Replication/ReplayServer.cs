@@ -3,7 +3,6 @@ using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
-using MySqlHa.SqlText;
 
 namespace MySqlHa.Replication;
 
@@ -20,13 +19,12 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
 
     /// <summary>
     /// Two counters of InnoDB show whether the applier makes progress, because a large transaction takes long to complete.
-    /// A query of information_schema.PROCESSLIST would move them too, by its temporary table.
+    /// A query with a temporary table would move them too.
     /// </summary>
     private const string State =
         """
         SHOW GLOBAL STATUS WHERE Variable_name IN ('Innodb_log_write_requests', 'Innodb_buffer_pool_read_requests');
-        SELECT @@global.gtid_executed AS executed;
-        SHOW FULL PROCESSLIST
+        SELECT @@global.gtid_executed AS executed
         """;
 
     /// <summary>After this time without an answer, the process is asked in place of the server.</summary>
@@ -109,22 +107,14 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
 
         var executed = answers[2][0].Gtids("executed");
         var engine = string.Join(' ', answers[1].Select(r => r.Text("Value")));
-        var statement = answers[3].Select(AppliedBy).FirstOrDefault(found => found is not null);
-        var what = statement is null ? null : PlainText.OneLine($"{statement.Verb} {statement.Table}");
         var runs = status.Text("Replica_SQL_Running") == "Yes";
         var error = status.Text("Last_SQL_Error");
         var position = $"{status.Text("Relay_Log_File")} {status.Text("Relay_Log_Pos")}";
         return new ReplayState(executed, runs, error, status.Number("Last_SQL_Errno"))
         {
-            Statement = what,
             Counters = $"{engine} {position} {set} {executed}",
         };
     }
-
-    private static TableStatement? AppliedBy(Row session) =>
-        session["User"] == "system user" && session["Info"] is { } text
-            ? TableStatement.Read(session["db"] ?? "", text)
-            : null;
 
     private bool HasStalled(string? counters)
     {
@@ -161,9 +151,6 @@ public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, long
 {
     /// <summary>See <see cref="JobWatch"/>.</summary>
     public bool HasStalled { get; init; }
-
-    /// <summary>The DDL that is being applied, without its values: "ALTER TABLE shop.orders"; null: none.</summary>
-    public string? Statement { get; init; }
 
     internal string Counters { get; init; } = "";
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MySqlHa.Binlogs;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
@@ -117,26 +118,45 @@ internal static class LogEvents
     public static List<NumberedRows> Numberings(LogObject log)
     {
         var numberings = new List<NumberedRows>();
-        if (log.Head.Part is not null || log.Events.Length == 0)
+        foreach (var (transaction, statement) in TableStatements(log).Where(one => one.Statement.NumbersRows))
         {
-            return numberings;
-        }
-
-        var name = ObjectNames.Log(log.Head.Epoch, log.Head.Number);
-        List<BinlogTransaction>? transactions = null;
-        using var events = Open(name, log);
-        while (events.Next())
-        {
-            if (NumberedTable(events) is { } table)
-            {
-                transactions ??= [.. Of(name, log)];
-                var transaction = transactions.Last(one => one.Start <= events.Start);
-                var gtid = GtidSet.Of(transaction.Source, transaction.Number);
-                numberings.Add(new NumberedRows(PlainText.OneLine($"{table}"), gtid));
-            }
+            var table = statement.NewNames.IsEmpty ? statement.Table : statement.NewNames[^1];
+            var gtid = GtidSet.Of(transaction.Source, transaction.Number);
+            numberings.Add(new NumberedRows(PlainText.OneLine($"{table}"), gtid));
         }
 
         return numberings;
+    }
+
+    /// <summary>Returns the object's DDL about tables, in its order. A part of a large transaction has none.</summary>
+    public static IEnumerable<(BinlogTransaction Transaction, TableStatement Statement)> TableStatements(LogObject log)
+    {
+        if (log.Head.Part is not null || log.Events.Length == 0)
+        {
+            yield break;
+        }
+
+        var name = ObjectNames.Log(log.Head.Epoch, log.Head.Number);
+        Queue<BinlogTransaction>? transactions = null;
+        using var events = Open(name, log);
+        while (events.Next())
+        {
+            if (TableStatementAt(events) is not { } statement)
+            {
+                continue;
+            }
+
+            transactions ??= new(Of(name, log));
+            while (transactions.TryPeek(out var earlier) && earlier.End <= events.Start)
+            {
+                _ = transactions.Dequeue();
+            }
+
+            if (transactions.TryPeek(out var transaction))
+            {
+                yield return (transaction, statement);
+            }
+        }
     }
 
     /// <summary>Returns the length of the magic bytes and the format description event, with which every object begins.</summary>
@@ -154,8 +174,8 @@ internal static class LogEvents
         return (int)events.End;
     }
 
-    /// <summary>Null: the present event numbers no rows.</summary>
-    private static TableName? NumberedTable(BinlogReader events)
+    /// <summary>Null: the present event is no DDL about tables.</summary>
+    private static TableStatement? TableStatementAt(BinlogReader events)
     {
         if (events.Type != BinlogEvent.Query)
         {
@@ -163,13 +183,7 @@ internal static class LogEvents
         }
 
         var query = BinlogQuery.Read(events.Body(LongestStatement), LongestStatement);
-        var statement = query is { OnlyFrames: false } ? query.ToStatement().Ddl : null;
-        if (statement is not { NumbersRows: true })
-        {
-            return null;
-        }
-
-        return statement.NewNames.IsEmpty ? statement.Table : statement.NewNames[^1];
+        return query is { OnlyFrames: false } ? query.ToStatement().Ddl : null;
     }
 
     private static BinlogReader Open(string name, LogObject log) =>

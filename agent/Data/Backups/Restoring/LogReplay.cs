@@ -134,9 +134,10 @@ internal sealed class LogReplay(
         {
             var state = RestoreFailedException.Of(await server.WaitAsync(awaited, cancellation));
             var applied = state.Executed.Common(plan.Replayed).Count;
+            var statement = batch.Ddl.After(state.Executed);
             progress.Report(new RestoreProgress(RestoreStep.Replay, applied, plan.Replayed.Count)
             {
-                Statement = state.Statement,
+                Statement = statement,
             });
             if (state.Executed.Contains(awaited))
             {
@@ -159,7 +160,7 @@ internal sealed class LogReplay(
 
             if (state.HasStalled)
             {
-                var place = state.Statement is { } statement ? $"; it stands in {statement}" : "";
+                var place = statement is null ? "" : $"; it stands in {statement}";
                 var seconds = host.Patience.TotalSeconds;
                 var why = $"MySQL has applied nothing of the archived log for {seconds:0} s and does"
                     + $" no other work, and {Count(missing)} are missing{place}";

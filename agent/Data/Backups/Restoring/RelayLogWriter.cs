@@ -33,6 +33,8 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
     /// <summary>The wanted transactions that were not written yet.</summary>
     public GtidSet Left { get; private set; } = wanted;
 
+    public ReplayedDdl Ddl { get; } = new();
+
     /// <summary>True: only a part of a large transaction was written, and the next object continues it.</summary>
     public bool IsMidTransaction => _large is not null;
 
@@ -67,13 +69,25 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
 
         Drop();
         var here = log.Head.Holds.Common(Left);
-        foreach (var one in here.IsEmpty ? [] : LogEvents.Of(name, log))
+        if (here.IsEmpty)
+        {
+            return;
+        }
+
+        var statements = new Dictionary<long, string>();
+        foreach (var (transaction, statement) in LogEvents.TableStatements(log))
+        {
+            statements[transaction.Start] = PlainText.OneLine($"{statement.Verb} {statement.Table}");
+        }
+
+        foreach (var one in LogEvents.Of(name, log))
         {
             if (here.Contains(one.Source, one.Number))
             {
                 var start = (int)one.Start;
                 var sequence = BinlogGtids.SequenceIn(log.Events.AsSpan(start));
                 Write(name, log, start, (int)(one.End - one.Start), sequence);
+                Ddl.Add(one.Source, one.Number, statements.GetValueOrDefault(one.Start));
             }
         }
 
@@ -112,6 +126,10 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
         Write(name, log, head, log.Events.Length - head, 0);
         _large = log.Head.Holds.IsEmpty ? (part, start) : null;
         Left = Left.Minus(log.Head.Holds);
+        foreach (var (source, number) in log.Head.Holds.Each())
+        {
+            Ddl.Add(source, number);
+        }
     }
 
     /// <param name="name">The object's name.</param>

@@ -22,7 +22,7 @@ public enum RestoreStep
 /// <summary>The progress of a step. <paramref name="Total"/> is 0 if there is nothing to count.</summary>
 public sealed record RestoreProgress(RestoreStep Step, long Done, long Total)
 {
-    /// <summary>See <see cref="ReplayState.Statement"/>.</summary>
+    /// <summary>The DDL that is being applied, without its values: "ALTER TABLE shop.orders"; null: none.</summary>
     public string? Statement { get; init; }
 
     /// <summary>The step for people, the same in commands, in the status and on the page.</summary>
