@@ -225,13 +225,14 @@ public sealed class CopyingPartsTests : IDisposable
         }
 
         await using var storage = new NullStorage();
-        var before = GC.GetTotalMemory(forceFullCollection: true);
+        // All allocations count. The size of the heap would also depend on when the leftovers of other tests are freed.
+        var before = GC.GetTotalAllocatedBytes(precise: true);
         var sender = new PartSender(new BackupVault(storage, _keys, "c1"), Id, data, [new CopiedFile("large.ibd", length)], 16 << 20)
         {
             Format = _format,
         };
         Assert.Equal(25, (await sender.SendAsync(new Reports(), CancellationToken.None)).Length);
-        Assert.InRange(storage.PeakMemory - before, 16 << 20, 320 << 20);
+        Assert.InRange(GC.GetTotalAllocatedBytes(precise: true) - before, 16 << 20, 320 << 20);
     }
 
     [Fact]
@@ -290,15 +291,9 @@ public sealed class CopyingPartsTests : IDisposable
     /// <summary>Discards all writes.</summary>
     private sealed class NullStorage : IBackupStorage
     {
-        public long PeakMemory { get; private set; }
-
         public string Place => "nowhere";
 
-        public Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
-        {
-            PeakMemory = Math.Max(PeakMemory, GC.GetTotalMemory(forceFullCollection: true));
-            return Task.FromResult(true);
-        }
+        public Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation) => Task.FromResult(true);
 
         public Task<byte[]?> GetAsync(string name, CancellationToken cancellation) => throw new NotSupportedException();
 
