@@ -31,7 +31,7 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
-      - run: dotnet build infra/infra.csproj
+      - run: dotnet build infra/infra.csproj -p:TreatWarningsAsErrors=true
       # A filter replaces the one of tests/Tests.props, so it has to repeat the tiers.
       - run: dotnet test tests/Infra --filter 'FullyQualifiedName~Tests.Infra.Stacks&Tier!=full&Tier!=nightly&Tier!=script'
       # The command line as a tool: a ring key is made and read, and a node that is not there is told in one sentence.

@@ -1,6 +1,5 @@
+using System.Diagnostics;
 using System.Text;
-using CliWrap;
-using CliWrap.Buffered;
 using Xunit;
 
 namespace MySqlHa.Tests.Support;
@@ -39,20 +38,33 @@ internal sealed class ProgramCall(string program, params IReadOnlyList<string> a
     /// <summary>Runs a program that may fail.</summary>
     public async Task<(int Exit, string Output, string Errors)> TryAsync()
     {
-        var command = Cli.Wrap(program)
-            .WithArguments(arguments)
-            .WithWorkingDirectory(Folder)
-            .WithEnvironmentVariables(Variables)
-            .WithStandardInputPipe(PipeSource.FromBytes(InputEncoding.GetBytes(Input)))
-            .WithValidation(CommandResultValidation.None);
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            WorkingDirectory = Folder,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
+        };
+        foreach (var (name, value) in Variables)
+        {
+            start.Environment[name] = value;
+        }
+
         using var deadline = new CancellationTokenSource(Within);
+        using var process = Process.Start(start)!;
         try
         {
-            var result = await command.ExecuteBufferedAsync(Encoding.UTF8, deadline.Token);
-            return (result.ExitCode, result.StandardOutput, result.StandardError);
+            var reading = process.ReadAllTextAsync(deadline.Token);
+            await WriteInputAsync(process, deadline.Token);
+            var (output, errors) = await reading;
+            await process.WaitForExitAsync(deadline.Token);
+            return (process.ExitCode, output, errors);
         }
         catch (OperationCanceledException e)
         {
+            process.Kill(entireProcessTree: true);
             throw new TaskCanceledException($"{this} did not end within {Within.TotalSeconds} s", e);
         }
     }
@@ -64,4 +76,17 @@ internal sealed class ProgramCall(string program, params IReadOnlyList<string> a
     public (int Exit, string Output, string Errors) Try() => Task.Run(TryAsync).GetAwaiter().GetResult();
 
     public override string ToString() => string.Join(' ', arguments.Prepend(program));
+
+    private async Task WriteInputAsync(Process process, CancellationToken cancellation)
+    {
+        try
+        {
+            await using var input = process.StandardInput.BaseStream;
+            await input.WriteAsync(InputEncoding.GetBytes(Input), cancellation);
+        }
+        catch (IOException)
+        {
+            // The program has ended without reading all of it.
+        }
+    }
 }

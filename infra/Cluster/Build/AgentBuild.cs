@@ -85,7 +85,7 @@ public sealed class AgentBuild
         Log.Info($"building the agent for {runtime}, version {version}: this takes a few minutes, once for each version");
         using var work = WorkFolder.Below(folder);
         using var publisher = new Publisher(sources, version, runtime, work.Path);
-        // A run that fails elsewhere, or is broken off, ends without waiting for this.
+        // A run that is interrupted ends without waiting for this.
         using var early = new ExitHook(() =>
         {
             publisher.Dispose();

@@ -19,26 +19,19 @@ internal sealed class Publisher : IDisposable
         var copy = Path.Combine(work, "src");
         sources.CopyTo(copy);
         _output = Path.Combine(work, "out");
-        var start = new ProcessStartInfo("dotnet")
-        {
-            WorkingDirectory = copy,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
         string[] arguments =
         [
             "publish", Path.Combine(copy, "agent", "agent.csproj"), "--configuration", "Release", "--runtime", runtime, "--self-contained",
             "--artifacts-path", Path.Combine(work, "a"), "--output", _output, "--nologo", "--verbosity", "minimal",
             "-p:PublishReadyToRun=true", "-p:DebugType=none", "-p:IncludeSourceRevisionInInformationalVersion=false",
             $"-p:VersionSuffix=g{version}",
-            // Analyzers are for developers. New warnings from a newer SDK must not fail a deployment.
-            "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false",
         ];
-        foreach (var argument in arguments)
+        var start = new ProcessStartInfo("dotnet", arguments)
         {
-            start.ArgumentList.Add(argument);
-        }
-
+            WorkingDirectory = copy,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         // The output is parsed below.
         start.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
@@ -49,16 +42,14 @@ internal sealed class Publisher : IDisposable
     /// <param name="progress">Receives the current phase every few seconds.</param>
     public async Task<string> RunAsync(Action<string> progress)
     {
-        var lines = new List<string>();
-        var read = Task.WhenAll(ReadAsync(_process.StandardOutput, lines), ReadAsync(_process.StandardError, lines));
-        var ended = Task.WhenAll(read, _process.WaitForExitAsync());
+        var ended = ReadAsync();
         using var reports = new PeriodicTimer(ProgressInterval);
         while (await Task.WhenAny(ended, reports.WaitForNextTickAsync().AsTask()) != ended)
         {
             progress(_phase);
         }
 
-        await ended;
+        var lines = await ended;
         if (_process.ExitCode != 0)
         {
             var errors = lines.Where(l => l.Contains("error", StringComparison.Ordinal)).Distinct().Take(10).ToList();
@@ -83,19 +74,20 @@ internal sealed class Publisher : IDisposable
         }
     }
 
-    private async Task ReadAsync(StreamReader from, List<string> lines)
+    private async Task<List<string>> ReadAsync()
     {
-        while (await from.ReadLineAsync() is { } line)
+        var lines = new List<string>();
+        await foreach (var line in _process.ReadAllLinesAsync())
         {
-            lock (lines)
-            {
-                lines.Add(line);
-            }
+            lines.Add(line.Content);
 
             // agent -> …/mysqlha.dll
-            _phase = line.Contains("agent -> ", StringComparison.Ordinal) ? "generating machine code"
-                : line.Contains("Restored", StringComparison.Ordinal) ? "compiling"
+            _phase = line.Content.Contains("agent -> ", StringComparison.Ordinal) ? "generating machine code"
+                : line.Content.Contains("Restored", StringComparison.Ordinal) ? "compiling"
                 : _phase;
         }
+
+        await _process.WaitForExitAsync();
+        return lines;
     }
 }

@@ -49,6 +49,35 @@ public sealed partial class ScriptTests
         Assert.Equal(expected == 1, output.Contains($"port {port} of all addresses", StringComparison.Ordinal));
     }
 
+    /// <summary>Under AppArmor's profile, mysqld runs and names its version, but cannot open an option file in the clone.</summary>
+    [Theory]
+    [InlineData("", "8.4.13 at ")]
+    [InlineData("[[ $1 != --defaults-file=* ]] || exit 1", "probably because of AppArmor")]
+    public async Task An_installed_mysqld_is_used_only_if_it_may_read_the_clone(string confinement, string expected)
+    {
+        using var clone = new TemporaryDirectory();
+        var tools = Directory.CreateDirectory(clone.File("tools")).FullName;
+        Array.ForEach(["fetch-mysql", "from-archive"], name => File.Copy(Path.Combine(Repository.Root, "tools", name), $"{tools}/{name}"));
+        AddProgram("mysqld", $"{confinement}\necho 'mysqld  Ver 8.4.13'");
+        // Stands in for the download, which leaves a server in the folder after -p.
+        AddProgram("micromamba", """mkdir -p "$5/bin" && cp "${0%/*}/mysqld" "$5/bin" """);
+
+        var (exit, chosen, log) = await new ProgramCall($"{tools}/fetch-mysql", "--where")
+        {
+            Variables = { ["MYSQLD"] = null, ["PATH"] = $"{tools}:{Environment.GetEnvironmentVariable("PATH")}" },
+        }.TryAsync();
+
+        Assert.True(exit == 0, log);
+        Assert.Contains(expected, log, StringComparison.Ordinal);
+        Assert.Equal(confinement.Length == 0 ? $"{tools}/mysqld" : clone.File(".tools/mysql/bin/mysqld"), chosen.Trim());
+
+        void AddProgram(string name, string script)
+        {
+            File.WriteAllText($"{tools}/{name}", $"#!/usr/bin/env bash\n{script}\n");
+            File.SetUnixFileMode($"{tools}/{name}", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+    }
+
     [GeneratedRegex(@"^(\./|tools/)[\w-]+")]
     private static partial Regex Script();
 }

@@ -1,4 +1,6 @@
+using System.IO.Compression;
 using System.Text.Json;
+using System.Xml.Linq;
 using MySqlHa.Provisioning;
 using MySqlHa.Tests.Support;
 using Pulumi;
@@ -43,6 +45,13 @@ public sealed class ProvisioningPackageTests : IDisposable
             "--artifacts-path", Path.Combine(_work, "a"), "-p:Packing=true", "-p:PulumiPackages=sdk", "-p:PackageVersion=0.0.1",
             $"-p:AgentPackages={agents}", $"-p:RestoreAdditionalProjectSources={Feed}", $"-p:RestorePackagesPath={_work}/packages",
             $"-p:RestoreFallbackFolders={Packages}");
+
+        using (var package = await ZipFile.OpenReadAsync(Path.Combine(Feed, "MySqlHa.Provisioning.0.0.1.nupkg")))
+        {
+            var manifest = XDocument.Load(await package.GetEntry("MySqlHa.Provisioning.nuspec")!.OpenAsync());
+            var sdk = manifest.Descendants().Single(element => (string?)element.Attribute("id") == "Pulumi");
+            Assert.True(Version.Parse((string)sdk.Attribute("version")!) >= new Version(3, 122, 3), $"{sdk}");
+        }
 
         // The example of the manual compiles, and a program with mocks runs.
         _ = await DotnetAsync(CreateProject("example", "docs/pulumi/csharp/Program.cs"), "build");
@@ -145,7 +154,7 @@ public sealed class ProvisioningPackageTests : IDisposable
     private static string Packages => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
-    /// <summary>Creates a folder with a single-file project for .NET 10, as programs that use a released component are.</summary>
+    /// <summary>Creates a folder with a single-file project.</summary>
     private string CreateProject(string name, string source)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_work, name)).FullName;
@@ -154,8 +163,7 @@ public sealed class ProvisioningPackageTests : IDisposable
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
-                <RollForward>Major</RollForward>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
               </PropertyGroup>

@@ -73,23 +73,35 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task A_run_ends_at_its_first_failure_without_waiting_for_other_resources()
+    public async Task A_run_reports_a_failure_after_the_other_resources_have_ended()
     {
-        var never = new TaskCompletionSource();
-        var mocks = new EchoMocks { Fails = "failing", Slow = ("slow", never.Task) };
-        var running = RunAsync(mocks, preview: false, () =>
+        var mocks = new EchoMocks { Fails = "failing", AfterFailure = "slow" };
+        var failure = await Assert.ThrowsAnyAsync<RunException>(() => RunAsync(mocks, preview: false, () =>
         {
-            _ = Run("slow", "x");
+            _ = Run("after", Run("slow", "x").Stdout);
             _ = Run("failing", "x");
-        });
-        try
+        }));
+        Assert.Contains("failing failed", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(["slow", "after"], mocks.Order);
+    }
+
+    /// <summary>A run that succeeds without its resources makes the engine delete them.</summary>
+    [Fact]
+    public async Task A_cancelled_task_fails_the_run()
+    {
+        var timeout = new TaskCanceledException("the request timed out");
+        var failure = await Assert.ThrowsAnyAsync<Exception>(
+            () => RunAsync(preview: false, () => Run("first", Output.Create(TimeOutAsync()))));
+        Assert.Contains(timeout.Message, failure.ToString(), StringComparison.Ordinal);
+
+        failure = await Assert.ThrowsAnyAsync<Exception>(
+            () => RunAsync(preview: false, () => Output.Create(1).Apply(_ => TimeOutAsync())));
+        Assert.Contains(timeout.Message, failure.ToString(), StringComparison.Ordinal);
+
+        async Task<string> TimeOutAsync()
         {
-            var failure = await Assert.ThrowsAnyAsync<RunException>(() => running.WaitAsync(TimeSpan.FromSeconds(30)));
-            Assert.Contains("failing failed", failure.Message, StringComparison.Ordinal);
-        }
-        finally
-        {
-            never.SetResult();
+            await Task.Yield();
+            throw timeout;
         }
     }
 
@@ -154,9 +166,12 @@ public sealed class StandInTests
 
     private sealed class EchoMocks : IMocks
     {
+        private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public string Fails { get; init; } = "";
 
-        public (string Name, Task Until) Slow { get; init; } = ("", Task.CompletedTask);
+        /// <summary>A resource that is created a while after the failure.</summary>
+        public string AfterFailure { get; init; } = "";
 
         public List<string> Order { get; } = [];
 
@@ -164,13 +179,15 @@ public sealed class StandInTests
 
         public async Task<(string? id, object state)> NewResourceAsync(MockResourceArgs args)
         {
-            if (args.Name == Slow.Name)
+            if (args.Name == AfterFailure)
             {
-                await Slow.Until;
+                await _failed.Task;
+                await Task.Delay(100);
             }
 
             if (args.Name == Fails)
             {
+                _failed.SetResult();
                 throw new InvalidOperationException($"{args.Name} failed");
             }
 

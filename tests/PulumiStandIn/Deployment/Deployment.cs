@@ -218,33 +218,34 @@ public sealed class Deployment
         }
     }
 
-    /// <summary>Waits for all tasks, or only until the first failure.</summary>
+    /// <summary>Waits for all tasks, also after a failure. A cancelled task is a failure too.</summary>
     private async Task<IReadOnlyList<Exception>> EndedAsync()
     {
+        var failures = new List<Exception>();
         while (true)
         {
             Task[] tasks;
             lock (_tasks)
             {
                 tasks = [.. _tasks];
+                _tasks.Clear();
             }
 
             if (tasks.Length == 0)
             {
-                return [];
+                return [.. failures.Distinct()];
             }
 
-            _ = await Task.WhenAny(tasks).ConfigureAwait(false);
-            var ended = tasks.Where(task => task.IsCompleted).ToHashSet();
-            var failures = ended.Where(task => task.IsFaulted).SelectMany(task => task.Exception!.InnerExceptions).Distinct().ToList();
-            if (failures.Count > 0)
+            foreach (var task in tasks)
             {
-                return failures;
-            }
-
-            lock (_tasks)
-            {
-                _ = _tasks.RemoveAll(ended.Contains);
+                try
+                {
+                    await task.ConfigureAwait(false);
+                }
+                catch (Exception e)
+                {
+                    failures.AddRange(task.Exception?.InnerExceptions ?? [e]);
+                }
             }
         }
     }

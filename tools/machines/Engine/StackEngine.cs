@@ -75,7 +75,7 @@ internal sealed class StackEngine(
         }
     }
 
-    /// <summary>Blocks new operations and waits for running ones. The program itself exits at its first failure without waiting.</summary>
+    /// <summary>Blocks new operations and waits for running ones. A program that throws in its constructor does not wait.</summary>
     public async Task SettleAsync()
     {
         Task[] underWay;

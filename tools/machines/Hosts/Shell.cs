@@ -19,7 +19,7 @@ public static class Shell
         IEnumerable<KeyValuePair<string, string>>? environment = null,
         CancellationToken cancellation = default)
     {
-        var start = new ProcessStartInfo(program)
+        var start = new ProcessStartInfo(program, arguments)
         {
             WorkingDirectory = folder ?? "",
             RedirectStandardInput = true,
@@ -32,19 +32,14 @@ public static class Shell
             start.Environment[name] = value;
         }
 
-        foreach (var argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
         using var process = Process.Start(start)!;
         try
         {
-            var output = ReadAsync(process.StandardOutput, text => line?.Invoke(text, false), cancellation);
-            var error = ReadAsync(process.StandardError, text => line?.Invoke(text, true), cancellation);
+            var reading = line is null ? process.ReadAllTextAsync(cancellation) : ReadLinesAsync(process, line, cancellation);
             await WriteAsync(process.StandardInput, input);
+            var (output, error) = await reading;
             await process.WaitForExitAsync(cancellation);
-            return new ShellResult(process.ExitCode, await output, await error);
+            return new ShellResult(process.ExitCode, output, error);
         }
         catch (OperationCanceledException)
         {
@@ -94,33 +89,16 @@ public static class Shell
         }
     }
 
-    private static async Task<string> ReadAsync(StreamReader reader, Action<string> line, CancellationToken cancellation)
+    private static async Task<(string, string)> ReadLinesAsync(Process process, Action<string, bool> seen, CancellationToken cancellation)
     {
-        var all = new StringBuilder();
-        var buffer = new char[4096];
-        var begun = new StringBuilder();
-        int count;
-        while ((count = await reader.ReadAsync(buffer, cancellation)) > 0)
+        var output = new StringBuilder();
+        var error = new StringBuilder();
+        await foreach (var line in process.ReadAllLinesAsync(cancellation))
         {
-            _ = all.Append(buffer, 0, count);
-            foreach (var c in buffer.AsSpan(0, count))
-            {
-                if (c != '\n')
-                {
-                    _ = begun.Append(c);
-                    continue;
-                }
-
-                line(begun.ToString());
-                _ = begun.Clear();
-            }
+            seen(line.Content, line.StandardError);
+            _ = (line.StandardError ? error : output).AppendLine(line.Content);
         }
 
-        if (begun.Length > 0)
-        {
-            line(begun.ToString());
-        }
-
-        return all.ToString();
+        return (output.ToString(), error.ToString());
     }
 }
