@@ -24,7 +24,7 @@ internal static class Repository
     [
         ".ci", ".editorconfig", ".gitattributes", ".github", ".gitignore", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md",
         "Directory.Build.props", "Directory.Packages.props", "LICENSE", "MySqlHaStack.sln", "Pulumi.dev.yaml", "Pulumi.yaml", "README.md",
-        "agent", "client", "docs", "global.json", "infra", "MySqlHaStack.csproj", "PulumiPlugin.yaml", "sandbox", "test", "tests", "tools",
+        "agent", "client", "docs", "global.json", "infra", "sandbox", "test", "tests", "tools",
     ];
 
     /// <summary>The files that were added to git; null: git cannot tell.</summary>

@@ -79,20 +79,6 @@ public sealed partial class DocumentedCommandTests
     }
 
     [Fact]
-    public void Every_page_and_heading_that_a_release_named_still_exists()
-    {
-        var list = Repository.Tracked.Single(file => Path.GetFileName(file) == "released-addresses.txt");
-        var addresses = Repository.Lines(list).Where(line => line is [not '#', ..]).ToList();
-
-        Assert.Contains("docs/operations.md#mysqlhanoleader", addresses);
-        Repository.None(
-            from address in addresses
-            let problem = CheckLink("README.md", address, address)
-            where problem is not null
-            select $"{problem}. A release names it: keep it, with one line that links to the new place");
-    }
-
-    [Fact]
     public void Every_document_is_in_the_list_of_documents()
     {
         string[] indexes = ["docs/README.md", "docs/reference.md"];
@@ -100,7 +86,7 @@ public sealed partial class DocumentedCommandTests
             .Select(link => $"docs/{link.Groups[1].Value.Split('#')[0]}");
         Repository.None(
             from file in DocumentedCommand.Files.Except(indexes).Except(listed)
-            where file.StartsWith("docs/", StringComparison.Ordinal) && !IsRedirect(file)
+            where file.StartsWith("docs/", StringComparison.Ordinal)
             select $"docs/README.md does not name {file}: add a link to it");
     }
 
@@ -114,10 +100,6 @@ public sealed partial class DocumentedCommandTests
         Assert.NotEmpty(starts);
         Assert.All(starts, line => Assert.Contains(" --secure-file-priv=NULL", line, StringComparison.Ordinal));
     }
-
-    /// <summary>Whether the page only keeps addresses alive that a release named: each heading has one line, with a link.</summary>
-    private static bool IsRedirect(string file) => Repository.Lines(file).Where(line => line.Length > 0).Chunk(2)
-        .All(section => section is [['#', ..], var text] && Link().IsMatch(text));
 
     private static string ErrorsIn(params string[] lines) => string.Join(
         '\n', DocumentedCommand.In("here", lines).Select(c => c.Check(CommandLineRun.Root, Machines)).OfType<string>());

@@ -6,7 +6,7 @@ using Xunit;
 namespace MySqlHa.Tests.Contracts.Released;
 
 /// <summary>
-/// The current agent must read everything that each release stored and sent, and its own output must mean the same to that release. A round
+/// The current agent must read all that each release stored and that the newest one sent, and its own output must mean the same. A round
 /// trip of each sample checks both. The output may add only properties that the release ignores.
 /// </summary>
 public sealed class FormatTests
@@ -15,7 +15,7 @@ public sealed class FormatTests
         from release in Release.All
         from format in Format.All
         from file in new[] { format.File, format.Real }
-        where file == format.File || File.Exists(release.PathOf(file))
+        where file == format.File ? release.Keeps(file) : File.Exists(release.PathOf(file))
         select new object[] { release.Name, file };
 
     [Theory]

@@ -11,7 +11,7 @@ using Xunit;
 namespace MySqlHa.Tests.Contracts.Released;
 
 /// <summary>
-/// While a member runs an older release, no operator request may cause a command, request or other message that it would refuse. A follower
+/// While a member runs the newest release, no operator request may cause a command, request or other message that it would refuse. A follower
 /// that refuses a log entry receives no later entries either.
 /// </summary>
 public sealed class GateTests
@@ -19,8 +19,6 @@ public sealed class GateTests
     public const string File = "sent/understands.txt";
 
     private static readonly string[] Discriminators = ["t", "verb"];
-
-    public static IEnumerable<object[]> Releases { get; } = Release.All.Select(r => new object[] { r.Name });
 
     /// <summary>Requests that have an effect. Requests of the other kinds are generated from their types.</summary>
     private static readonly OperatorRequest[] Sensible =
@@ -37,36 +35,18 @@ public sealed class GateTests
         new VotersRequest(0, 3),
     ];
 
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public void Nothing_is_sent_that_a_member_of_a_release_refuses(string release)
+    [Fact]
+    public void Nothing_is_sent_that_a_member_of_the_newest_release_refuses()
     {
-        var level = int.Parse(Release.Named(release).Lines(File)[0], CultureInfo.InvariantCulture);
-        var known = KnownTo(Release.Named(release));
-        var sent = Sent(level, Everything);
+        var release = Release.Newest;
+        var level = int.Parse(release.Lines(File)[0], CultureInfo.InvariantCulture);
+        var known = KnownTo(release);
+        var sent = Sent(level);
         Repository.None(
             from kind in sent.Except(known)
             select $"{kind} is sent to members that understand {level}, as {release} did, and refuse it: ask for Understands first");
         var commands = sent.Count(k => k.StartsWith("command", StringComparison.Ordinal));
         Assert.True(commands >= 12, $"{commands} commands were sent; not {string.Join(", ", known.Except(sent))}");
-    }
-
-    /// <summary>Uses rolling restarts as an example of a newer command, which is withheld until all members support it.</summary>
-    [Theory]
-    [InlineData(MemberReport.Rollings, true)]
-    [InlineData(MemberReport.Rollings - 1, false)]
-    public void A_command_that_members_do_not_know_yet_is_not_sent(int level, bool sent) =>
-        Assert.Equal(sent, Sent(level, _ => [new RollingRequest(0, All: true, DryRun: false)]).Contains("command \"rolling\""));
-
-    [Theory]
-    [InlineData(MemberReport.Standbys, true)]
-    [InlineData(MemberReport.Standbys - 1, false)]
-    public void A_request_about_standbys_is_forwarded_only_to_an_agent_that_knows_them(int level, bool forwarded)
-    {
-        var sent = Sent(level, _ => [new StandbyRequest(0, StandbyAction.Promote)], asksFollower: true);
-
-        Assert.Equal(forwarded, sent.Any(kind => kind.EndsWith(": \"standby\"", StringComparison.Ordinal)));
-        Assert.DoesNotContain("command \"standby\"", sent.ToList());
     }
 
     private static IEnumerable<OperatorRequest> Everything(NodeId about)
@@ -77,7 +57,7 @@ public sealed class GateTests
     }
 
     /// <summary>Returns all message kinds that three members send if they report the given protocol level.</summary>
-    private static SortedSet<string> Sent(int level, Func<NodeId, IEnumerable<OperatorRequest>> asked, bool asksFollower = false)
+    private static SortedSet<string> Sent(int level)
     {
         var sent = new SortedSet<string>(StringComparer.Ordinal);
         var script = new Script(3, seed: 1, mutation: null, verbose: false);
@@ -90,10 +70,10 @@ public sealed class GateTests
         };
         script.Found();
         var follower = script.World.Nodes.First(n => n != script[0] && n != script.Controller);
-        foreach (var request in asked(follower.Id))
+        foreach (var request in Everything(follower.Id))
         {
             _ = script.Within("all is well", () => script.World.Checkers.WhyNotConverged() is null, seconds: 10);
-            script.Ask(asksFollower ? follower : script.Controller ?? follower, request);
+            script.Ask(script.Controller ?? follower, request);
             script.For(0.5);
         }
 

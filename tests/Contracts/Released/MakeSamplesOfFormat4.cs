@@ -7,10 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Contracts.Released;
 
-/// <summary>
-/// The records in the backups that primaries and standbys share, and data that needs a replay after one flush. 0.5.0 lacks this file, so
-/// <c>tests/release-samples</c> adds it to those sources.
-/// </summary>
+/// <summary>The records in the backups that primaries and standbys share, and data that needs a replay after one flush.</summary>
 [Trait(Tier.Name, Tier.Script)]
 public sealed class MakeSamplesOfFormat4
 {

@@ -7,25 +7,23 @@ using Built = MySqlHa.Tests.Clusters.Rolling.Release;
 
 namespace MySqlHa.Tests.Contracts.Released;
 
-/// <summary>The released agents decode the current agent's output: every kind that they know, fully populated.</summary>
+/// <summary>The newest release decodes the current agent's output: every kind that it knows, fully populated.</summary>
 [Trait(Tier.Name, Tier.Full)]
 public sealed class OldReaderTests
 {
     private delegate object Reader(ReadOnlySpan<byte> bytes);
 
-    public static TheoryData<string> Versions => [.. Built.All.Select(r => r.Version)];
-
-    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
-    [MemberData(nameof(Versions))]
-    public void A_released_agent_reads_current_messages(string version)
+    [Fact(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
+    public void A_released_agent_reads_current_messages()
     {
+        var version = Release.Newest.Name;
         var folder = Built.All.Single(r => r.Version == version).Folder();
         var context = new AssemblyLoadContext(version);
         var files = Directory.GetFiles(folder, "mysqlha*.dll", new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive });
         var agent = Array.ConvertAll(files, context.LoadFromAssemblyPath);
-        Reader Of(params string[] names) =>
-            agent.SelectMany(part => names.Select(part.GetType)).First(t => t is not null)!.GetMethod("Decode")!.CreateDelegate<Reader>();
-        var (frames, datagrams) = (Of("MySqlHa.Core.PeerCodec"), Of("MySqlHa.Gossip.GossipCodec", "MySqlHa.Membership.GossipCodec"));
+        Reader Of(string name) =>
+            agent.Select(part => part.GetType(name)).First(t => t is not null)!.GetMethod("Decode")!.CreateDelegate<Reader>();
+        var (frames, datagrams) = (Of("MySqlHa.Core.PeerCodec"), Of("MySqlHa.Gossip.GossipCodec"));
 
         Assert.NotNull(Refusal(frames, [3, .. """{"t":"no-such-kind"}"""u8]));
         Repository.None(

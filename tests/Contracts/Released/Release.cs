@@ -15,13 +15,19 @@ internal sealed record Release(string Name, string Folder)
             .Where(d => System.Version.TryParse(d, out _)).OrderBy(System.Version.Parse).Select(Named),
     ];
 
-    /// <summary>Intended, non-breaking changes, as the tests print them. Lines that start with # give the reason.</summary>
+    /// <summary>The only release whose programs and agents work with these sources. Of the others, only stored data has to open.</summary>
+    public static Release Newest => All[^1];
+
+    /// <summary>Intended changes, as the tests print them. Lines that start with # give the reason.</summary>
     public static IReadOnlySet<string> Approved { get; } =
         File.ReadLines(Path.Combine(Home, "approved.txt")).Where(l => l.Length > 0 && l[0] != '#').ToHashSet();
 
     public static Release Named(string name) => new(name, Path.Combine(Home, name));
 
     public string PathOf(string file) => Path.Combine(Folder, file);
+
+    /// <summary>Of older releases, only the samples of stored data are kept.</summary>
+    public bool Keeps(string file) => this == Newest || File.Exists(PathOf(file));
 
     public string[] Lines(string file) => File.ReadAllLines(PathOf(file));
 

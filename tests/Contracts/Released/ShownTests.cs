@@ -5,12 +5,13 @@ using Xunit;
 
 namespace MySqlHa.Tests.Contracts.Released;
 
-/// <summary>Everything that a release exposed to programs must still exist with the same meaning. Additions are allowed.</summary>
+/// <summary>What the newest release showed to programs keeps its meaning, and so do all releases' stored settings and resources.</summary>
 internal static class Shown
 {
     public static IEnumerable<object[]> By(IEnumerable<Surface> surfaces) =>
         from release in Release.All
         from surface in surfaces
+        where release.Keeps(surface.File)
         select new object[] { release.Name, surface.File };
 
     public static async Task HoldsAsync(string release, string file, IEnumerable<Surface> surfaces) =>

@@ -44,8 +44,8 @@ internal sealed record Surface(string File, string Who, Func<Release, Task<IEnum
         from lost in Facts.Lost(release.Lines(File), await Collect(release))
         let line = $"{release.Name}/{File}: {lost.Fact}"
         where !Release.Approved.Contains(line)
-        select $"{line}\n    {lost.Wrong}. That would break {Who}. Bring it back, beside what is new. If it is meant and breaks nobody, "
-            + "put the line above into tests/Contracts/Released/approved.txt, and why above it.";
+        select $"{line}\n    {lost.Wrong}. That would break {Who}. Bring it back. If the manual did not show it, or users gain and the "
+            + "changelog has the upgrade step, put the line above into tests/Contracts/Released/approved.txt, and why above it.";
 
     private static Surface Of(string file, string who, Func<Release, IEnumerable<string>> collect) =>
         new(file, who, release => Task.FromResult(collect(release)));

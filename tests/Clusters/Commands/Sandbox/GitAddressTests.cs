@@ -57,12 +57,9 @@ public sealed class GitAddressTests : IAsyncLifetime
         _ = await MustAsync(Path.Combine(Clone, "tools", "packages"));
         // The language host builds the project beside that file, and runs it. The real SDK would need an engine; the stand-in names what
         // it would serve.
-        foreach (var folder in new[] { "infra/Plugin", "." })
-        {
-            Assert.Equal("runtime: dotnet", (await File.ReadAllTextAsync(Path.Combine(Clone, folder, "PulumiPlugin.yaml"))).Trim());
-            var served = await MustAsync("dotnet", "run", "--project", folder, "--property:PulumiPackages=double");
-            Assert.Equal("mysqlha:index:MySqlCluster", served.Trim());
-        }
+        Assert.Equal("runtime: dotnet", (await File.ReadAllTextAsync(Path.Combine(Clone, "infra/Plugin/PulumiPlugin.yaml"))).Trim());
+        var served = await MustAsync("dotnet", "run", "--project", "infra/Plugin", "--property:PulumiPackages=double");
+        Assert.Equal("mysqlha:index:MySqlCluster", served.Trim());
     }
 
     private async Task<(int Exit, string Output, string Errors)> SandboxAsync(params string[] words)
