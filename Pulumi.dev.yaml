@@ -1,4 +1,4 @@
-# A complete example: every key with its default, except withoutToken. Only aws:region is required. All missing or invalid values are
+# A complete example: every key with its default. Only aws:region is required. All missing or invalid values are
 # reported together, before any resource is created.
 config:
   # The region of all resources.
@@ -44,15 +44,16 @@ config:
   # version node by node.
   # mysql-ha-stack:mysqlVersion: 8.4.10
 
-  # The IPv4 ranges that may connect. The nodes can always reach each other. sshFrom and censusFrom must include the machine that runs
-  # Pulumi: the stack logs in over ssh and queries the census for the leader.
-  mysql-ha-stack:sshFrom: ["0.0.0.0/0"]
-  mysql-ha-stack:censusFrom: ["0.0.0.0/0"]
+  # The IPv4 ranges that may connect to ssh and to port 9631. The nodes can always reach each other. Both lists must include the computer
+  # that runs Pulumi. auto stands for it, and each `pulumi up` replaces the former address: list other computers beside it, like
+  # [auto, 198.51.100.0/24]. Without public addresses, auto is the VPC's range and the jump host.
+  mysql-ha-stack:sshFrom: [auto]
+  mysql-ha-stack:censusFrom: [auto]
   mysql-ha-stack:ringFrom: []
-  # Applications outside the nodes have no access until you list them here.
+  # Applications outside the nodes have no access until you list them here. They also reach port 9631.
   mysql-ha-stack:clientsFrom: []
   # What port 9631 shows to callers without a token. census: members, roles and health checks; the page and Prometheus then need a token
-  # (docs/operation/security.md). all, the default: also versions, metrics, names of accounts and tables, and the audit.
+  # (docs/operation/security.md). all: also versions, metrics, names of accounts and tables, and the audit.
   mysql-ha-stack:withoutToken: census
 
   # A network load balancer in front of the nodes, open to clientsFrom: none, internal (private addresses only) or internet-facing. The
@@ -126,6 +127,8 @@ config:
 
   # Protects data volumes and keys from deletion. Default: true if the stack's name indicates production (prod, shop-prod-eu, …).
   mysql-ha-stack:protectData: false
+  # Allows an upgrade to stop all nodes for about a minute. Only agents of 0.5.0 and older need that; newer ones are never stopped.
+  mysql-ha-stack:acceptInterruption: false
   # How long to wait for a node, or the cluster, to become healthy while it shows no progress: 30 to 3600 s.
   mysql-ha-stack:waitSeconds: 300
   # To use a prebuilt agent instead of building it from these sources, set `agentArchive: mysqlha_VERSION_ARCHITECTURE.deb`.

@@ -28,10 +28,8 @@ template:
       description: An e-mail address or the ARN of an SNS topic for alarms, or none
       default: none
     sshFrom:
-      description: The IPv4 ranges that may log in by ssh, separated by commas. Include this computer's address, like 203.0.113.7/32
+      description: Who may log in by ssh, separated by commas. auto is the computer that runs Pulumi; add others like 198.51.100.0/24
+      default: auto
     maintenanceWindow:
       description: The weekly time in UTC for reboots after security updates, or none. A single node is down during its reboot
       default: sun:03:00-sun:04:00
-    withoutToken:
-      description: What port 9631 shows to callers without a token, census or all
-      default: census

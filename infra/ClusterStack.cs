@@ -21,6 +21,7 @@ public sealed class ClusterStack : Stack
         LeaderIp = cluster.LeaderIp;
         LeaderPrivateIp = cluster.LeaderPrivateIp;
         CensusUrl = cluster.CensusUrl;
+        PageUrl = cluster.PageUrl;
         NodeIps = cluster.NodeIps.Apply(ips => ips.ToImmutableArray());
         VpcId = cluster.VpcId;
         SubnetIds = cluster.SubnetIds.Apply(ids => ids.ToImmutableArray());
@@ -51,9 +52,13 @@ public sealed class ClusterStack : Stack
     [Output("leaderPrivateIp")]
     public Output<string> LeaderPrivateIp { get; private set; }
 
-    /// <summary>A page for browsers, JSON for programs.</summary>
+    /// <summary>The members and their roles, without a token: a page for browsers, JSON for programs.</summary>
     [Output("censusUrl")]
     public Output<string> CensusUrl { get; private set; }
+
+    /// <summary>Secret: the whole web page, with a token that may only read.</summary>
+    [Output("pageUrl")]
+    public Output<string> PageUrl { get; private set; }
 
     /// <summary>Public addresses, node1 first.</summary>
     [Output("nodeIps")]
@@ -128,7 +133,7 @@ public sealed class ClusterStack : Stack
     [Output("backupKey")]
     public Output<string> BackupKey { get; private set; }
 
-    /// <summary>Address of the backups, for `mysqlha restore --from`; empty without backups. `pulumi destroy` keeps them.</summary>
+    /// <summary>Address of the backups, for `mysqlha restore --backups`; empty without backups. `pulumi destroy` keeps them.</summary>
     [Output("backupBucket")]
     public Output<string> BackupBucket { get; private set; }
 

@@ -24,7 +24,7 @@ public sealed class MySqlCluster : ComponentResource
         : base(Token, name, options)
     {
         // An alias can rename the component. Its group, its tags and the names of its resources must stay.
-        name = FirstValue.Of($"{name}-name", name, this);
+        name = RecordedValue.First($"{name}-name", name, this);
         var given = Blocking.Await(() => ArgumentReader.ReadAsync(args));
         if (string.Join(", ", given.Unknown.Except(ArgumentReader.Placeholders.Keys)) is { Length: > 0 } shaping)
         {
@@ -53,13 +53,15 @@ public sealed class MySqlCluster : ComponentResource
         _ = Blocking.Await(() => OutputUtilities.GetValueAsync(Urn));
         var listed = options is null ? [] : Blocking.Await(() => OutputUtilities.GetValueAsync(options.DependsOn.ToOutput())).OrEmpty();
 
-        // The region of the component's provider, which may differ from the program's default.
-        var region = Blocking.Await(() => Aws.GetRegion.InvokeAsync(null, new InvokeOptions { Parent = this })).Region;
-        var configuration = ClusterConfiguration.OfArguments(
-            name, region, values, given.Secret, Secret(args.SshPrivateKey), Secret(args.JumpHostPrivateKey));
-        census ??= configuration.Census();
         var questions =
             new Questions(this) { Unknown = given.Unknown, Sources = [.. given.Sources.Union(listed).Where(r => r != options?.Parent)] };
+
+        // The region of the component's provider, which may differ from the program's default.
+        var region = Blocking.Await(() => questions.AskAsync("the region", () => Aws.GetRegion.InvokeAsync(null, questions.Options)));
+        questions.ThrowFailures();
+        var configuration = ClusterConfiguration.OfArguments(
+            name, region!.Region, values, given.Secret, Secret(args.SshPrivateKey), Secret(args.JumpHostPrivateKey));
+        census ??= configuration.Census();
         var survey = Blocking.Await(() => AwsSurvey.OfAsync(configuration.Settings, census, questions));
         SetOutputs(new Cluster(configuration, survey, census, this));
     }
@@ -75,9 +77,13 @@ public sealed class MySqlCluster : ComponentResource
     [Output("leaderPrivateIp")]
     public Output<string> LeaderPrivateIp { get; private set; } = null!;
 
-    /// <summary>A page for browsers, JSON for programs.</summary>
+    /// <summary>The members and their roles, without a token: a page for browsers, JSON for programs.</summary>
     [Output("censusUrl")]
     public Output<string> CensusUrl { get; private set; } = null!;
+
+    /// <summary>Secret: the whole web page, with a token that may only read.</summary>
+    [Output("pageUrl")]
+    public Output<string> PageUrl { get; private set; } = null!;
 
     /// <summary>Public addresses, node1 first.</summary>
     [Output("nodeIps")]
@@ -152,7 +158,7 @@ public sealed class MySqlCluster : ComponentResource
     [Output("backupKey")]
     public Output<string> BackupKey { get; private set; } = null!;
 
-    /// <summary>Address of the backups, for `mysqlha restore --from`; empty without backups. `pulumi destroy` keeps them.</summary>
+    /// <summary>Address of the backups, for `mysqlha restore --backups`; empty without backups. `pulumi destroy` keeps them.</summary>
     [Output("backupBucket")]
     public Output<string> BackupBucket { get; private set; } = null!;
 
@@ -191,6 +197,7 @@ public sealed class MySqlCluster : ComponentResource
         LeaderIp = Known(c => c.LeaderIp, "");
         LeaderPrivateIp = Known(c => c.LeaderPrivateIp, "");
         CensusUrl = Known(c => c.CensusUrl, "");
+        PageUrl = Known(c => c.PageUrl, "");
         NodeIps = Known(c => c.NodeIps.Apply(ips => ips.ToArray()), []);
         VpcId = Known(c => c.VpcId, "");
         SubnetIds = Known(c => c.SubnetIds.Apply(ids => ids.ToArray()), []);

@@ -110,7 +110,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("kmsKeyId")]
     public Input<string>? KmsKeyId { get; set; }
 
-    /// <summary>Sources with access to ssh: IPv4 ranges and security groups.</summary>
+    /// <summary>Sources with access to ssh: IPv4 ranges, security groups, and auto (the default), the computer that runs Pulumi.</summary>
     [Input("sshFrom")]
     public InputList<string> SshFrom
     {
@@ -118,7 +118,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
         set => _sshFrom = value;
     }
 
-    /// <summary>Sources with access to the agents' API and page: IPv4 ranges and security groups.</summary>
+    /// <summary>Sources with access to the agents' API and page, beside clientsFrom. Entries and default are those of sshFrom.</summary>
     [Input("censusFrom")]
     public InputList<string> CensusFrom
     {
@@ -202,7 +202,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("maintenanceWindow")]
     public Input<string>? MaintenanceWindow { get; set; }
 
-    /// <summary>What the agents' API shows to callers without a token: all, or only the census and the health checks (census).</summary>
+    /// <summary>What the agents' API shows to callers without a token: the census and the health checks (census, the default), or all.</summary>
     [Input("withoutToken")]
     public Input<string>? WithoutToken { get; set; }
 
@@ -313,6 +313,10 @@ public sealed class MySqlClusterArgs : ResourceArgs
     /// <summary>Path of a built agent.</summary>
     [Input("agentArchive")]
     public Input<string>? AgentArchive { get; set; }
+
+    /// <summary>Allows an upgrade to stop all nodes, which agents of 0.5.0 and older need.</summary>
+    [Input("acceptInterruption")]
+    public Input<bool>? AcceptInterruption { get; set; }
 
     /// <summary>How long a node may take to be healthy without progress, 30 to 3600.</summary>
     [Input("waitSeconds")]

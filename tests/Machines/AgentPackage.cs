@@ -25,6 +25,10 @@ internal static class AgentPackage
     /// <summary>With its own .NET, as the cloud stack builds it.</summary>
     public static Task<string> OfStackAsync(string folder) => WriteAsync(Programs.Tool("contained-agent")!, Repository.Version, folder);
 
+    /// <summary>The same of a release.</summary>
+    public static Task<string> OfReleaseAsync(string version, string commit, string folder) =>
+        WriteAsync(Programs.Tool($"released-agent {commit}")!, version, folder);
+
     private static async Task<string> WriteAsync(string agent, string version, string folder)
     {
         var architecture = (await Shell.MustAsync("dpkg", "--print-architecture")).Trim();

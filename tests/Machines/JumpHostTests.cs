@@ -1,8 +1,11 @@
 using System.Text.Json.Nodes;
+using MySqlHa.Infra.Census;
+using MySqlHa.Infra.Plan;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Support;
 using Xunit;
+using Shell = MySqlHa.Machines.Hosts.Shell;
 
 namespace MySqlHa.Tests.Machines;
 
@@ -35,6 +38,9 @@ public sealed class JumpHostTests(StackFixture fixture) : IClassFixture<StackFix
         };
         var (good, told) = await fixture.UpAsync(settings);
         Assert.True(good, told);
+        Assert.DoesNotContain("did not tell its address", told, StringComparison.Ordinal);
+        var throughJump = new HttpCensus(() => new JumpHostHandler(JumpHost.Parse(settings["jumpHost"])!, key));
+        Assert.Equal(Cidr.OfHost(jump.Record.Address), await throughJump.JumpHostAddressAsync());
 
         // Connect as the outputs describe, with the password file on the leader.
         var leader = fixture.At(fixture.Output("leaderIp"));

@@ -1,5 +1,3 @@
-using MySqlHa.Machines.Hosts;
-using MySqlHa.Packaging;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -28,7 +26,7 @@ public sealed class OldVersionsOnMachinesTests(StackFixture fixture) : IClassFix
         var (good, told) = await fixture.UpAsync(new Dictionary<string, string>
         {
             ["nodes"] = "1",
-            ["agentArchive"] = await PackageAsync(release[0], release[1], folder.Path),
+            ["agentArchive"] = await AgentPackage.OfReleaseAsync(release[0], release[1], folder.Path),
             ["mysqlVersion"] = dropped,
         });
         Assert.True(good, told);
@@ -38,8 +36,6 @@ public sealed class OldVersionsOnMachinesTests(StackFixture fixture) : IClassFix
         Assert.Contains($"node1: running MySQL {real}", told, StringComparison.Ordinal);
         Assert.StartsWith($"mysqlVersion is {dropped}, but the nodes run {real}", fixture.Output("mysqlUpdate"), StringComparison.Ordinal);
         Assert.Contains(release[0], await fixture.ExecAsync(fixture.Leader(), "mysqlha version"), StringComparison.Ordinal);
-        var tool = await fixture.ExecAsync(fixture.Leader(), "/opt/mysqlha/tool/mysqlha version");
-        Assert.Contains(Repository.Version, tool, StringComparison.Ordinal);
         _ = await SqlClient.DoAsync(connection, "CREATE DATABASE kept", within: 10);
     }
 
@@ -60,12 +56,5 @@ public sealed class OldVersionsOnMachinesTests(StackFixture fixture) : IClassFix
         Assert.Equal(before, await fixture.ExecAsync(machine, $"sudo sha256sum {Files}"));
         await using var connection = await fixture.ConnectToLeaderAsync();
         _ = await SqlClient.DoAsync(connection, "CREATE TABLE kept.t (id INT PRIMARY KEY)", within: 10);
-    }
-
-    private static async Task<string> PackageAsync(string version, string commit, string output)
-    {
-        var agent = Programs.Tool($"released-agent {commit}")!;
-        var architecture = await Shell.MustAsync("dpkg", "--print-architecture");
-        return DebianPackage.Write(agent, version, architecture.Trim(), output);
     }
 }

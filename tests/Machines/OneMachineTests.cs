@@ -28,7 +28,7 @@ public sealed class OneMachineTests(StackFixture fixture) : IClassFixture<StackF
         Assert.True(good, told);
         var machine = Assert.Single(fixture.Machines);
         Assert.Equal(machine.Record.Id, fixture.Leader().Record.Id);
-        Assert.Contains("alone", await fixture.ExecAsync(machine, "mysqlha explain"), StringComparison.Ordinal);
+        Assert.Contains("alone", await fixture.ExecAsync(machine, "sudo mysqlha explain"), StringComparison.Ordinal);
         (good, told) = await fixture.UpAsync();
         Assert.True(good, told);
         Assert.Matches(@"Resources: \d+ unchanged \(", told);

@@ -34,7 +34,7 @@ internal sealed partial class PackagedMachines(MachineFixture fixture, IReadOnly
             _ = await fixture.ExecAsync(
                 machine, "sudo install -m 0600 -o mysqlha -g mysqlha /dev/stdin /etc/mysqlha/ring.key", key + "\n");
             _ = await fixture.ExecAsync(machine, "sudo tee /etc/mysqlha/agent.yaml", configuration);
-            _ = await fixture.ExecAsync(machine, "sudo systemctl start mysqlha && mysqlha wait --timeout 120s");
+            _ = await fixture.ExecAsync(machine, "sudo systemctl start mysqlha && sudo mysqlha wait --timeout 120s");
         }));
     }
 

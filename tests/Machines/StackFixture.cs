@@ -1,6 +1,8 @@
 using System.Data.Common;
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using MySqlHa.Connections;
 using MySqlHa.Machines.Commands;
@@ -18,7 +20,7 @@ public sealed class StackFixture : IAsyncLifetime
     internal static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly string _home = Directory.CreateTempSubdirectory("mha-stack-").FullName;
-    private System.Net.IPNetwork _network;
+    private IPNetwork _network;
     private string? _package;
 
     public StackFixture() => Place = new MachinePlace(Path.Combine(_home, "machines"));
@@ -26,7 +28,7 @@ public sealed class StackFixture : IAsyncLifetime
     public MachinePlace Place { get; }
 
     /// <summary>The machines' network.</summary>
-    public System.Net.IPNetwork Network => _network;
+    public IPNetwork Network => _network;
 
     public StateFile State => new(Place.StateFile);
 
@@ -110,9 +112,36 @@ public sealed class StackFixture : IAsyncLifetime
 
         async Task<int> CountAsync()
         {
-            var view = JsonNode.Parse(await http.GetStringAsync(new Uri(new Uri(Output("censusUrl")), "/view")))!;
-            return view["members"]!.AsArray().Count(member => (bool?)member!["voter"] == true);
+            var census = JsonNode.Parse(await http.GetStringAsync(new Uri(Output("censusUrl"))))!;
+            var members = census["census_groups"]!.AsObject().Single().Value!["population"]!.AsObject();
+            return members.Count(member => (bool)member.Value!["voter"]!);
         }
+    }
+
+    /// <summary>Asserts that the internet reaches no port, and that only the token in pageUrl shows more than the census.</summary>
+    internal async Task AssertClosedAsync()
+    {
+        var rules = State.Resources.Where(r => r.Type == "aws:ec2/securityGroup:SecurityGroup").Select(r => r.Inputs["ingress"]);
+        Assert.Contains("/32", string.Concat(rules), StringComparison.Ordinal);
+        Assert.DoesNotContain("/0\"", string.Concat(rules), StringComparison.Ordinal);
+
+        var link = new Uri(Output("pageUrl"));
+        using var authority = X509Certificate2.CreateFromPem(Output("caCertificate"));
+        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        _ = trust.CustomTrustStore.Add(authority);
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = trust } }) { BaseAddress = link };
+        async Task<HttpStatusCode> AskAsync(HttpMethod method, string path)
+        {
+            using var request = new HttpRequestMessage(method, path);
+            using var response = await http.SendAsync(request);
+            return response.StatusCode;
+        }
+
+        Assert.Equal(HttpStatusCode.OK, await AskAsync(HttpMethod.Get, "/census"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await AskAsync(HttpMethod.Get, "/v1/audit"));
+        http.DefaultRequestHeaders.Authorization = new("Bearer", link.Fragment["#token=".Length..]);
+        Assert.Equal(HttpStatusCode.OK, await AskAsync(HttpMethod.Get, "/v1/audit"));
+        Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(HttpMethod.Delete, "/v1/switchover"));
     }
 
     /// <summary>Runs a command on a machine as the stack's own steps do.</summary>
@@ -217,7 +246,7 @@ public sealed class StackFixture : IAsyncLifetime
 
     private async Task<string> DiagnoseAsync(Machine machine)
     {
-        const string Words = "date; mysqlha history | tail -n 5; sudo journalctl --no-pager -o short-iso-precise -u 'mysqlha*' -n 150";
+        const string Words = "date; sudo mysqlha history | tail -n 5; sudo journalctl --no-pager -o short-iso-precise -u 'mysqlha*' -n 150";
         var role = await NodeRole.AskAsync(machine.Record.Address, default);
         try
         {

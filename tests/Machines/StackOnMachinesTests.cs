@@ -67,6 +67,8 @@ public sealed partial class StackOnMachinesTests(StackFixture fixture) : IClassF
         var census = await http.GetStringAsync(new Uri(fixture.Output("censusUrl")));
         Assert.All(fixture.Machines, machine => Assert.Contains(machine.Record.Address, census, StringComparison.Ordinal));
         Assert.DoesNotContain(fixture.Output("adminPassword"), told, StringComparison.Ordinal);
+        Assert.DoesNotContain("mha_", told, StringComparison.Ordinal);
+        await fixture.AssertClosedAsync();
     }
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]

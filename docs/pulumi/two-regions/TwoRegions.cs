@@ -15,9 +15,6 @@ internal static class TwoRegions
         {
             BackupRegion = StandbyRegion, // the bucket and its key survive the first region
             Nodes = config.GetInt32("nodes") ?? 3,
-            SshFrom = { "203.0.113.7/32" }, // the computer that runs Pulumi
-            CensusFrom = { "203.0.113.7/32" },
-            WithoutToken = "census",
             AlarmsTo = "oncall@example.com",
             DataGbMax = 500,
             MaintenanceWindow = "sun:03:00-sun:04:00",

@@ -11,9 +11,7 @@ resources:
       subnetIds: [subnet-0a1a1a1a, subnet-0b2b2b2b, subnet-0c3c3c3c] # public subnets of the application's VPC
       publicAddresses: true
       clientsFrom: [sg-0d4d4d4d] # the application's security group
-      sshFrom: [203.0.113.7/32] # the computer that runs Pulumi
-      censusFrom: [203.0.113.7/32]
-      withoutToken: census
+      protectData: true
       maintenanceWindow: sun:03:00-sun:04:00
       instanceType: m7g.large
       dataGb: 200

@@ -28,11 +28,7 @@ public sealed class AgentBuild
     {
         if (settings.AgentArchive is { } given)
         {
-            return File.Exists(given)
-                ? new AgentBuild(VersionOf(given), () => Task.FromResult(Path.GetFullPath(given)))
-                : throw new RunException(
-                    $"agentArchive '{given}': there is no such file; use an absolute path, or one relative to "
-                    + Environment.CurrentDirectory);
+            return Given(given);
         }
 
         if (Packaged(settings.Architecture) is { } packaged)
@@ -57,6 +53,25 @@ public sealed class AgentBuild
 
     /// <summary>Path of the archive. Throws <see cref="RunException"/> with the compiler's output if the build fails.</summary>
     public Task<string> ArchiveAsync() => _archive();
+
+    private static AgentBuild Given(string archive)
+    {
+        if (!File.Exists(archive))
+        {
+            throw new RunException(
+                $"agentArchive '{archive}': there is no such file; use an absolute path, or one relative to "
+                + Environment.CurrentDirectory);
+        }
+
+        if (ArchiveVersion.Of(archive) is { } version && version < Release.OldestAgent)
+        {
+            throw new RunException(
+                $"agentArchive '{archive}': this agent is {version}, and the stack needs {Release.OldestAgent} or newer: use a newer "
+                + "package, or remove the key");
+        }
+
+        return new AgentBuild(VersionOf(archive), () => Task.FromResult(Path.GetFullPath(archive)));
+    }
 
     private static string VersionOf(string archive)
     {

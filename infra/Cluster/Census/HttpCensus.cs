@@ -67,7 +67,7 @@ public sealed class HttpCensus : ICensus
     {
         using var client = Client();
         var answers = await Task.WhenAll(nodes.Select(node => AskAsync(client, node, CancellationToken.None, "health")));
-        return answers.Any(a => a.FromAgent) ? [.. answers.Where(a => !a.Good).Select(a => a.Node)] : [];
+        return [.. answers.Where(a => !a.Good).Select(a => a.Node)];
     }
 
     public async Task<IReadOnlyList<PendingReboot>> PendingRebootsAsync(IReadOnlyList<CensusNode> nodes)
@@ -77,6 +77,12 @@ public sealed class HttpCensus : ICensus
         return answers.Any(a => a.FromAgent)
             ? [.. answers.Select(a => a.Reboot).OfType<PendingReboot>()]
             : throw new HttpRequestException($"no agent answers this computer on port {_port}");
+    }
+
+    public async Task<Cidr?> JumpHostAddressAsync()
+    {
+        using var handler = _newHandler();
+        return handler is JumpHostHandler jumpHost ? await jumpHost.OwnAddressAsync() : null;
     }
 
     private HttpClient Client() => new(_newHandler()) { Timeout = PerRequest };

@@ -1,3 +1,5 @@
+using MySqlHa.Infra.Plan;
+
 namespace MySqlHa.Infra.Census;
 
 /// <summary>Queries the nodes for the leader and their health.</summary>
@@ -10,12 +12,14 @@ public interface ICensus
     /// <summary>A node whose agent answers: the leader, or else the node with the newest epoch. Null if none answers.</summary>
     Task<CensusNode?> MemberAsync(IReadOnlyList<CensusNode> nodes);
 
-    /// <summary>The unhealthy nodes; empty if no agent is reachable.</summary>
+    /// <summary>The nodes that do not say that they are healthy.</summary>
     Task<IReadOnlyList<CensusNode>> UnhealthyAsync(IReadOnlyList<CensusNode> nodes);
 
     /// <summary>The nodes that say they need a reboot. Throws <see cref="HttpRequestException"/> if no agent is reachable.</summary>
-    Task<IReadOnlyList<PendingReboot>> PendingRebootsAsync(IReadOnlyList<CensusNode> nodes) =>
-        Task.FromResult<IReadOnlyList<PendingReboot>>([]);
+    Task<IReadOnlyList<PendingReboot>> PendingRebootsAsync(IReadOnlyList<CensusNode> nodes);
+
+    /// <summary>The jump host's own address, which may differ from the one that this computer dials; null: it does not tell.</summary>
+    Task<Cidr?> JumpHostAddressAsync();
 }
 
 /// <summary>A node with updates that take effect only after a reboot.</summary>

@@ -37,6 +37,23 @@ internal sealed class JumpHostHandler : DelegatingHandler
         };
     }
 
+    /// <summary>The address at which the jump host has received the login; null: it is down, or runs no commands.</summary>
+    public async Task<Cidr?> OwnAddressAsync()
+    {
+        using var deadline = new CancellationTokenSource(Timeout);
+        try
+        {
+            await _ssh.ConnectAsync(deadline.Token);
+            using var command = _ssh.CreateCommand("echo $SSH_CONNECTION");
+            await command.ExecuteAsync(deadline.Token);
+            return command.Result.Split(' ') is [_, _, var address, _] ? Cidr.OfHost(address) : null;
+        }
+        catch (Exception e) when (e is Renci.SshNet.Common.SshException or SocketException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
     protected override void Dispose(bool disposing)
     {
         base.Dispose(disposing);

@@ -31,7 +31,7 @@ internal sealed class Cluster
         RequireSameRegion(plan, parent);
         var agent = AgentBuild.Of(plan.Settings);
         AssetOrArchive archive = new FileAsset(Blocking.Await(agent.ArchiveAsync));
-        var tool = StackTool.Of(plan.Settings);
+        plan = WithRecordedAutoRanges(plan, parent);
 
         var mayHaveMissed = MayHaveMissed(survey, parent);
 
@@ -64,7 +64,7 @@ internal sealed class Cluster
         List<Installation> installations =
         [
             .. machines.Select(machine =>
-                new Installation(machine, plan, Release.Of(plan, machine.Node, agent.Version), archive, tool, bucket, Below())),
+                new Installation(machine, plan, Release.Of(plan, machine.Node, agent.Version), archive, bucket, Below())),
         ];
         var member = Member(census, machines);
         var ringKey = new RingKey("ring-key", plan, installations[0].NewRingKey(), login, machines, member, Below());
@@ -88,6 +88,8 @@ internal sealed class Cluster
             installations[0].Restore(restore);
         }
 
+        var pageToken = installations[0].NewPageToken();
+        installations.ForEach(installation => installation.PutTokens(pageToken));
         var names = Output.All(machines.Select(machine => machine.Address).Concat(balancer is null ? [] : [balancer.Host]));
         installations.ForEach(installation => installation.PutClientNames(names.Apply(all => all.AsEnumerable())));
         var rollout = new Rollout("rollout", plan, installations, image, Below());
@@ -107,6 +109,7 @@ internal sealed class Cluster
         LeaderIp = leader.Apply(node => node.Address);
         LeaderPrivateIp = leader.Apply(node => node.PrivateIp);
         CensusUrl = leader.Apply(node => node == NoNode ? "" : $"{Commands.Scheme(plan.Settings)}://{node.Address}:{Ports.Http}/census");
+        PageUrl = Output.Tuple(leader, pageToken).Apply(both => both.Item1 == NoNode ? "" : PageToken.Url(both.Item1.Address, both.Item2));
         NodeIps = Output.All(machines.Select(machine => machine.Address));
         VpcId = network.VpcId;
         SubnetIds = Output.All(plan.Subnets.Select(subnet => network.SubnetIn(subnet.Zone)));
@@ -135,6 +138,8 @@ internal sealed class Cluster
     public Output<string> LeaderPrivateIp { get; }
 
     public Output<string> CensusUrl { get; }
+
+    public Output<string> PageUrl { get; }
 
     public Output<ImmutableArray<string>> NodeIps { get; }
 
@@ -201,11 +206,23 @@ internal sealed class Cluster
     private static void RequireSameRegion(ClusterPlan plan, Resource? parent)
     {
         var region = plan.Settings.Region;
-        if (FirstValue.Of(plan.Resource("region"), region, parent) is var first && first != region)
+        if (RecordedValue.First(plan.Resource("region"), region, parent) is var first && first != region)
         {
             throw new RunException($"aws:region '{region}': this cluster was created in {first}, and cannot move: use {first}, or create "
                 + "another stack, or run `pulumi destroy` first if there is no data yet");
         }
+    }
+
+    /// <summary>A preview may run on another computer, such as that of a pull request, whose address is no change of the stack.</summary>
+    private static ClusterPlan WithRecordedAutoRanges(ClusterPlan plan, Resource? parent)
+    {
+        if (plan.Settings.AutoKeys.Count == 0)
+        {
+            return plan;
+        }
+
+        var recorded = RecordedValue.OfLastUpdate(plan.Resource("auto-ranges"), string.Join(' ', plan.Settings.AutoRanges), parent);
+        return plan.WithAutoRanges([.. recorded.Split(' ').Select(Cidr.Parse).OfType<Cidr>()]);
     }
 
     /// <summary>
@@ -215,7 +232,7 @@ internal sealed class Cluster
     private static bool MayHaveMissed(AwsSurvey survey, Resource? parent)
     {
         var owner = Tags.Owner(survey.Plan.Settings);
-        var isRenamed = FirstValue.Of(survey.Plan.Resource("owner"), owner, parent) != owner;
+        var isRenamed = RecordedValue.First(survey.Plan.Resource("owner"), owner, parent) != owner;
         return isRenamed && survey.NewNodes.Count > 0;
     }
 

@@ -16,11 +16,6 @@ public sealed class ClusterFirewall : ComponentResource
     private readonly ClusterPlan _plan;
     private readonly ClusterNetwork _network;
 
-    public ClusterFirewall(string name, ClusterPlan plan, ClusterNetwork network, ComponentResourceOptions? options = null)
-        : this(name, plan, network, keepsRules: false, options)
-    {
-    }
-
     /// <param name="keepsRules">The inbound rules of the nodes' first group stay as they are.</param>
     internal ClusterFirewall(string name, ClusterPlan plan, ClusterNetwork network, bool keepsRules, ComponentResourceOptions? options)
         : base("mysqlha:infra:ClusterFirewall", plan.Resource(name), options)
@@ -62,7 +57,7 @@ public sealed class ClusterFirewall : ComponentResource
     /// <summary>Null without a load balancer.</summary>
     public Output<string>? LoadBalancerGroupId { get; }
 
-    /// <summary>The nodes' group for the ports 6450 and 6451; null: the first one has their rules.</summary>
+    /// <summary>See <see cref="Openings.HasSecondGroup"/>; null: the first group has all rules.</summary>
     internal Output<string>? SecondGroupId { get; }
 
     private Output<string> Group(

@@ -1,4 +1,3 @@
-using MySqlHa.Infra.Build;
 using MySqlHa.Infra.Plan;
 using Pulumi;
 using Remote = Pulumi.Command.Remote;
@@ -15,17 +14,8 @@ public sealed class Installation : ComponentResource
     public Installation(
         NodeMachine machine, ClusterPlan plan, Release release, Input<AssetOrArchive> agent, Output<string>? bucket,
         ComponentResourceOptions? options = null)
-        : this(machine, plan, release, agent, tool: null, bucket, options)
-    {
-    }
-
-    /// <param name="tool">The program for <see cref="Paths.Tool"/>; null: the agent.</param>
-    internal Installation(
-        NodeMachine machine, ClusterPlan plan, Release release, Input<AssetOrArchive> agent, StackTool? tool, Output<string>? bucket,
-        ComponentResourceOptions? options)
         : base("mysqlha:infra:Installation", plan.Resource($"{machine.Node.Name}-installation"), options)
     {
-        release = release with { Tool = tool?.Version ?? release.Version };
         _plan = plan;
         Machine = machine;
         Release = release;
@@ -34,11 +24,6 @@ public sealed class Installation : ComponentResource
         var prepared = machine.Step(
             "prepare", machine.VolumeId.Apply(id => Steps.Prepare(plan, machine.Node, id)), this, [], Change, machine.VolumeId);
         var copied = machine.Copy("agent", agent, release.Version, Paths.Upload(release.Version), this, [prepared]);
-        if (tool is not null)
-        {
-            copied = machine.Copy("tool", tool.Archive, tool.Version, Paths.Upload(tool.Version), this, [copied]);
-        }
-
         var stage = Steps.Stage(plan, machine.Node, release);
         var text = bucket?.Apply(to => stage.Replace(Backup.OwnBucket, to, StringComparison.Ordinal)) ?? Output.Create(stage);
         Staged = machine.Step("stage", plan.Settings.AgentYamlIsSecret ? Output.CreateSecret(text) : text, this, [copied], Change);
@@ -79,9 +64,15 @@ public sealed class Installation : ComponentResource
     internal Output<string> FirstBackupKey() =>
         _plan.Settings.Standby is { } standby ? Output.CreateSecret(Staged.Urn.Apply(_ => standby.Key)) : NewBackupKey();
 
-    /// <summary>No step depends on this one: the agent picks up the names at any time.</summary>
-    public void PutClientNames(Output<IEnumerable<string>> names) => _ = Machine.Step(
-        "client-names", names.Apply(all => Steps.ClientNames(_plan, Machine.Node, all)), this, [Staged]);
+    /// <summary>A new token for the output pageUrl, made by the agent itself.</summary>
+    public Output<string> NewPageToken() => Machine.Secret("page-token", PageToken.New, null, this, [Staged]).Apply(text => text.Trim());
+
+    public void PutTokens(Output<string> pageToken) =>
+        _steps.Add(Machine.Step("tokens", pageToken.Apply(token => Steps.Tokens(_plan, Machine.Node, token)), this, [Staged], Change));
+
+    /// <summary>The agent puts the names into mysqld's certificate at any time, but into that of its API only when it starts.</summary>
+    public void PutClientNames(Output<IEnumerable<string>> names) =>
+        _steps.Add(Machine.Step("client-names", names.Apply(all => Steps.ClientNames(_plan, Machine.Node, all)), this, [Staged]));
 
     /// <summary>
     /// Sends the key over standard input, never in arguments, the environment or a file that others can read. A machine gets it once; its

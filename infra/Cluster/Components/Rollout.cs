@@ -23,6 +23,17 @@ public sealed class Rollout : ComponentResource
         // Recorded before a new node joins, so that a revert removes the member before its machine.
         var membersChange = Change.Of(plan.Resource("members"), this, Release.Hash(members));
         Resource[] before = [membersChange, .. installations.SelectMany(i => i.Done)];
+        if (plan.Settings.AcceptsInterruption)
+        {
+            // Every machine has the new release staged by now, and no new agent starts before all older ones have stopped.
+            var staged = before;
+            before =
+            [
+                .. installations.Select(
+                    node => node.Machine.Step("stop-older", Steps.StopOlder(plan, node.Machine.Node), this, staged, node.Change)),
+            ];
+        }
+
         foreach (var node in installations)
         {
             var step = Steps.ActivateOnFollower(plan, node.Machine.Node, node.Release);

@@ -29,16 +29,11 @@ internal static partial class AgentKeys
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Lines of YAML (a superset of JSON), by key.</summary>
-    /// <param name="isCensusOnly">The stack's key withoutToken, which agent.yaml has below api.</param>
-    public static IReadOnlyDictionary<string, string> Agent(ValueReader read, bool isCensusOnly)
+    /// <param name="withoutToken">The stack's key withoutToken, which agent.yaml has below api.</param>
+    public static IReadOnlyDictionary<string, string> Agent(ValueReader read, string withoutToken)
     {
         const string Key = "agent";
-        var lines = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        if (isCensusOnly)
-        {
-            lines["api"] = $"api: {ApiValue([], isCensusOnly)}";
-        }
-
+        var lines = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["api"] = $"api: {ApiValue([], withoutToken)}" };
         if (!read.Has(Key) || read.Mapping(Key, "use a mapping of keys of agent.yaml to their values") is not { } map)
         {
             return lines;
@@ -61,7 +56,7 @@ internal static partial class AgentKeys
             else if (property.Name != "api" || property.Value.EnumerateObject().All(one => CheckApiKey(read, one)))
             {
                 var value = property.Name == "api"
-                    ? ApiValue(property.Value.EnumerateObject(), isCensusOnly)
+                    ? ApiValue(property.Value.EnumerateObject(), withoutToken)
                     : JsonSerializer.Serialize(property.Value, Plain);
                 lines[property.Name] = $"{property.Name}: {YamlLine.Of(value)}";
             }
@@ -115,27 +110,25 @@ internal static partial class AgentKeys
             ? value
             : null;
 
-    /// <summary>Replaces the token list with the file path that the agent expects.</summary>
-    private static string ApiValue(IEnumerable<JsonProperty> given, bool isCensusOnly)
+    /// <summary>The tokens are in a file, which always has the one of <see cref="PageToken"/>.</summary>
+    private static string ApiValue(IEnumerable<JsonProperty> given, string withoutToken)
     {
-        var api = given.ToDictionary(p => p.Name, p => p.Name == "tokens" ? Paths.Tokens : p.Value.GetString()!);
-        if (isCensusOnly)
-        {
-            api["without-token"] = "census";
-        }
-
+        var api = given.Where(p => p.Name != "tokens").ToDictionary(p => p.Name, p => p.Value.GetString()!);
+        api["tokens"] = Paths.Tokens;
+        api["without-token"] = withoutToken;
         return JsonSerializer.Serialize(api, Plain);
     }
 
     private static bool AreTokens(JsonElement tokens) => tokens.ValueKind == JsonValueKind.Array
         && tokens.EnumerateArray().All(t => t.ValueKind == JsonValueKind.String && TokenLine().IsMatch(t.GetString()!));
 
-    [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63} (admin|read|proxy) sha256:[0-9a-f]{64}\z")]
+    [GeneratedRegex(@"\A(?!" + PageToken.Name + @" )[A-Za-z0-9][A-Za-z0-9._-]{0,63} (admin|read|proxy) sha256:[0-9a-f]{64}\z")]
     private static partial Regex TokenLine();
 
     private static bool CheckApiKey(ValueReader read, JsonProperty one) => one.Name == "tokens"
         ? AreTokens(one.Value) || Refused(
-            read, "agent.api.tokens", "is invalid", "use a list of the lines that 'mysqlha token new' prints")
+            read, "agent.api.tokens", "is invalid",
+            $"use a list of the lines that 'mysqlha token new' prints, with other names than {PageToken.Name}")
         : (one.Value.ValueKind == JsonValueKind.String && OfApi[one.Name].Contains(one.Value.GetString()))
         || Refused(read, $"agent.api.{one.Name}", "is invalid", $"use {string.Join(" or ", OfApi[one.Name])}");
 

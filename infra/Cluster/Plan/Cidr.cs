@@ -34,6 +34,9 @@ public readonly record struct Cidr
             ? new Cidr(BinaryPrimitives.ReadUInt32BigEndian(network.BaseAddress.GetAddressBytes()), network.PrefixLength)
             : null;
 
+    /// <summary>The range of one address; null: the text is no IPv4 address.</summary>
+    public static Cidr? OfHost(string address) => Parse($"{address}/32");
+
     public bool Contains(Cidr other) => other.Bits >= Bits && (Bits == 0 || (Address ^ other.Address) >> (32 - Bits) == 0);
 
     internal bool Overlaps(Cidr other) => Contains(other) || other.Contains(this);

@@ -72,6 +72,8 @@ public sealed record ClusterPlan
     public ClusterPlan WithTypes(IReadOnlyDictionary<string, string> types) =>
         new(Settings, Subnets, [.. Nodes.Select(node => node with { KeepsType = TypeOf(node, types) })]);
 
+    internal ClusterPlan WithAutoRanges(IReadOnlyList<Cidr> ranges) => new(Settings with { AutoRanges = ranges }, Subnets, Nodes);
+
     /// <summary>Matches by suffix, because the name prefix may have changed.</summary>
     private static string? TypeOf(PlannedNode node, IReadOnlyDictionary<string, string> types) =>
         types.FirstOrDefault(type => type.Key.EndsWith($"-{node.Name}", StringComparison.Ordinal)).Value;

@@ -18,13 +18,22 @@ public static class Openings
     /// <summary>AWS's default quota of security groups for a network interface.</summary>
     private const int GroupQuota = 5;
 
+    private const string Binlog = "binlog";
+    private const string ClientCensus = "census for clients";
+
+    /// <summary>Openings that a cluster works without. If they do not fit, the last one is left out first.</summary>
+    private static readonly string[] Optional = [Binlog, ClientCensus];
+
     public static IReadOnlyList<Opening> Of(Settings settings)
     {
         var balancer = settings.HasLoadBalancer;
+        var ssh = ForOperators(settings, "ssh", Ports.Ssh, "sshFrom", settings.SshFrom);
+        var census = ForOperators(settings, "census", Ports.Http, "censusFrom", settings.CensusFrom);
+        var clients = ForClients(settings, ClientCensus, Ports.Http, members: false, balancer: false);
         return
         [
-            new("ssh", "tcp", Ports.Ssh, settings.SshFrom, settings.GroupsOf("sshFrom"), Members: false, Balancer: false),
-            new("census", "tcp", Ports.Http, settings.CensusFrom, settings.GroupsOf("censusFrom"), Members: true, balancer),
+            ssh,
+            census with { Members = true, Balancer = balancer },
             new("ring", "tcp", Ports.Ring, settings.RingFrom, settings.GroupsOf("ringFrom"), Members: true, Balancer: false),
             new("gossip", "udp", Ports.Ring, settings.RingFrom, settings.GroupsOf("ringFrom"), Members: true, Balancer: false),
             ForClients(settings, "mysql", Ports.Mysql, members: true, balancer: false),
@@ -33,7 +42,9 @@ public static class Openings
             // A drill on one node connects to the session proxies of all.
             ForClients(settings, "sessions", Ports.Sessions, members: true, balancer),
             // The leader's node forwards such readers to this port of a follower.
-            ForClients(settings, "binlog", Ports.Binlog, members: true, balancer),
+            ForClients(settings, Binlog, Ports.Binlog, members: true, balancer),
+            // AWS refuses a rule that a group has already.
+            clients with { From = [.. clients.From.Except(census.From)], Groups = [.. clients.Groups.Except(census.Groups)] },
         ];
     }
 
@@ -43,7 +54,7 @@ public static class Openings
         ForClients(settings, "writers", Ports.Writers, members: false, balancer: false),
         ForClients(settings, "readers", Ports.Readers, members: false, balancer: false),
         ForClients(settings, "sessions", Ports.Sessions, members: false, balancer: false),
-        ForClients(settings, "binlog", Ports.Binlog, members: false, balancer: false),
+        ForClients(settings, Binlog, Ports.Binlog, members: false, balancer: false),
     ];
 
     /// <summary>Warnings about ports that are open to the internet, and about too many rules.</summary>
@@ -69,7 +80,7 @@ public static class Openings
 
         if (settings.ClientsFrom.Contains(Cidr.Everywhere))
         {
-            yield return "MySQL is open to the whole internet: set clientsFrom to the networks of your applications";
+            yield return "MySQL and the census are open to the whole internet: set clientsFrom to the networks of your applications";
         }
     }
 
@@ -88,41 +99,60 @@ public static class Openings
                 + "clientsFrom, or raise the quota 'Inbound or outbound rules per security group'";
         }
 
-        if (OmitsBinlog(settings))
+        foreach (var opening in Omitted(settings))
         {
-            yield return $"port {Ports.Binlog} stays closed, because its rules would exceed AWS's default quota of {RuleQuota} and the "
-                + "machines have no room for another group: merge entries of clientsFrom, or open it in one of securityGroupIds";
+            yield return $"port {opening.Port} stays closed to clientsFrom, because its rules would exceed AWS's default quota of "
+                + $"{RuleQuota} and the machines have no room for another group: merge entries of clientsFrom, or open it in one of "
+                + "securityGroupIds";
         }
     }
 
     /// <summary>
-    /// Whether the rules of the ports 6450 and 6451 are in a second security group, because one has no room for all. Port 6451 alone does
-    /// not displace the operator's own group, which stacks of earlier releases may rely on.
+    /// Whether the clients' rules for the ports 6450, 6451 and 9631 are in a second security group, because one has no room for all. An
+    /// optional opening does not displace the operator's own group, which may have rules.
     /// </summary>
     internal static bool HasSecondGroup(Settings settings)
     {
         var free = GroupQuota - settings.Existing.SecurityGroupIds.Count;
-        return CountRules(WithoutBinlog(settings)) > RuleQuota ? free >= 2 : CountRules(Of(settings)) > RuleQuota && free >= 3;
+        return Fit(Without(settings, Optional)) ? !Fit(Of(settings)) && free >= 3 : free >= 2;
     }
 
     /// <summary>Whether the machines can have the group for the operator's own rules beside all others.</summary>
     internal static bool HasRoomForCustomGroup(Settings settings) =>
         settings.Existing.SecurityGroupIds.Count + (HasSecondGroup(settings) ? 2 : 1) < GroupQuota;
 
-    internal static IEnumerable<Opening> OfFirstGroup(Settings settings) =>
-        HasSecondGroup(settings) ? Of(settings).Where(opening => !MayMove(opening))
-        : OmitsBinlog(settings) ? WithoutBinlog(settings)
-        : Of(settings);
+    internal static IEnumerable<Opening> OfFirstGroup(Settings settings) => HasSecondGroup(settings)
+        ? Of(settings).Where(opening => !MayMove(opening))
+        : Without(settings, [.. Omitted(settings).Select(opening => opening.Description)]);
 
     internal static IEnumerable<Opening> OfSecondGroup(Settings settings) => Of(settings).Where(MayMove);
 
-    private static bool MayMove(Opening opening) => opening.Port is Ports.Sessions or Ports.Binlog;
+    /// <summary>The optional openings that alone exceed the quota. With them AWS would refuse the upgrade of a stack that worked.</summary>
+    internal static IEnumerable<Opening> Omitted(Settings settings)
+    {
+        if (HasSecondGroup(settings) || Fit(Of(settings)) || !Fit(Without(settings, Optional)))
+        {
+            return [];
+        }
 
-    /// <summary>Whether only the rules of port 6451 exceed the quota. AWS would then refuse the upgrade of a stack that worked.</summary>
-    private static bool OmitsBinlog(Settings settings) =>
-        !HasSecondGroup(settings) && CountRules(Of(settings)) > RuleQuota && CountRules(WithoutBinlog(settings)) <= RuleQuota;
+        var omitted = Fit(Without(settings, [ClientCensus])) ? [ClientCensus] : Optional;
+        return Of(settings).Where(opening => omitted.Contains(opening.Description));
+    }
 
-    private static IEnumerable<Opening> WithoutBinlog(Settings settings) => Of(settings).Where(opening => opening.Port != Ports.Binlog);
+    private static bool MayMove(Opening opening) => opening.Port == Ports.Sessions || Optional.Contains(opening.Description);
+
+    private static IEnumerable<Opening> Without(Settings settings, string[] descriptions) =>
+        Of(settings).Where(opening => !descriptions.Contains(opening.Description));
+
+    private static bool Fit(IEnumerable<Opening> openings) => CountRules(openings) <= RuleQuota;
+
+    /// <param name="given">The key's own ranges.</param>
+    private static Opening ForOperators(Settings settings, string what, int port, string key, IReadOnlyList<Cidr> given)
+    {
+        var auto = settings.AutoKeys.Contains(key) ? settings.AutoRanges : [];
+        Cidr[] from = [.. given, .. auto.Where(own => !given.Any(range => range.Contains(own)))];
+        return new Opening(what, "tcp", port, from, settings.GroupsOf(key), Members: false, Balancer: false);
+    }
 
     private static int CountRules(IEnumerable<Opening> openings) =>
         openings.Sum(o => o.From.Count + o.Groups.Count + (o.Members ? 1 : 0) + (o.Balancer ? 1 : 0));

@@ -22,7 +22,7 @@ public static class Paths
     /// <summary>The agent that runs: a link into the folder of versions.</summary>
     public const string Current = "/opt/mysqlha/current";
 
-    /// <summary>The program that steps call. It has the stack's version even if the agent is older.</summary>
+    /// <summary>The program that steps call. It has the staged version, also while an older agent runs.</summary>
     public const string Tool = "/opt/mysqlha/tool/mysqlha";
 
     /// <summary>The upload path of the agent's archive. Every login user can write there.</summary>

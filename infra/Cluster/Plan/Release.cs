@@ -9,16 +9,15 @@ namespace MySqlHa.Infra.Plan;
 public sealed record Release(
     string Id, string MysqldId, string Version, string AgentYaml, string AgentUnit, string GuardUnit, string FenceUnit)
 {
-    /// <summary>The version of <see cref="Paths.Tool"/>. It is no part of the id, because no agent restarts for it.</summary>
-    internal string Tool { get => field ?? Version; init; }
+    /// <summary>The oldest agent that shares a ring with the one of these sources, and has the commands of the steps.</summary>
+    internal static Version OldestAgent { get; } = new(0, 6, 0);
 
     public static Release Of(ClusterPlan plan, PlannedNode node, string version)
     {
         // The sources may be checked out with CRLF, but Linux needs LF.
         var (unit, guard, fence) = (Units.Agent, Units.Guard, Units.Fence);
-        string[] tokens = plan.Settings.Tokens.Length > 0 ? [plan.Settings.Tokens] : [];
         return new Release(
-            Hash([version, Plan.AgentYaml.WithoutVoters(plan, node), unit, guard, fence, .. tokens]),
+            Hash(version, Plan.AgentYaml.WithoutVoters(plan, node), unit, guard, fence),
             Hash(Plan.AgentYaml.MysqldPart(plan.Settings)),
             version,
             Plan.AgentYaml.Render(plan, node),

@@ -3,6 +3,9 @@ namespace MySqlHa.Infra.Plan;
 /// <summary>The operator's settings, checked by <see cref="SettingsReader"/> for validity and consistency.</summary>
 public sealed record Settings
 {
+    /// <summary>In a list of ranges: the computer that runs Pulumi.</summary>
+    public const string Auto = "auto";
+
     /// <summary>The stack's name: production, dev, …</summary>
     public required string StackName { get; init; }
 
@@ -75,6 +78,12 @@ public sealed record Settings
 
     /// <summary>Whether clients outside of the nodes are let in.</summary>
     public bool HasClients => ClientsFrom.Count > 0 || GroupsFrom.ContainsKey("clientsFrom");
+
+    /// <summary>The keys that have <see cref="Auto"/> beside their ranges: sshFrom, censusFrom.</summary>
+    public IReadOnlyList<string> AutoKeys { get; init; } = [];
+
+    /// <summary>What <see cref="Auto"/> stands for in this run; empty before the survey.</summary>
+    internal IReadOnlyList<Cidr> AutoRanges { get; init; } = [];
 
     /// <summary>Ranges with ssh access, which the stack needs for installation.</summary>
     public required IReadOnlyList<Cidr> SshFrom { get; init; }
@@ -149,7 +158,7 @@ public sealed record Settings
     /// <summary>Whether the stack was created with scratch volumes as a default.</summary>
     internal bool HasScratchByDefault { get; init; }
 
-    /// <summary>A line for each token that the agents' API takes; empty: none but the ring's.</summary>
+    /// <summary>A line for each of the operator's tokens for the agents' API.</summary>
     public string Tokens { get; init; } = "";
 
     /// <summary>
@@ -183,6 +192,9 @@ public sealed record Settings
     /// from the sources.
     /// </summary>
     public string? AgentArchive { get; init; }
+
+    /// <summary>Whether agents that are too old for a rolling upgrade may all be stopped.</summary>
+    public bool AcceptsInterruption { get; init; }
 
     /// <summary>How long a node, or the cluster, may take to become healthy without showing progress. 30 to 3600 s.</summary>
     public required int WaitSeconds { get; init; }

@@ -11,7 +11,7 @@ public static partial class SettingsReader
     [
         "group", "nodes", "zones", "network", "architecture", "instanceType", "rootGb", "dataGb", "sshFrom", "censusFrom", "ringFrom",
         "clientsFrom", "loadBalancer", "sshPublicKey", "sshPrivateKey", "timing", "durability", "mysqlSettings", "agent", "tags", "backup",
-        "withoutToken", "maintenanceWindow", "preserveClientIp", "oneFlush",
+        "withoutToken", "maintenanceWindow", "preserveClientIp", "oneFlush", "acceptInterruption",
         "clientUser", "mysqlVersion", "ubuntu", "image", "loginUser", "protectData", "agentArchive", "waitSeconds", .. ExistingReader.Keys,
         .. Restore.Keys, .. Link.Keys, "dataGbMax", "alarmsTo", "loginSecret", BackupReader.RegionKey, .. StandbySource.Keys,
     ];
@@ -24,11 +24,7 @@ public static partial class SettingsReader
 
     public const int MaxRootGb = 1024;
 
-    private static readonly string[] AccessKeys = ["sshFrom", "censusFrom", "ringFrom", "clientsFrom"];
-
     private static readonly string[] AgentYamlKeys = ["agent", "mysqlSettings", "tags", "backup"];
-
-    private static readonly IReadOnlyList<Cidr> Everyone = [Cidr.Everywhere];
 
     // The regions whose first three zones are not a, b and c for every account.
     private static readonly Dictionary<string, string> FirstZones = new() { ["ap-northeast-1"] = "acd", ["ca-central-1"] = "abd" };
@@ -44,7 +40,8 @@ public static partial class SettingsReader
         var read = new ValueReader(values.ToDictionary(v => v.Key, v => SavedText.Clean(v.Value).Trim()), hidden);
         read.CheckKeys(Keys);
         // Invalid characters are harmless in a public key's comment.
-        foreach (var key in Keys.Where(key => key != "sshPublicKey" && read.Raw(key)?.Contains(SavedText.Lost) == true))
+        string Checked(string key) => (key == "sshPublicKey" ? read.Raw(key)?.Split(' ')[0] : read.Raw(key)) ?? "";
+        foreach (var key in Keys.Where(key => !SavedText.WasUtf8(Checked(key))))
         {
             read.Refuse(key, "contains characters that are not UTF-8", "save the text as UTF-8");
         }
@@ -87,7 +84,12 @@ public static partial class SettingsReader
     {
         var nodes = int.Parse(read.Text("nodes", NodesPattern(), "1, or a whole number from 3 to 9", "3"), CultureInfo.InvariantCulture);
         var architecture = read.Named("architecture", Architecture.Named, "arm64 or x64", Architecture.Arm64);
-        var isCensusOnly = read.Word("withoutToken", ["all", "census"], "all") == "census";
+        var withoutToken = read.Word("withoutToken", ["all", "census"], "census");
+        var ssh = Sources.Read(read, "sshFrom", takesAuto: true);
+        var census = Sources.Read(read, "censusFrom", takesAuto: true);
+        var ring = Sources.Read(read, "ringFrom", takesAuto: false);
+        var clients = Sources.Read(read, "clientsFrom", takesAuto: false);
+        Sources[] sources = [ssh, census, ring, clients];
         var settings = new Settings
         {
             StackName = stackName,
@@ -105,10 +107,12 @@ public static partial class SettingsReader
                 "an EC2 instance type like m7g.large", architecture.DefaultInstanceType),
             RootGb = read.Number("rootGb", 8, MaxRootGb, 16),
             DataGb = read.Number("dataGb", 10, MaxDataGb, 100),
-            SshFrom = read.Ranges("sshFrom", Everyone),
-            CensusFrom = read.Ranges("censusFrom", Everyone),
-            RingFrom = read.Ranges("ringFrom", []),
-            ClientsFrom = read.Ranges("clientsFrom", []),
+            SshFrom = ssh.Ranges,
+            CensusFrom = census.Ranges,
+            RingFrom = ring.Ranges,
+            ClientsFrom = clients.Ranges,
+            AutoKeys = [.. sources.Where(source => source.HasAuto).Select(source => source.Key)],
+            GroupsFrom = sources.Where(source => source.Groups.Count > 0).ToDictionary(source => source.Key, source => source.Groups),
             LoadBalancer = read.Word("loadBalancer", ["none", "internal", "internet-facing"], "none"),
             PreservesClientIp = read.Switch("preserveClientIp", true),
             SshPublicKey = read.Optional(
@@ -117,8 +121,8 @@ public static partial class SettingsReader
             Durability = read.Word("durability", ["commit", "power"], "commit"),
             OneFlush = read.Switch("oneFlush", false),
             MysqlSettings = read.MysqlSettings("mysqlSettings"),
-            Agent = AgentKeys.Agent(read, isCensusOnly),
-            ShowsAllWithoutToken = !isCensusOnly && !AgentKeys.ReadNeedsToken(read),
+            Agent = AgentKeys.Agent(read, withoutToken),
+            ShowsAllWithoutToken = withoutToken == "all" && !AgentKeys.ReadNeedsToken(read),
             MaintenanceWindow = WindowOf(read),
             Tokens = AgentKeys.Tokens(read),
             Tags = AgentKeys.Tags(read, nodes),
@@ -133,11 +137,12 @@ public static partial class SettingsReader
             LoginUser = read.Text("loginUser", LoginPattern(), "a user of the image, root or one with sudo", "ubuntu"),
             ProtectData = read.Switch("protectData", IsProduction(stackName)),
             AgentArchive = read.Optional("agentArchive", ArchivePattern(), "the path of a .deb or .tar.gz"),
+            AcceptsInterruption = read.Switch("acceptInterruption", false),
             WaitSeconds = read.Number("waitSeconds", 30, 3600, 300),
             Standby = StandbySource.Read(read),
         };
         settings = ExistingReader.Read(read, MachineSize.WithBufferPool(settings));
-        settings = BackupReader.Read(read, settings) with { GroupsFrom = GroupsFrom(read) };
+        settings = BackupReader.Read(read, settings);
         return settings with { Restore = Restore.Read(read, settings), Watch = Watch.Read(read, settings), Link = Link.Read(read) };
     }
 
@@ -209,9 +214,9 @@ public static partial class SettingsReader
     {
         foreach (var (key, ranges) in new[] { ("sshFrom", settings.SshFrom), ("censusFrom", settings.CensusFrom) })
         {
-            if (ranges.Count == 0 && !settings.GroupsFrom.ContainsKey(key))
+            if (ranges.Count == 0 && !settings.GroupsFrom.ContainsKey(key) && !settings.AutoKeys.Contains(key))
             {
-                read.Refuse(key, "[]", "the stack itself needs this access: add a range that includes this machine");
+                read.Refuse(key, "[]", "the stack itself needs this access: add auto, or a range that includes this computer");
             }
         }
 
@@ -235,10 +240,6 @@ public static partial class SettingsReader
             read.Refuse("sshPrivateKey", "(not shown)", "use the text of a private key file, from -----BEGIN to the end");
         }
     }
-
-    private static IReadOnlyDictionary<string, IReadOnlyList<string>> GroupsFrom(ValueReader read) =>
-        AccessKeys.Select(key => (Key: key, Groups: read.Groups(key)))
-            .Where(from => from.Groups.Count > 0).ToDictionary(from => from.Key, from => from.Groups);
 
     private static IReadOnlyList<string> ZonesOf(string region) =>
         [.. FirstZones.GetValueOrDefault(region, "abc").Select(letter => $"{region}{letter}")];

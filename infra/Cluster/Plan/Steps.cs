@@ -60,12 +60,9 @@ public static class Steps
             ("VERSION", release.Version),
             ("ARCHIVE", Paths.Upload(release.Version)),
             ("RESOURCE", plan.Resource($"{node.Name}-agent")),
-            ("TOOL", release.Tool),
-            ("TOOL_ARCHIVE", Paths.Upload(release.Tool)),
-            ("TOOL_RESOURCE", plan.Resource($"{node.Name}-tool")),
+            ("INTERRUPTS", plan.Settings.AcceptsInterruption ? "yes" : ""),
             ("AGENT_YAML", release.AgentYaml),
             ("SECRET", plan.Settings.AgentYamlIsSecret ? "yes" : ""),
-            ("TOKENS", plan.Settings.Tokens),
             ("AGENT_UNIT", release.AgentUnit),
             ("GUARD_UNIT", release.GuardUnit),
             ("FENCE_UNIT", release.FenceUnit),
@@ -128,6 +125,13 @@ public static class Steps
     public static string ClientNames(ClusterPlan plan, PlannedNode node, IEnumerable<string> names) =>
         Shell.Step("client-names", [.. Common(plan, node), ("NAMES", string.Join('\n', names))]);
 
+    /// <summary>Writes the tokens of the API. A running agent takes them at once.</summary>
+    public static string Tokens(ClusterPlan plan, PlannedNode node, string pageToken) =>
+        Shell.Step("tokens", [.. Common(plan, node), ("TOKENS", plan.Settings.Tokens + PageToken.Line(pageToken))]);
+
+    /// <summary>Stops the node if its agent is older than <see cref="Release.OldestAgent"/>.</summary>
+    public static string StopOlder(ClusterPlan plan, PlannedNode node) => Shell.Step("stop-older", [.. Common(plan, node)]);
+
     /// <summary>First round: the release is activated here unless this node leads.</summary>
     public static string ActivateOnFollower(ClusterPlan plan, PlannedNode node, Release release) => Rollout(plan, node, release, "first");
 
@@ -181,6 +185,7 @@ public static class Steps
         ("ADDRESS", node.PrivateIp),
         ("SEEDS", string.Join(' ', plan.SeedsOf(node).Select(s => s.PrivateIp))),
         ("WAIT", Number(plan.Settings.WaitSeconds)),
+        ("OLDEST", Release.OldestAgent.ToString()),
     ];
 
     private static IEnumerable<(string Name, string Value)> Mysql(ClusterPlan plan) =>

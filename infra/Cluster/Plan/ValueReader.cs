@@ -87,29 +87,6 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
         return standard;
     }
 
-    public IReadOnlyList<Cidr> Ranges(string key, IReadOnlyList<Cidr> standard)
-    {
-        const string Allowed = "a list of IPv4 ranges, like [\"198.51.100.0/24\"]";
-        var texts = BareRanges(key) ?? List(key, text => text, Allowed, null);
-        if (texts is null)
-        {
-            return standard;
-        }
-
-        foreach (var text in texts.Where(t => Cidr.Parse(t) is null && !ExistingReader.GroupPattern().IsMatch(t)))
-        {
-            Refuse(key, $"'{text}'", $"use {Allowed}, with no host bits set");
-        }
-
-        return [.. texts.Select(Cidr.Parse).OfType<Cidr>()];
-    }
-
-    /// <summary>Security groups in a list of ranges.</summary>
-    public IReadOnlyList<string> Groups(string key) => Json(Raw(key) ?? "") is { ValueKind: JsonValueKind.Array } array
-        ? [.. array.EnumerateArray().Where(e => e.ValueKind == JsonValueKind.String).Select(e => e.GetString()!)
-            .Where(text => ExistingReader.GroupPattern().IsMatch(text)).Distinct()]
-        : [];
-
     public IReadOnlyList<string> List(string key, Func<string, string> each, string allowed, IReadOnlyList<string>? standard)
     {
         if (Raw(key) is not { } text)
@@ -190,10 +167,6 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
         Refuse(key, $"'{Raw(key)}'", allowed);
         return null;
     }
-
-    /// <summary>Ranges with only commas between them, as people answer <c>pulumi new</c>; null: the value is anything else.</summary>
-    private string[]? BareRanges(string key) =>
-        Raw(key)?.Split(',', StringSplitOptions.TrimEntries) is { } texts && texts.All(text => Cidr.Parse(text) is not null) ? texts : null;
 
     private string? Matching(string key, string text, Regex pattern, string allowed)
     {

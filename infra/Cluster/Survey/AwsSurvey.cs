@@ -56,15 +56,17 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         var made = await image;
         settings = MadeVolumes.WithDefaults(settings, [.. found.Volumes, .. scratch]);
         var existing = await ExistingSurvey.OfAsync(settings, found, questions);
+        questions.ThrowFailures();
+        settings = existing.Settings with { AutoRanges = await AutoSource.RangesAsync(existing.Settings, questions, census) };
         var lacksGroup = await questions.AskAsync("the machines' security groups", () => SecondGroup.IsMissingAsync(settings, questions));
         questions.ThrowFailures();
-        settings = existing.Settings;
         var hasNoMachine = await MissingMachines.AreAllMissingAsync(settings, found, questions);
         found = found with { Given = existing.Subnets, HasNoMachine = hasNoMachine };
         settings = settings with { Zones = ZoneChoice.Of(settings, found, offered) };
         List<string> problems =
         [
             .. existing.Problems,
+            .. await OlderRelease.CheckAsync(settings, found, OwnNames(settings), questions),
             .. MadeVolumes.Check(settings, found),
             .. MadeVolumes.CheckScratch(settings, scratch),
             .. await MissingMachines.CheckAsync(settings, found, questions),

@@ -36,6 +36,15 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
         return new ExistingSurvey(settings, [.. subnets.Select(subnet => subnet.Planned)], problems);
     }
 
+    /// <summary>The IPv4 ranges of a VPC; empty if the look-up fails.</summary>
+    public static async Task<IReadOnlyList<Cidr>> RangesOfAsync(string vpc, Questions questions)
+    {
+        var network = await questions.AskAsync(
+            $"the network {vpc}", () => Aws.Ec2.GetVpc.InvokeAsync(new Aws.Ec2.GetVpcArgs { Id = vpc }, questions.Options));
+        var blocks = network?.CidrBlockAssociations.OrEmpty().Select(range => range.CidrBlock).Append(network.CidrBlock) ?? [];
+        return [.. blocks.Distinct().Select(Cidr.Parse).OfType<Cidr>()];
+    }
+
     /// <summary>Resolves the key to its ARN, which is how AWS reports a volume's key.</summary>
     private static async Task<string?> KeyAsync(Settings settings, Questions questions, List<string> problems)
     {
@@ -72,16 +81,13 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
     private static async Task CheckRangeAsync(Settings settings, Found found, Questions questions, List<string> problems)
     {
         var vpc = settings.Existing.VpcId!;
-        var network = await questions.AskAsync(
-            $"the network {vpc}", () => Aws.Ec2.GetVpc.InvokeAsync(new Aws.Ec2.GetVpcArgs { Id = vpc }, questions.Options));
-        if (network is null)
+        var ranges = await RangesOfAsync(vpc, questions);
+        if (ranges.Count == 0)
         {
             return;
         }
 
-        var blocks = network.CidrBlockAssociations.OrEmpty().Select(range => range.CidrBlock);
-        List<string> ranges = [.. blocks.Append(network.CidrBlock).Distinct()];
-        if (!ranges.Any(range => Cidr.Parse(range) is { } whole && whole.Contains(settings.Network)))
+        if (!ranges.Any(range => range.Contains(settings.Network)))
         {
             problems.Add($"network '{settings.Network}': {vpc} has {string.Join(" and ", ranges)}: use a free part of that");
             return;

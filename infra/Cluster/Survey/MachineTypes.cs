@@ -7,8 +7,8 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Survey;
 
 /// <summary>
-/// Changing the instance type stops the machines one by one. While a node is unhealthy that would cost the majority, so all machines keep
-/// their types. This run repairs what it can, and the next one changes the type.
+/// Changing the instance type stops the machines one by one. That could cost the majority unless all nodes say that they are healthy, so
+/// otherwise all machines keep their types. This run repairs what it can and lets this computer in, and the next one changes the type.
 /// </summary>
 internal static class MachineTypes
 {
@@ -24,12 +24,9 @@ internal static class MachineTypes
             return none;
         }
 
-        var machines = await questions.TryAsync("the details of the machines", () => Task.WhenAll(all.Select(id =>
-            Aws.Ec2.GetInstance.InvokeAsync(new Aws.Ec2.GetInstanceArgs { InstanceId = id }, questions.Options))));
-        if (machines is null)
-        {
-            return none;
-        }
+        var machines = await questions.AskAsync("the details of the machines", () => Task.WhenAll(all.Select(id =>
+            Aws.Ec2.GetInstance.InvokeAsync(new Aws.Ec2.GetInstanceArgs { InstanceId = id }, questions.Options)))) ?? [];
+        questions.ThrowFailures();
 
         var running = machines.Where(m => m.InstanceState == "running").ToList();
         var unhealthy = await census.UnhealthyAsync(
@@ -37,7 +34,7 @@ internal static class MachineTypes
         List<string> wrong =
         [
             .. machines.Except(running).Select(m => $"{NameOf(m)} is {m.InstanceState}"),
-            .. unhealthy.Select(n => $"{n.Name} is unhealthy"),
+            .. unhealthy.Select(n => $"{n.Name} is unhealthy or does not answer this computer"),
         ];
         if (wrong.Count == 0)
         {

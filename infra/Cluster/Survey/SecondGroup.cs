@@ -24,7 +24,7 @@ internal static class SecondGroup
         var isMissing = all.Except(ready).Any();
         if (isMissing)
         {
-            questions.Warn("the machines get a second security group for port 6450, and until they have it the rules of the first one "
+            questions.Warn("the machines get a second security group, and until they have it the rules of the first one "
                 + "stay as they are: run `pulumi up` once more to apply changes of clientsFrom, sshFrom, censusFrom, ringFrom and "
                 + "loadBalancer");
         }

@@ -35,7 +35,7 @@ public sealed class HttpCensusTests
     }
 
     [Fact]
-    public async Task Unhealthy_nodes_are_reported_if_any_node_answers()
+    public async Task A_node_that_does_not_answer_is_not_healthy()
     {
         await using var well = await FakeAgent.StartAsync("127.0.0.81", 0, () => (200, """{"reasons": []}"""));
         await using var unwell = await FakeAgent.StartAsync("127.0.0.82", well.Port, () => (503, """{"reasons": []}"""));
@@ -43,7 +43,7 @@ public sealed class HttpCensusTests
         var census = new HttpCensus(well.Port);
 
         Assert.Equal(["node2", "node3"], (await census.UnhealthyAsync(nodes)).Select(n => n.Name));
-        Assert.Empty(await census.UnhealthyAsync([nodes[2]]));
+        Assert.Equal([nodes[2]], await census.UnhealthyAsync([nodes[2]]));
     }
 
     [Fact]

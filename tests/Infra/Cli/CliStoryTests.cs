@@ -26,6 +26,7 @@ public sealed class CliStoryTests
     public async Task The_commands_of_the_README_create_a_cluster_name_its_leader_and_destroy_it()
     {
         await using var pulumi = await StackAsync();
+        _cloud.Caller = OwnAddress.Text;
         _ = await pulumi.RunAsync("preview");
         Assert.Empty(_cloud.State.Parts);
         _ = await pulumi.RunAsync("up --yes");
@@ -35,9 +36,16 @@ public sealed class CliStoryTests
         Assert.Equal(Effects.PublicIp(_cloud.State, leader), await pulumi.RunAsync("stack output leaderIp"));
         Assert.Empty(_cloud.Harm);
         Assert.DoesNotContain("PRIVATE KEY-----", await pulumi.RunAsync("stack export"), StringComparison.Ordinal);
+        Assert.Equal([(22, $"{OwnAddress.Text}/32"), (9631, $"{OwnAddress.Text}/32")], _cloud.Ingress);
 
+        _cloud.Caller = "203.0.113.9";
+        using var elsewhere = new AddressService(_cloud.Caller);
+        Assert.Empty(await pulumi.StepsAsync());
         await PreviewPullRequestAsync(pulumi);
+        _ = await pulumi.RunAsync("up --yes");
+        Assert.Contains((22, $"{_cloud.Caller}/32"), _cloud.Ingress);
 
+        _cloud.Caller = "198.51.100.7";
         _ = await pulumi.RunAsync("destroy --yes");
         Assert.All(_cloud.State.Parts.Values, part => Assert.Matches("^aws:(s3|secretsmanager)/", part.Type));
     }
@@ -149,6 +157,25 @@ public sealed class CliStoryTests
         Assert.Empty(await pulumi.StepsAsync());
         isMoved = true;
         Assert.Empty(await pulumi.StepsAsync());
+    }
+
+    [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_timeout_in_a_program_with_the_component_fails_the_update_and_deletes_nothing()
+    {
+        var timesOut = false;
+        await using var pulumi = await PulumiCli.StartAsync(Providers(), () => Deployment.RunAsync(() =>
+        {
+            var range = timesOut ? Task.FromCanceled<string>(new CancellationToken(canceled: true)) : Task.FromResult("192.0.2.0/24");
+            var args = new MySqlClusterArgs { AgentArchive = ProgramRun.Archive, Nodes = 1, SshFrom = { Output.Create(range) } };
+            _ = new MySqlCluster("orders", args, new Census(_cloud));
+        }));
+        _ = await pulumi.RunAsync("up --yes");
+        var parts = _cloud.State.Parts;
+
+        timesOut = true;
+        _ = await pulumi.RefusedAsync("up --yes --skip-preview");
+        Assert.Equal(parts, _cloud.State.Parts);
     }
 
     /// <summary>What pulumi/actions does in the workflow "preview", for a pull request that lets other clients in.</summary>

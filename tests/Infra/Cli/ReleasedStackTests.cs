@@ -1,5 +1,3 @@
-using System.Reflection;
-using System.Runtime.Loader;
 using Moq;
 using MySqlHa.Infra;
 using MySqlHa.Machines.Engine;
@@ -33,7 +31,7 @@ public sealed class ReleasedStackTests
     {
         Assert.SkipUnless(Has.Git, "needs a git clone");
         using var folder = new TemporaryDirectory();
-        var stack = await BuildAsync(commit, folder);
+        var stack = await ReleasedProgram.BuildAsync(commit, folder);
         await using var aws = await MotoAws.StartAsync(RealProviderTests.Moto);
         using var real = RealProviderTests.Provider(aws);
         var state = new StateFile(path: null);
@@ -58,6 +56,12 @@ public sealed class ReleasedStackTests
 
         stack = typeof(ClusterStack);
         aws.Calls.Clear();
+        if (Version.Parse(version) < MySqlHa.Infra.Plan.Release.OldestAgent)
+        {
+            Assert.Contains("acceptInterruption is not set", await pulumi.RefusedAsync("up --yes"), StringComparison.Ordinal);
+            _ = await pulumi.RunAsync("config set acceptInterruption true");
+        }
+
         _ = await pulumi.RunAsync("up --yes");
         Repository.None(byHand.Removals);
         Assert.Equal(["0.0.0.0/0", "10.20.0.0/16", AddedByHand.Applications], await byHand.RoutesAsync(table.Id));
@@ -79,27 +83,5 @@ public sealed class ReleasedStackTests
         _ = services.Setup(s => s.GetService(It.IsAny<Type>()))
             .Returns(() => create.Invoke([Unbooted.Census(create.GetParameters()[0].ParameterType), null]));
         return Deployment.RunAsync<Stack>(services.Object);
-    }
-
-    private static async Task<Type> BuildAsync(string commit, TemporaryDirectory folder)
-    {
-        var packages = typeof(Deployment).Assembly == typeof(Pulumi.Aws.Ec2.Vpc).Assembly ? "double" : "sdk";
-        // Two look-ups of 0.1.0 use calls that the double lacks, so their answers are filled in.
-        var (code, output) = await LocalShell.RunAsync("-s", $"""
-            cd '{folder.File("")}' && git -C '{Repository.Root}' archive {commit} | tar -x &&
-                sed -i 's/= Image(plan.Settings)/= Output.Create("ami-12c6146b")/
-                    s/= DataVolumes.Size(plan)/= Output.Create(plan.Settings.DataGb)/' infra/ClusterStack.cs &&
-                dotnet build infra/infra.csproj -o built -v q -nodeReuse:false -p:RunAnalyzers=false -p:PulumiPackages={packages}
-            """);
-        Assert.True(code == 0, output);
-        return new Released(folder.File("built")).LoadFromAssemblyName(new AssemblyName("infra")).GetType(typeof(ClusterStack).FullName!)!;
-    }
-
-    /// <summary>Loads a release's own assemblies. They share Pulumi's SDK with this process.</summary>
-    private sealed class Released(string folder) : AssemblyLoadContext
-    {
-        protected override Assembly? Load(AssemblyName assemblyName) =>
-            !assemblyName.Name!.StartsWith("Pulumi", StringComparison.Ordinal) && $"{folder}/{assemblyName.Name}.pdb" is var symbols
-            && File.Exists(symbols) ? LoadFromAssemblyPath(Path.ChangeExtension(symbols, "dll")) : null;
     }
 }

@@ -5,29 +5,29 @@ using Xunit;
 
 namespace MySqlHa.Tests.Infra.DayTwo;
 
-/// <summary>The rules of the ports 6450 and 6451 move to a second security group and back, on a running cluster.</summary>
+/// <summary>The rules of the ports 6450, 6451 and 9631 move to a second security group and back, on a running cluster.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class SecondGroupTests
 {
-    private static readonly int[] ClientPorts = [3306, 6446, 6447, 6450, 6451];
+    private static readonly int[] ClientPorts = [3306, 6446, 6447, 6450, 6451, 9631];
 
     [Fact]
     public async Task Eighteen_clients_fit_and_no_rule_leaves_a_group_before_each_machine_has_it_in_the_other()
     {
-        var stack = await LivingStack.CreateAsync(Clients(10));
+        var stack = await LivingStack.CreateAsync(Clients(8));
         var parts = stack.Cloud.State.Parts.Keys.ToHashSet();
         var first = Assert.Single(stack.Cloud.Of(Types.SecurityGroup), HasRules);
 
         Assert.True(await stack.CheckedUpAsync(Clients(18)), stack.Log);
         Assert.Equal(RulesOf(first), RulesOf(stack.Cloud.State.Parts[first.Id]));
-        AssertOpen(stack, 18, 6450, 6451);
+        AssertOpen(stack, 18, 6450, 6451, 9631);
 
         Assert.True(await stack.CheckedUpAsync(Clients(18)), stack.Log);
         Assert.Equal(1, stack.Cloud.Operations);
         AssertOpen(stack, 18, ClientPorts);
 
         Assert.True(await stack.CheckedUpAsync(), stack.Log);
-        AssertOpen(stack, 10, ClientPorts);
+        AssertOpen(stack, 8, ClientPorts);
         Assert.Equal(parts, stack.Cloud.State.Parts.Keys.ToHashSet());
     }
 

@@ -12,9 +12,6 @@ public sealed class AdviceTests
         ["alarmsTo"] = "oncall@example.com",
         ["dataGbMax"] = "500",
         ["maintenanceWindow"] = "sun:03:00-sun:04:00",
-        ["withoutToken"] = "census",
-        ["sshFrom"] = "192.0.2.7/32",
-        ["censusFrom"] = "192.0.2.7/32, 198.51.100.0/24",
     };
 
     [Fact]

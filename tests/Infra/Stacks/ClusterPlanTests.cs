@@ -97,12 +97,12 @@ public sealed class ClusterPlanTests
                 .Select(o => $"{o.Port}/{o.Protocol}{(o.Members ? "+members" : "")}[{string.Join(',', o.From)}]"));
 
         Assert.Equal(
-            "22/tcp[0.0.0.0/0] 9631/tcp+members[0.0.0.0/0] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[] "
-            + "6446/tcp[] 6447/tcp[] 6450/tcp+members[] 6451/tcp+members[]",
+            "22/tcp[192.0.2.77/32] 9631/tcp+members[192.0.2.77/32] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[] "
+            + "6446/tcp[] 6447/tcp[] 6450/tcp+members[] 6451/tcp+members[] 9631/tcp[]",
             Open());
         Assert.Equal(
-            "22/tcp[192.0.2.0/24] 9631/tcp+members[0.0.0.0/0] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[10.0.0.0/8] "
-            + "6446/tcp[10.0.0.0/8] 6447/tcp[10.0.0.0/8] 6450/tcp+members[10.0.0.0/8] 6451/tcp+members[10.0.0.0/8]",
+            "22/tcp[192.0.2.0/24] 9631/tcp+members[192.0.2.77/32] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[10.0.0.0/8] "
+            + "6446/tcp[10.0.0.0/8] 6447/tcp[10.0.0.0/8] 6450/tcp+members[10.0.0.0/8] 6451/tcp+members[10.0.0.0/8] 9631/tcp[10.0.0.0/8]",
             Open(("sshFrom", """["192.0.2.0/24"]"""), ("clientsFrom", """["10.0.0.0/8"]""")));
     }
 
@@ -136,13 +136,15 @@ public sealed class ClusterPlanTests
         Assert.Equal(hasSecondGroup, Openings.HasSecondGroup(settings));
         Assert.Equal(isOpen, hasSecondGroup || Openings.OfFirstGroup(settings).Any(opening => opening.Port == 6451));
         Assert.Equal(isOpen, !warnings.Exists(warning => warning.StartsWith("port 6451 stays closed", StringComparison.Ordinal)));
+        Assert.Equal(!hasSecondGroup, warnings.Exists(warning => warning.StartsWith("port 9631 stays closed", StringComparison.Ordinal)));
         Assert.DoesNotContain(warnings, warning => warning.Contains("inbound rules, and", StringComparison.Ordinal));
     }
 
     [Fact]
     public void Ports_open_to_the_whole_internet_cause_warnings()
     {
-        Assert.Equal(["ssh is", "the census"], Openings.Warnings(Good.Settings()).Select(w => string.Join(' ', w.Split(' ').Take(2))));
-        Assert.Empty(Openings.Warnings(Good.Settings(("sshFrom", """["192.0.2.7/32"]"""), ("censusFrom", """["192.0.2.7/32"]"""))));
+        var open = Good.Settings(("sshFrom", "0.0.0.0/0"), ("censusFrom", "auto, 0.0.0.0/0"));
+        Assert.Equal(["ssh is", "the census"], Openings.Warnings(open).Select(w => string.Join(' ', w.Split(' ').Take(2))));
+        Assert.Empty(Openings.Warnings(Good.Settings()));
     }
 }

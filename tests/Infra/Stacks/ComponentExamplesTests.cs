@@ -24,8 +24,8 @@ public sealed partial class ComponentExamplesTests
         var given = Argument().Matches(text).Select(match => Camel(match.Groups["name"].Value)).ToList();
         Assert.Equal(
             [
-                "censusFrom", "clientsFrom", "dataGb", "instanceType", "loadBalancer", "maintenanceWindow", "mysqlSettings",
-                "publicAddresses", "resourceTags", "sshFrom", "subnetIds", "tags", "withoutToken",
+                "clientsFrom", "dataGb", "instanceType", "loadBalancer", "maintenanceWindow", "mysqlSettings", "protectData",
+                "publicAddresses", "resourceTags", "subnetIds", "tags",
             ],
             given.Except(["type", "properties"]).Order(StringComparer.Ordinal));
         Assert.Subset(Names.Append("type").Append("properties").ToHashSet(), given.ToHashSet());

@@ -12,11 +12,11 @@ public sealed partial class ExampleConfigurationTests
     private const string Bag = "mysql-ha-stack:";
 
     [Fact]
-    public void The_example_has_the_default_values_and_shows_only_the_census_without_a_token()
+    public void The_example_has_the_default_values()
     {
         var config = Config();
         var example = SettingsReader.Read("dev", config["aws:region"], Values());
-        var without = SettingsReader.Read("dev", config["aws:region"], new Dictionary<string, string> { ["withoutToken"] = "census" });
+        var without = SettingsReader.Read("dev", config["aws:region"], new Dictionary<string, string>());
         Assert.Equal(JsonSerializer.Serialize(without), JsonSerializer.Serialize(example));
     }
 
@@ -39,11 +39,9 @@ public sealed partial class ExampleConfigurationTests
         var project = new DeserializerBuilder().Build().Deserialize(string.Join('\n', Repository.Lines("Pulumi.yaml")));
         var questions = JsonSerializer.SerializeToNode(project)!["template"]!["config"]!.AsObject();
         var answers = questions.Where(q => q.Key != "aws:region").ToDictionary(q => q.Key, q => $"{q.Value!["default"]}");
-        Assert.Equal("sshFrom", Assert.Single(answers, answer => answer.Value.Length == 0).Key);
-        answers["sshFrom"] = "203.0.113.7/32, 198.51.100.0/24";
-
         var settings = Plan().Settings;
-        Assert.Equal(answers["sshFrom"], string.Join(", ", settings.SshFrom));
+        Assert.Equal(["sshFrom", "censusFrom"], settings.AutoKeys);
+        Assert.Empty(settings.SshFrom.Concat(settings.CensusFrom));
         Assert.False(settings.ShowsAllWithoutToken);
         Assert.NotNull(settings.MaintenanceWindow);
         Assert.StartsWith("about 240 USD", MonthlyCost.Of(Plan()), StringComparison.Ordinal);

@@ -53,6 +53,7 @@ internal sealed class FakeAws
             _ when Team.Answer(token, args) is { } answer => answer,
             "aws:ec2/getSubnets:getSubnets" => Ids(Subnets.Select(subnet => subnet.Zone)),
             "aws:ec2/getSubnet:getSubnet" => Described(Subnets.Single(subnet => subnet.Zone == (string)args["id"])),
+            "aws:ec2/getSecurityGroups:getSecurityGroups" => Ids(["sg-nodes"]),
             "aws:ec2/getInstances:getInstances" => Ids([]), // none is stopped
             "aws:ec2/getInstanceTypeOfferings:getInstanceTypeOfferings" => Offered(args),
             "aws:ec2/getInstanceType:getInstanceType" => new Dictionary<string, object> { ["defaultVcpus"] = 2.0 },

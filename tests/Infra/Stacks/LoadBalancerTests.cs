@@ -117,7 +117,7 @@ public sealed class LoadBalancerTests
                 "tcp 6447-6447 from 10.9.0.0/16", "tcp 6447-6447 from firewall-load-balancer-id",
                 "tcp 6450-6450 from 10.9.0.0/16", "tcp 6450-6450 from firewall-load-balancer-id", "tcp 6450-6450 from the nodes",
                 "tcp 6451-6451 from 10.9.0.0/16", "tcp 6451-6451 from firewall-load-balancer-id", "tcp 6451-6451 from the nodes",
-                "tcp 9631-9631 from 192.0.2.0/24", "tcp 9631-9631 from firewall-load-balancer-id",
+                "tcp 9631-9631 from 10.9.0.0/16", "tcp 9631-9631 from 192.0.2.0/24", "tcp 9631-9631 from firewall-load-balancer-id",
                 "tcp 9631-9631 from the nodes", "tcp 9638-9638 from the nodes", "udp 9638-9638 from the nodes",
             ],
             StackTests.RulesOf(run.Of(Group).Single(g => g.Name == "firewall-nodes"), "ingress"));

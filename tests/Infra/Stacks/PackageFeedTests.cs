@@ -37,17 +37,18 @@ public sealed class PackageFeedTests : IDisposable
     }
 
     [Theory]
-    [InlineData(null, "double")]
-    [InlineData("3.114.0", null)]
-    [InlineData("3.999.0", "sdk")]
-    public async Task Only_a_feed_without_any_Pulumi_selects_the_double(string? offered, string? expected)
+    [InlineData(null, null, "double")]
+    [InlineData("3.114.0", "7.999.0", null)]
+    [InlineData("3.999.0", "7.0.0", null)]
+    [InlineData("3.999.0", "7.999.0", "sdk")]
+    public async Task A_feed_with_other_versions_of_Pulumi_is_an_error_and_selects_no_double(string? sdk, string? aws, string? expected)
     {
         UseFeeds(_clone.File("feed"));
-        if (offered is not null)
+        if (sdk is not null && aws is not null)
         {
-            using var package = await ZipFile.OpenAsync(_clone.File($"feed/Pulumi.{offered}.nupkg"), ZipArchiveMode.Create);
-            await using var manifest = new StreamWriter(await package.CreateEntry("Pulumi.nuspec").OpenAsync());
-            await manifest.WriteAsync($"<package><metadata><id>Pulumi</id><version>{offered}</version></metadata></package>");
+            Offer("Pulumi", sdk);
+            Offer("Pulumi.Aws", aws);
+            Offer("Pulumi.Command", "1.999.0");
         }
 
         var choice = _clone.File("choice.txt");
@@ -55,7 +56,14 @@ public sealed class PackageFeedTests : IDisposable
 
         Assert.Equal(expected, File.Exists(choice) ? File.ReadAllText(choice).Trim() : null);
         Assert.True(exit == 0 == (expected is not null), output);
-        Assert.Equal(expected is null, output.Contains("have Pulumi, but not version 3.", StringComparison.Ordinal));
+        Assert.Equal(expected is null, output.Contains("have Pulumi, but not all of Pulumi 3.", StringComparison.Ordinal));
+    }
+
+    private void Offer(string id, string version)
+    {
+        using var package = ZipFile.Open(_clone.File($"feed/{id}.{version}.nupkg"), ZipArchiveMode.Create);
+        using var manifest = new StreamWriter(package.CreateEntry($"{id}.nuspec").Open());
+        manifest.Write($"<package><metadata><id>{id}</id><version>{version}</version></metadata></package>");
     }
 
     private void UseFeeds(params string[] feeds) => File.WriteAllText(_clone.File("NuGet.config"), $"""

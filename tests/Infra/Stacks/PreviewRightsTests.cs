@@ -21,6 +21,7 @@ public sealed class PreviewRightsTests
         ["aws:ec2/getSubnet:getSubnet"] = "ec2:DescribeSubnets",
         ["aws:ec2/getInstanceTypeOfferings:getInstanceTypeOfferings"] = "ec2:DescribeInstanceTypeOfferings",
         ["aws:ec2/getInstanceType:getInstanceType"] = "ec2:DescribeInstanceTypes",
+        ["aws:ec2/getSecurityGroups:getSecurityGroups"] = "ec2:DescribeSecurityGroups",
         ["aws:ec2/getEips:getEips"] = "ec2:DescribeAddresses",
         ["aws:ec2/getInstances:getInstances"] = "ec2:DescribeInstances",
         ["aws:ec2/getInstance:getInstance"] = "ec2:DescribeInstances",

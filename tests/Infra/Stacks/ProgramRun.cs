@@ -34,6 +34,7 @@ internal sealed class ProgramRun(bool preview) : IMocks
         _ = census.Setup(c => c.LeaderAsync(It.IsAny<IReadOnlyList<CensusNode>>(), It.IsAny<TimeSpan>()))
             .ReturnsAsync((IReadOnlyList<CensusNode> nodes, TimeSpan _) => nodes[0]);
         _ = census.Setup(c => c.MemberAsync(It.IsAny<IReadOnlyList<CensusNode>>())).ReturnsAsync((CensusNode?)null);
+        _ = census.Setup(c => c.JumpHostAddressAsync()).ReturnsAsync(() => null);
         Environment.SetEnvironmentVariable("PULUMI_CONFIG", "{}");
         try
         {

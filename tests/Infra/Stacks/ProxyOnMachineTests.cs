@@ -37,9 +37,8 @@ public sealed class ProxyOnMachineTests
         Assert.Equal("137", await RunAsync("""ON_TERM= start ./mysqlha proxy --data "$PWD/data"; sh fence; state $!"""));
 
     [Fact(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
-    public async Task A_rollout_keeps_the_tool_and_the_version_of_a_running_proxy() => Assert.Equal("0 1 3 4 5", await RunAsync("""
+    public async Task A_rollout_keeps_the_version_of_a_running_proxy() => Assert.Equal("1 3 4 5", await RunAsync("""
         mkdir -p opt/versions/{0..5} etc/releases
-        ln -s versions/0 opt/tool
         ln -s versions/1 opt/current
         start opt/current/mysqlha proxy
         ln -sfn versions/5 opt/current

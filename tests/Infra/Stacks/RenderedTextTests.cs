@@ -41,6 +41,8 @@ public sealed class RenderedTextTests
         ["members.sh"] = Steps.Members(Plan, Release.Version),
         ["newer.sh"] = Steps.Newer(Plan, "ami-0abc"),
         ["client-names.sh"] = Steps.ClientNames(Plan, Node, ["198.51.100.1", "db.elb.example.com"]),
+        ["tokens.sh"] = Steps.Tokens(Plan, Node, "mha_0abc"),
+        ["stop-older.sh"] = Steps.StopOlder(Plan, Node),
         ["password.sh"] = Steps.ReadPassword(Plan),
     };
 

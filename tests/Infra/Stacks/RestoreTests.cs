@@ -75,7 +75,7 @@ public sealed class RestoreTests : IDisposable
             "no such bucket\nnode1 (10.20.0.11): nothing was restored from s3://shop-backups/mysql", output, StringComparison.Ordinal);
         (code, output) = await RunAsync();
         Assert.True(code == 0, output);
-        Assert.Contains("restore --from s3://shop-backups/mysql --region eu-central-1 --key ", output, StringComparison.Ordinal);
+        Assert.Contains("restore --backups s3://shop-backups/mysql --region eu-central-1 --key ", output, StringComparison.Ordinal);
         Assert.EndsWith(" --to latest\n", output, StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(data, "restored")));
         Assert.Empty(Directory.GetFiles(Path.Combine(_machine.FullName, "etc")));

@@ -13,8 +13,7 @@ public sealed class SavedTextTests
 
     public static TheoryData<string, string> Saved => new()
     {
-        { "utf-8", "\n" }, { "utf-8", "\r\n" }, { "utf-8 with a mark", "\n" }, { "utf-8 with a mark", "\r\n" }, { "utf-16", "\r\n" },
-        { "utf-16BE", "\r\n" }, { "utf-16 without a mark", "\r\n" },
+        { "utf-8", "\n" }, { "utf-8", "\r\n" }, { "utf-8 with a mark", "\n" }, { "utf-8 with a mark", "\r\n" }, { "utf-8", "\r" },
     };
 
     [Theory]
@@ -27,6 +26,21 @@ public sealed class SavedTextTests
             ("sshPublicKey", Given(PublicKey + "\n")), ("sshPrivateKey", Given(PrivateKey)), ("mysqlSettings", Given(Settings + "\n")),
             ("group", Given("orders\n")));
         Assert.Equal((PublicKey, "ANSI_QUOTES", "orders"), (settings.SshPublicKey, settings.MysqlSettings["sql_mode"], settings.Group));
+    }
+
+    [Theory]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-16 without a mark")]
+    public void A_key_in_UTF_16_is_refused_with_its_cause(string encoding)
+    {
+        var given = DecodeLikePulumi(PrivateKey, encoding, "\r\n");
+        var wrong = Assert.Throws<PlanException>(() => Good.Settings(("sshPublicKey", PublicKey), ("sshPrivateKey", given)));
+        Assert.Contains("sshPrivateKey contains characters that are not UTF-8: save the text as UTF-8", wrong.Problems);
+
+        given = DecodeLikePulumi(PublicKey, encoding, "\r\n");
+        wrong = Assert.Throws<PlanException>(() => Good.Settings(("sshPublicKey", given), ("sshPrivateKey", PrivateKey)));
+        Assert.Contains("sshPublicKey contains characters that are not UTF-8: save the text as UTF-8", wrong.Problems);
     }
 
     [Fact]

@@ -18,7 +18,10 @@ internal sealed class StackRun : IMocks, IServiceProvider
     /// <summary>A string that appears in every secret and nowhere else.</summary>
     public const string Marker = "s3cr3t";
 
-    private static readonly string[] Secret = ["ring-key", "ring-key-now", "backup-key", "backup-key-now", "password"];
+    /// <summary>It is outside of the team's VPC.</summary>
+    public const string JumpHostAddress = "10.99.0.5";
+
+    private static readonly string[] Secret = ["ring-key", "ring-key-now", "backup-key", "backup-key-now", "password", "page-token"];
 
     private readonly ConcurrentDictionary<(string Type, string Name), (ResourceArgs Args, ResourceOptions Options)> _asked = new();
     private readonly List<RecordedResource> _resources = [];
@@ -32,6 +35,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
         Census.Setup(c => c.LeaderAsync(It.IsAny<IReadOnlyList<CensusNode>>(), It.IsAny<TimeSpan>()))
             .ReturnsAsync((IReadOnlyList<CensusNode> nodes, TimeSpan _) =>
                 nodes.SingleOrDefault(node => node.Name == leader) ?? throw new NoLeaderException("nobody leads"));
+        Census.Setup(c => c.JumpHostAddressAsync()).ReturnsAsync(Cidr.OfHost(JumpHostAddress));
         Census.Setup(c => c.MemberAsync(It.IsAny<IReadOnlyList<CensusNode>>()))
             .ReturnsAsync((IReadOnlyList<CensusNode> nodes) => first ? null : nodes.Single(node => node.Name == leader));
     }

@@ -55,7 +55,7 @@ public sealed class StackTests
                 "tcp 6446-6446 from 10.9.0.0/16", "tcp 6447-6447 from 10.9.0.0/16",
                 "tcp 6450-6450 from 10.9.0.0/16", "tcp 6450-6450 from the nodes",
                 "tcp 6451-6451 from 10.9.0.0/16", "tcp 6451-6451 from the nodes",
-                "tcp 9631-9631 from 0.0.0.0/0", "tcp 9631-9631 from the nodes",
+                "tcp 9631-9631 from 10.9.0.0/16", "tcp 9631-9631 from 192.0.2.77/32", "tcp 9631-9631 from the nodes",
                 "tcp 9638-9638 from the nodes", "udp 9638-9638 from the nodes",
             ],
             rules);
@@ -89,7 +89,7 @@ public sealed class StackTests
         // These inputs need a secret. If one of them were empty, the loop above would not have checked it.
         Assert.Equal(["connection.privateKey", "secretString", "stdin", "userData"], seen.Order());
         Assert.Contains(StackRun.Marker, run.Named("node3-ring-key").Text("stdin"), StringComparison.Ordinal);
-        foreach (var name in new[] { "login-ssh-key", "node1-host-key", "ring-key", "ring-key-now", "password" })
+        foreach (var name in new[] { "login-ssh-key", "node1-host-key", "ring-key", "ring-key-now", "password", "page-token" })
         {
             var options = Assert.IsType<CustomResourceOptions>(run.Named(name).Options);
             Assert.Contains("stdout", options.AdditionalSecretOutputs);
@@ -98,7 +98,7 @@ public sealed class StackTests
 
         foreach (var (name, output) in run.Outputs)
         {
-            var secret = name is "adminPassword" or "sshPrivateKey" or "backupKey";
+            var secret = name is "adminPassword" or "sshPrivateKey" or "backupKey" or "pageUrl";
             Assert.True(secret == await Output.IsSecretAsync(output), $"{name} is {(secret ? "not " : "")}secret");
             var text = $"{await OutputUtilities.GetValueAsync(output)}";
             Assert.Equal(secret, text.Contains(StackRun.Marker, StringComparison.Ordinal));
@@ -113,7 +113,7 @@ public sealed class StackTests
         {
             var node = resource.Name switch
             {
-                "ring-key" or "backup-key" or "password" => "node1",
+                "ring-key" or "backup-key" or "password" or "page-token" => "node1",
                 "ring-key-now" or "backup-key-now" => "node2", // the leader
                 _ => resource.Name.Split('-')[0],
             };
@@ -158,7 +158,7 @@ public sealed class StackTests
     public async Task A_step_runs_again_on_a_replaced_machine_and_a_secret_is_created_only_once()
     {
         var run = await StackRun.OfAsync();
-        string[] once = ["ring-key", "backup-key", "password"];
+        string[] once = ["ring-key", "backup-key", "password", "page-token"];
         foreach (var step in run.Of(Remote).Where(r => !once.Contains(r.Name) && !r.Name.EndsWith("-key-now", StringComparison.Ordinal)))
         {
             Assert.Equal($"{step.Name.Split('-')[0]}-machine-id", step.List<string>("triggers").First());
@@ -187,6 +187,7 @@ public sealed class StackTests
         Assert.Equal("198.51.100.2", await ValueAsync(before, "leaderIp"));
         Assert.Equal("10.20.1.11", await ValueAsync(before, "leaderPrivateIp"));
         Assert.Equal("http://198.51.100.2:9631/census", await ValueAsync(before, "censusUrl"));
+        Assert.Equal($"https://198.51.100.2:9631/#token={StackRun.Marker}-page-token", await ValueAsync(before, "pageUrl"));
         Assert.Equal("198.51.100.3", await ValueAsync(later, "leaderIp"));
         Assert.Equal(ComparedInputs(before), ComparedInputs(later));
         Assert.Equal(

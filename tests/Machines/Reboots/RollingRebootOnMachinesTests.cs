@@ -108,7 +108,7 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
         var order = await OrderAsync();
         await using var open = await OpenAsync(order[0], 6450);
         await using var transaction = await open.BeginTransactionAsync();
-        var command = RebootAsync(order[2], "--all --wait 10m");
+        var command = RebootAsync(order[2], "--all --grace 10m");
         await Eventually.HoldsAsync("port 6450 closes", async () => !await AcceptsAsync(order[0]), seconds: 125);
         _ = await RebootAsync(order[2], "--cancel");
         Assert.Contains("[cancelled]", await command, StringComparison.Ordinal);

@@ -46,17 +46,19 @@ public sealed class MachineActions(MachinePlace place, TextWriter writer)
         }
 
         var network = configuration.GetValueOrDefault("network", DefaultNetwork);
+        // The program rejects an invalid network, together with any other errors.
+        var isValid = IPNetwork.TryParse(network, out var parsed);
         if (!preview)
         {
             await _root.InstallToolsAsync();
             await File.WriteAllTextAsync(place.SettingsFile, JsonSerializer.Serialize(configuration, Indented), cancellation);
-            // The program rejects an invalid network, together with any other errors.
-            if (IPNetwork.TryParse(network, out var parsed))
+            if (isValid)
             {
                 await new MachineNetwork(place).UpAsync(parsed);
             }
         }
 
+        using var address = new AddressService(MachineNetwork.Gateway(isValid ? parsed : IPNetwork.Parse(DefaultNetwork)));
         var run = Run(log => Providers.All(place, _root, network, request.Faults, log));
         var refresh = StackConfiguration.Refreshes(Path.Combine(Repository, "Pulumi.yaml"));
         return await run.UpAsync(configuration, preview, refresh, cancellation) ? 0 : 1;

@@ -30,6 +30,8 @@ internal static class ProviderCalls
                 return Ids(state, Volume, arguments);
             case "aws:ec2/getSubnets:getSubnets":
                 return Ids(state, "aws:ec2/subnet:Subnet", arguments);
+            case "aws:ec2/getSecurityGroups:getSecurityGroups":
+                return Ids(state, "aws:ec2/securityGroup:SecurityGroup", arguments);
             case "aws:ec2/getRouteTables:getRouteTables":
                 // No table has an effect here.
                 return Of("ids", []);
@@ -61,12 +63,13 @@ internal static class ProviderCalls
         }
     }
 
-    /// <summary>Filters by id and tag only. Resources have no status here.</summary>
+    /// <summary>Filters by id, port and tag only. Resources have no status here.</summary>
     private static ImmutableDictionary<string, object> Ids(StateFile state, string type, ImmutableDictionary<string, object> arguments)
     {
         bool Passes(ResourceState resource, string filter, IReadOnlyList<string> values) => filter switch
         {
             "volume-id" => values.Contains(resource.Id),
+            "ip-permission.from-port" => resource.Inputs["ingress"]?.AsArray().Any(r => values.Contains($"{r!["fromPort"]}")) == true,
             _ when filter.StartsWith("tag:", StringComparison.Ordinal) => values.Contains((string?)resource.Inputs["tags"]?[filter[4..]]),
             _ => true,
         };

@@ -9,7 +9,7 @@ namespace MySqlHa.Cli;
 
 /// <summary>
 /// <c>mysqlha stack</c>: the decisions of the cloud stack's steps, whose scripts only install. These commands also meet the agents of
-/// earlier releases, so they use only what all of them answer.
+/// the previous release, so they use only what those answer.
 /// </summary>
 internal static class StackCommand
 {

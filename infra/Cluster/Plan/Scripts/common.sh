@@ -30,6 +30,13 @@ in_use() { # program
     done
     return 1
 }
+# Whether a folder has an agent that shares no ring with the stack's.
+is_older() { # folder
+    local version
+    version=$(trap - ERR; "$1/mysqlha" version 2>/dev/null) || return 1
+    version=${version#mysqlha }
+    dpkg --compare-versions "${version%%[-+]*}" lt "$OLDEST"
+}
 # Lets the agent decide. It prints its own errors. The key is named, because a new machine has no agent.yaml yet.
 stack() {
     local seed peers=()

@@ -7,7 +7,7 @@ grow() {
     done
 }
 
-# Whether a node knows of a leader. The stage step comes later, so this uses what the agents of all releases have.
+# Whether a node knows of a leader. The stage step comes later, so this asks the agent that runs.
 led() {
     local seed nodes=(--address "$ADDRESS")
     for seed in $SEEDS; do nodes+=(--address "$seed"); done
@@ -37,10 +37,14 @@ main() {
         say "machine is reachable; its key, configuration or unit is empty: run pulumi up --replace '**$NODE-release-change'"
         return
     fi
+    if is_older /opt/mysqlha/current; then
+        say "machine is reachable; its agent is older than $OLDEST"
+        return
+    fi
     if [ -e /etc/mysqlha/release ]; then
         # A node of ours that was stopped or changed: the next machine has to wait until this one is back.
         if led; then
-            why=$(MYSQLHA_WAIT_SELF=1 /opt/mysqlha/current/mysqlha wait --timeout "$WAIT" --address "$ADDRESS" 2>&1 >/dev/null) ||
+            why=$(/opt/mysqlha/current/mysqlha wait --self --timeout "$WAIT" --address "$ADDRESS" 2>&1 >/dev/null) ||
                 fail "the node has not rejoined the cluster, so no other machine is changed: ${why#mysqlha: }; fix the cause, then run pulumi up again"
             say "node is in the cluster"
         else

@@ -19,7 +19,7 @@ main() {
     sync -f "$DATA"
     [ -z "$ENDPOINT" ] || service+=(--endpoint "$ENDPOINT")
     [ -z "$CREDENTIALS" ] || service+=(--credentials "$CREDENTIALS")
-    runuser -u mysqlha -- "$mysqlha" restore --from "$FROM" "${service[@]}" --key "$key" --data "$DATA/mysql" --mysqld /usr/sbin/mysqld --to "$TO" ||
+    runuser -u mysqlha -- "$mysqlha" restore --backups "$FROM" "${service[@]}" --key "$key" --data "$DATA/mysql" --mysqld /usr/sbin/mysqld --to "$TO" ||
         good=no
     rm -f "$key"
     sync -f "$DATA"

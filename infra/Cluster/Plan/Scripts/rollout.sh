@@ -7,11 +7,6 @@ activate() {
     local release=/etc/mysqlha/releases/$RELEASE unit
     [ -d "$release" ] || fail "release $RELEASE is not staged: run pulumi up again"
     say "starting release $RELEASE (agent $VERSION)"
-    # One that was laid down before there were tokens has no such file.
-    if [ -e "$release/tokens" ]; then
-        install -m 0644 "$release/tokens" /etc/mysqlha/tokens.new
-        settle /etc/mysqlha/tokens.new /etc/mysqlha/tokens
-    fi
     cp -p "$release/agent.yaml" /etc/mysqlha/agent.yaml.new
     # Its first start takes restored data over. From then on they are its own, and the line changes nothing.
     if [ -e "$DATA/restored" ] && [ -e "$DATA/mysql/ibdata1" ]; then printf '\nadopt: true\n' >>/etc/mysqlha/agent.yaml.new; fi
@@ -59,7 +54,7 @@ prune() {
     local folder
     for folder in /opt/mysqlha/versions /etc/mysqlha/releases; do
         find "$folder" -mindepth 1 -maxdepth 1 -printf '%T@ %f\n' | sort -rn | tail -n +4 | cut -d ' ' -f 2 | while read -r old; do
-            [ "$old" = "$VERSION" ] || [ "$old" = "$RELEASE" ] || [ "$folder/$old" -ef /opt/mysqlha/tool ] ||
+            [ "$old" = "$VERSION" ] || [ "$old" = "$RELEASE" ] ||
                 in_use "$folder/$old/mysqlha" || rm -rf "${folder:?}/$old"
         done
     done

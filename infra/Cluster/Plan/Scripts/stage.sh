@@ -6,28 +6,18 @@ unpack() { # the agent's package, or an archive of its files alone; folder
     fi
 }
 
-lay_down() { # version, its archive, the resource that uploads that
-    local place=/opt/mysqlha/versions/$1
-    if [ ! -x "$place/mysqlha" ]; then
-        [ -s "$2" ] || fail "agent $1 is not on the machine ($2 is missing): run pulumi up --replace with the resource $3"
-        rm -rf "$place.new"
-        mkdir "$place.new"
-        unpack "$2" "$place.new" ||
-            fail "agent $1 cannot be unpacked ($(room) MiB are free on the root disk): free disk space, then run pulumi up again"
-        chmod -R go-w,a+rX "$place.new"
-        "$place.new/mysqlha" version >/dev/null || fail "agent $1 does not run on this machine: use a build for $(uname -m)"
-        settle "$place.new" "$place"
+lay_down() { # folder
+    if [ ! -x "$1/mysqlha" ]; then
+        [ -s "$ARCHIVE" ] || fail "agent $VERSION is not on the machine ($ARCHIVE is missing): run pulumi up --replace with the resource $RESOURCE"
+        rm -rf "$1.new"
+        mkdir "$1.new"
+        unpack "$ARCHIVE" "$1.new" ||
+            fail "agent $VERSION cannot be unpacked ($(room) MiB are free on the root disk): free disk space, then run pulumi up again"
+        chmod -R go-w,a+rX "$1.new"
+        "$1.new/mysqlha" version >/dev/null || fail "agent $VERSION does not run on this machine: use a build for $(uname -m)"
+        settle "$1.new" "$1"
     fi
-    rm -f "$2"
-}
-
-# The program that decides for the steps. It is the agent, unless that is older than the stack.
-tool() {
-    lay_down "$TOOL" "$TOOL_ARCHIVE" "$TOOL_RESOURCE"
-    "/opt/mysqlha/versions/$TOOL/mysqlha" stack >/dev/null 2>&1 ||
-        fail "agent $TOOL lacks the command 'stack': set agentArchive to the package of a release, or remove the key"
-    ln -sfn "versions/$TOOL" /opt/mysqlha/tool.new
-    settle /opt/mysqlha/tool.new /opt/mysqlha/tool
+    rm -f "$ARCHIVE"
 }
 
 main() {
@@ -36,20 +26,22 @@ main() {
         fail "nodes is 1, but this node belongs to a cluster, which cannot shrink to one node: set nodes to 3 or more; nothing was changed"
     fi
     local place=/opt/mysqlha/versions/$VERSION release=/etc/mysqlha/releases/$RELEASE
-    lay_down "$VERSION" "$ARCHIVE" "$RESOURCE"
-    tool
+    if [ -z "$INTERRUPTS" ] && is_older /opt/mysqlha/current; then
+        fail "its agent is older than $OLDEST, so the upgrade stops all nodes for about a minute; none was touched: run 'pulumi config set acceptInterruption true', then pulumi up"
+    fi
+    lay_down "$place"
+    ! is_older "$place" || fail "agent $VERSION is older than $OLDEST: set agentArchive to a newer package, or remove the key"
+    ln -sfn "versions/$VERSION" /opt/mysqlha/tool.new
+    settle /opt/mysqlha/tool.new /opt/mysqlha/tool
     ln -sfn /opt/mysqlha/current/mysqlha /usr/local/bin/mysqlha
     put 0755 /opt/mysqlha/fence "$FENCE"
     put 0755 /opt/mysqlha/hand-over "$HAND_OVER"
     install -d -m 0755 "$release"
     put "$([ "$SECRET" ] && echo 0640 || echo 0644)" "$release/agent.yaml" "$AGENT_YAML"
     chgrp mysqlha "$release/agent.yaml"
-    put 0644 "$release/tokens" "$TOKENS"
     local wrong
     wrong=$("$place/mysqlha" agent --config "$release/agent.yaml" --check 2>&1) ||
         fail "the agent rejected its configuration, and nothing was changed: $(echo "$wrong" | tail -n +2 | tr -s ' \n' ' ')"
-    # The step that fills it waits for more than the agent does.
-    [ -e /etc/mysqlha/client-names ] || put 0644 /etc/mysqlha/client-names ''
     put 0644 "$release/mysqlha.service" "$AGENT_UNIT"
     put 0644 "$release/mysqlha-guard.service" "$GUARD_UNIT"
     put 0644 "$release/mysqlha-fence.service" "$FENCE_UNIT"

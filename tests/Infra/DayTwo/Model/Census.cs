@@ -1,4 +1,5 @@
 using MySqlHa.Infra.Census;
+using MySqlHa.Infra.Plan;
 
 namespace MySqlHa.Tests.Infra.DayTwo.Model;
 
@@ -16,17 +17,19 @@ internal sealed class Census(Cloud cloud) : ICensus
     }
 
     public Task<IReadOnlyList<CensusNode>> UnhealthyAsync(IReadOnlyList<CensusNode> nodes) => Task.FromResult<IReadOnlyList<CensusNode>>(
-        [.. nodes.Where(node => !Rules.Serves(cloud.State, node.Name[(node.Name.LastIndexOf('-') + 1)..]))]);
+        [.. nodes.Where(node => !cloud.Admits(Ports.Http) || !Rules.Serves(cloud.State, node.Name[(node.Name.LastIndexOf('-') + 1)..]))]);
 
     /// <summary>What the nodes answer about reboots.</summary>
     public Func<IReadOnlyList<CensusNode>, IReadOnlyList<PendingReboot>> Reboots { get; set; } = _ => [];
 
     public Task<IReadOnlyList<PendingReboot>> PendingRebootsAsync(IReadOnlyList<CensusNode> nodes) => Task.FromResult(Reboots(nodes));
 
+    public Task<Cidr?> JumpHostAddressAsync() => Task.FromResult<Cidr?>(null);
+
     private IEnumerable<CensusNode> Answering(IReadOnlyList<CensusNode> nodes)
     {
         var now = cloud.State;
-        return nodes.Where(node => Rules.Serves(now, node.Name)
+        return nodes.Where(node => cloud.Admits(Ports.Http) && Rules.Serves(now, node.Name)
             && now.Hosts.Any(h => h.Value.Node == node.Name && Effects.PublicIp(now, h.Key) == node.Address));
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
 
@@ -50,6 +51,19 @@ internal sealed class Cloud(CloudState state)
     public int Operations => _number;
 
     public IEnumerable<Part> Of(string type) => State.Parts.Values.Where(p => p.Type == type);
+
+    /// <summary>The address of the computer that runs Pulumi; null: the security groups let it in, whatever their rules.</summary>
+    public string? Caller { get; set; }
+
+    /// <summary>The ranges that the security groups let in, each with its port.</summary>
+    public IEnumerable<(int Port, string Range)> Ingress =>
+        from securityGroup in Of(Types.SecurityGroup)
+        from rule in securityGroup.Inputs["ingress"]?.AsArray() ?? []
+        from range in rule["cidrBlocks"]?.AsArray() ?? []
+        select ((int)rule["fromPort"]!.GetValue<double>(), $"{range}");
+
+    public bool Admits(int port) =>
+        Caller is null || Ingress.Any(rule => rule.Port == port && IPNetwork.Parse(rule.Range).Contains(IPAddress.Parse(Caller)));
 
     public void Begin(Fault? fault, Action kill)
     {

@@ -71,7 +71,7 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
 
         var now = cloud.State;
         var (id, host) = now.Hosts.FirstOrDefault(h => h.Value.Runs && Effects.PublicIp(now, h.Key) == address);
-        if (host is null)
+        if (host is null || !cloud.Admits(Ports.Ssh))
         {
             throw new MachinesException($"after 40 failed attempts: dial tcp {address}:22: i/o timeout");
         }
@@ -98,7 +98,8 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
                 return command.EndsWith(" backup key new", StringComparison.Ordinal) ? cloud.NewId("backup-") : stdin;
             }
 
-            return command.Contains(" ring new ", StringComparison.Ordinal) ? cloud.NewId("ring-")
+            return command == PageToken.New ? cloud.NewId("token-")
+                : command.Contains(" ring new ", StringComparison.Ordinal) ? cloud.NewId("ring-")
                 : command.Contains("cat >\"$new\"", StringComparison.Ordinal) ? Put(host with { RingKey = host.RingKey ?? stdin }, "")
                 : host.RingKey ?? stdin;
         }

@@ -28,6 +28,8 @@ internal static class Lookups
                     .Add("kmsKeyId", "arn:aws:kms:own");
             case "aws:ec2/getSubnets:getSubnets":
                 return found.Add("ids", Ids(cloud, Types.Subnet, arguments));
+            case "aws:ec2/getSecurityGroups:getSecurityGroups":
+                return found.Add("ids", Ids(cloud, Types.SecurityGroup, arguments));
             case "aws:ec2/getInstances:getInstances":
                 var states = ((ImmutableArray<object>)arguments["instanceStateNames"]).Cast<string>().ToList();
                 return found.Add("ids", Ids(cloud, Types.Instance, arguments)
@@ -94,6 +96,7 @@ internal static class Lookups
             "status" => values.Contains(cloud.Of(Types.Attachment).Any(a => a.Text("volumeId") == part.Id) ? "in-use" : "available"),
             "volume-id" or "subnet-id" => values.Contains(part.Id),
             "iam-instance-profile.arn" => part.Text("iamInstanceProfile") is not null,
+            "ip-permission.from-port" => part.Inputs["ingress"]?.AsArray().Any(rule => values.Contains($"{rule!["fromPort"]}")) == true,
             "instance-type" => values.Contains(part.Text("instanceType")!),
             _ when filter.StartsWith("tag:", StringComparison.Ordinal) => values.Contains(Tag(part, filter[4..])!),
             _ => throw new NotSupportedException($"the model has no filter {filter}"),

@@ -13,6 +13,7 @@ durability: commit
 guard: service
 client-user: admin
 client-names: /etc/mysqlha/client-names
+api: {"tokens":"/etc/mysqlha/tokens","without-token":"census"}
 settings:
   innodb_buffer_pool_size: "4915M"
   max_connections: "500"
