@@ -11,7 +11,7 @@ namespace MySqlHa.Infra;
 /// <summary>A cluster's configuration, read and validated before any resource is created.</summary>
 /// <param name="SshPrivateKey">Null: a key pair is made.</param>
 /// <param name="JumpHostPrivateKey">Null: there is no jump host.</param>
-public sealed record ClusterConfiguration(Settings Settings, Output<string>? SshPrivateKey, Output<string>? JumpHostPrivateKey)
+internal sealed record ClusterConfiguration(Settings Settings, Output<string>? SshPrivateKey, Output<string>? JumpHostPrivateKey)
 {
     /// <summary>The project's name in this repository.</summary>
     private const string Repository = "mysql-ha-stack";

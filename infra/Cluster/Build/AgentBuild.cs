@@ -7,7 +7,7 @@ using Pulumi;
 namespace MySqlHa.Infra.Build;
 
 /// <summary>The agent's self-contained package: either prebuilt, or built from the sources if their version is not cached.</summary>
-public sealed class AgentBuild
+internal sealed class AgentBuild
 {
     // Packages unused for this long are deleted, and rebuilt on demand.
     private static readonly TimeSpan CacheLifetime = TimeSpan.FromDays(30);

@@ -8,7 +8,7 @@ namespace MySqlHa.Infra.Build;
 /// The agent's sources, as stored in git. A new version is rolled out to all nodes, so one commit must give the same version on every
 /// system: in a clone, in an unpacked archive and in a used working folder.
 /// </summary>
-public sealed class AgentSources
+internal sealed class AgentSources
 {
     private static readonly string[] ProjectFiles = ["Directory.Build.props", "Directory.Packages.props"];
 

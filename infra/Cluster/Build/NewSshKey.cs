@@ -7,7 +7,7 @@ using Org.BouncyCastle.Security;
 namespace MySqlHa.Infra.Build;
 
 /// <summary>Generates an ed25519 key pair by running this assembly as a program, without a shell or ssh-keygen.</summary>
-public static class NewSshKey
+internal static class NewSshKey
 {
     /// <summary>The program's first argument; the second one is the key's comment.</summary>
     public const string Word = "new-ssh-key";

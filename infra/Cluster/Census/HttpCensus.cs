@@ -10,7 +10,7 @@ namespace MySqlHa.Infra.Census;
 /// Asks the nodes' agents over HTTP. <c>/leader</c> answers 200 on one node only: the one that is writable while its lease runs. The
 /// census of a node that is cut off may name a former leader.
 /// </summary>
-public sealed class HttpCensus : ICensus
+internal sealed class HttpCensus : ICensus
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PerRequest = TimeSpan.FromSeconds(5);

@@ -4,7 +4,7 @@ using Pulumi;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>The nodes' current backup keys (<see cref="MemberSecret"/>).</summary>
-public sealed class BackupKey : ComponentResource
+internal sealed class BackupKey : ComponentResource
 {
     /// <param name="first">Secret: the key that the stack made.</param>
     /// <param name="member">Index of the machine that is asked.</param>

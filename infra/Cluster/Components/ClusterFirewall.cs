@@ -8,7 +8,7 @@ namespace MySqlHa.Infra.Components;
 /// The security groups of the nodes and the load balancer. They have exactly the rules of the settings: the next up removes others. The
 /// operator's own rules have a group of their own.
 /// </summary>
-public sealed class ClusterFirewall : ComponentResource
+internal sealed class ClusterFirewall : ComponentResource
 {
     /// <summary>Marks the machines that have the second group.</summary>
     internal const string SecondGroupTag = "mysqlha:second-group";

@@ -5,7 +5,7 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>One subnet per zone, in a new VPC with an internet gateway or in an existing VPC.</summary>
-public sealed class ClusterNetwork : ComponentResource
+internal sealed class ClusterNetwork : ComponentResource
 {
     /// <summary>Marks a route table whose route to the internet is a resource of its own.</summary>
     internal const string RouteTag = "mysqlha:separate-route";

@@ -5,7 +5,7 @@ using Remote = Pulumi.Command.Remote;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>Installs MySQL, the agent, its release and the ring key on a machine. Running processes are not affected.</summary>
-public sealed class Installation : ComponentResource
+internal sealed class Installation : ComponentResource
 {
     private readonly ClusterPlan _plan;
     private readonly List<Resource> _steps = [];

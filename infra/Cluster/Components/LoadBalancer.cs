@@ -8,7 +8,7 @@ namespace MySqlHa.Infra.Components;
 /// A network load balancer in front of the agents' proxies, with each of their ports. It checks only node health: the proxies learn of a
 /// new leader long before a health check could.
 /// </summary>
-public sealed class LoadBalancer : ComponentResource
+internal sealed class LoadBalancer : ComponentResource
 {
     /// <summary>Seconds; the minimum of AWS's range (5 to 300). Two consecutive results decide.</summary>
     private const int CheckEvery = 5;

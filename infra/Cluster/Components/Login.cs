@@ -6,7 +6,7 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>The ssh login for the machines, with the operator's key pair or a generated one.</summary>
-public sealed class Login : ComponentResource
+internal sealed class Login : ComponentResource
 {
     // About a minute if connections are refused at once, ten if packets are dropped.
     private const int DialErrors = 40;

@@ -7,7 +7,7 @@ using Remote = Pulumi.Command.Remote;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>One machine, with a separate data volume that a replacement machine takes over.</summary>
-public sealed class NodeMachine : ComponentResource
+internal sealed class NodeMachine : ComponentResource
 {
     private readonly ClusterPlan _plan;
     private readonly Login _login;

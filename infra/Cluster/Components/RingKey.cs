@@ -4,7 +4,7 @@ using Pulumi;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>The current ring key (<see cref="MemberSecret"/>).</summary>
-public sealed class RingKey : ComponentResource
+internal sealed class RingKey : ComponentResource
 {
     /// <param name="first">Secret: the key that the stack made.</param>
     /// <param name="member">Index of the machine that is asked.</param>

@@ -10,7 +10,7 @@ namespace MySqlHa.Infra.Components;
 /// the rollout, and the next up resumes there. A first installation works the same way, without a switchover.
 /// MySQL's version changes last, because that needs the new agent on all members.
 /// </summary>
-public sealed class Rollout : ComponentResource
+internal sealed class Rollout : ComponentResource
 {
     /// <param name="image">For new machines.</param>
     public Rollout(

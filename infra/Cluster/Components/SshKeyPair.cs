@@ -9,7 +9,7 @@ namespace MySqlHa.Infra.Components;
 /// An ed25519 key pair, generated once on the machine that runs Pulumi and stored in the stack's encrypted state. Changing the command
 /// never replaces the key.
 /// </summary>
-public sealed class SshKeyPair : ComponentResource
+internal sealed class SshKeyPair : ComponentResource
 {
     /// <param name="protect">Protects the key from deletion, because it is the only way to log in.</param>
     public SshKeyPair(string name, ClusterPlan plan, bool protect, ComponentResourceOptions? options = null)

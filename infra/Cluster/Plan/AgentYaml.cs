@@ -3,7 +3,7 @@ using System.Text;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>Renders the agent's configuration: <c>/etc/mysqlha/agent.yaml</c>.</summary>
-public static class AgentYaml
+internal static class AgentYaml
 {
     /// <summary>
     /// The text that a rollout compares. It omits <c>voters</c>, which matters only when a cluster is founded, so that changing the number

@@ -6,7 +6,7 @@ namespace MySqlHa.Infra.Plan;
 /// <param name="Kernel">What <c>uname -m</c> says.</param>
 /// <param name="Runtime">.NET's identifier.</param>
 /// <param name="DefaultInstanceType">Two cores, 8 GiB.</param>
-public sealed record Architecture(string Name, string Canonical, string Kernel, string Runtime, string DefaultInstanceType)
+internal sealed record Architecture(string Name, string Canonical, string Kernel, string Runtime, string DefaultInstanceType)
 {
     public static Architecture Arm64 { get; } = new("arm64", "arm64", "aarch64", "linux-arm64", "m7g.large");
 

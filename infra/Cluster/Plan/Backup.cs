@@ -4,7 +4,7 @@ namespace MySqlHa.Infra.Plan;
 /// <param name="Line">The backup line of agent.yaml.</param>
 /// <param name="To">A bucket that exists, with a prefix; null: the stack creates one.</param>
 /// <param name="Service">The storage service's settings: region, endpoint, credentials.</param>
-public sealed record Backup(string Line, string? To, IReadOnlyDictionary<string, string> Service)
+internal sealed record Backup(string Line, string? To, IReadOnlyDictionary<string, string> Service)
 {
     /// <summary>Placeholder for the stack's own bucket, whose name is known only after it is created.</summary>
     public const string OwnBucket = "s3://{bucket of this stack}";

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>IAM's policies for the bucket of the backups.</summary>
-public static class BackupRights
+internal static class BackupRights
 {
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 

@@ -4,7 +4,7 @@ namespace MySqlHa.Infra.Plan;
 /// The whole deployment as values, before anything is created. A pure function of the settings and the existing resources. Every plan with
 /// more than one node keeps its majority if one zone is lost.
 /// </summary>
-public sealed record ClusterPlan
+internal sealed record ClusterPlan
 {
     public const int SubnetBits = 24;
 

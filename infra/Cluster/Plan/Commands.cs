@@ -3,7 +3,7 @@ using MySqlHa.Infra.Census;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>Command lines for people.</summary>
-public static class Commands
+internal static class Commands
 {
     /// <summary>The key is the output sshPrivateKey, or the operator's own.</summary>
     public static string Ssh(Settings settings, string address)

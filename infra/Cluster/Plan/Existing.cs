@@ -1,7 +1,7 @@
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>Existing AWS resources that the cluster uses. The stack never changes or deletes them.</summary>
-public sealed record Existing
+internal sealed record Existing
 {
     public static Existing Nothing { get; } = new();
 

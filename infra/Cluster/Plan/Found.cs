@@ -2,7 +2,7 @@ namespace MySqlHa.Infra.Plan;
 
 /// <summary>The stack's existing AWS resources. Configuration changes never move them.</summary>
 /// <param name="Volumes">One for each node that has data.</param>
-public sealed record Found(IReadOnlyList<MadeVolume> Volumes, IReadOnlyList<PlannedSubnet> Subnets)
+internal sealed record Found(IReadOnlyList<MadeVolume> Volumes, IReadOnlyList<PlannedSubnet> Subnets)
 {
     /// <summary>Subnets that exist and are given to the cluster.</summary>
     public IReadOnlyList<PlannedSubnet> Given { get; init; } = [];

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>Parses an EC2 instance type: <c>m7g.large</c> is family m, generation 7, on Graviton (g), 8 GiB.</summary>
-public static partial class InstanceTypeName
+internal static partial class InstanceTypeName
 {
     /// <summary>Null if the name is not an instance type.</summary>
     public static Architecture? ArchitectureOf(string name)

@@ -5,7 +5,7 @@ namespace MySqlHa.Infra.Plan;
 
 /// <summary>The ssh server through which the machines are reached.</summary>
 /// <param name="Key">The host key as an authorized_keys line; null: any key is accepted.</param>
-public sealed partial record JumpHost(string User, string Host, int Port, string? Key = null)
+internal sealed partial record JumpHost(string User, string Host, int Port, string? Key = null)
 {
     /// <summary>Null: not of the form user@host or user@host:port.</summary>
     public static JumpHost? Parse(string text) => Pattern().Match(text) is { Success: true } match

@@ -6,7 +6,7 @@ namespace MySqlHa.Infra.Plan;
 /// <summary>An existing EBS volume.</summary>
 /// <param name="Name">Its tag <c>Name</c>, as <see cref="MadeVolumes.NameOf"/> makes it.</param>
 /// <param name="Gb">GiB.</param>
-public sealed partial record MadeVolume(string Id, string Name, int Gb)
+internal sealed partial record MadeVolume(string Id, string Name, int Gb)
 {
     /// <summary>The node whose data the volume holds, or null.</summary>
     public string? Node { get; } = DataPattern().Match(Name) is { Success: true } match ? match.Groups[1].Value : null;
@@ -33,7 +33,7 @@ public sealed partial record MadeVolume(string Id, string Name, int Gb)
 }
 
 /// <summary>Checks the settings against the existing data volumes before anything is changed, also in a preview.</summary>
-public static class MadeVolumes
+internal static class MadeVolumes
 {
     public const string AddressTag = "mysqlha:address";
     public const string WatchTag = "mysqlha:watched";

@@ -6,11 +6,11 @@ namespace MySqlHa.Infra.Plan;
 /// <param name="Groups">Security groups with access.</param>
 /// <param name="Members">Whether the nodes have access.</param>
 /// <param name="Balancer">Whether the load balancer and its clients have access.</param>
-public sealed record Opening(
+internal sealed record Opening(
     string Description, string Protocol, int Port, IReadOnlyList<Cidr> From, IReadOnlyList<string> Groups, bool Members, bool Balancer);
 
 /// <summary>All ingress rules.</summary>
-public static class Openings
+internal static class Openings
 {
     /// <summary>AWS's default quota of inbound rules in a security group. An account may have a higher one.</summary>
     private const int RuleQuota = 60;

@@ -1,7 +1,7 @@
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>Paths on a machine. The scripts use the same paths.</summary>
-public static class Paths
+internal static class Paths
 {
     /// <summary>The data volume.</summary>
     public const string Data = "/var/lib/mysqlha";

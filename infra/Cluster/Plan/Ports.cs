@@ -1,7 +1,7 @@
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>The ports of every node; the agent's own defaults.</summary>
-public static class Ports
+internal static class Ports
 {
     public const int Ssh = 22;
 

@@ -6,7 +6,7 @@ namespace MySqlHa.Infra.Plan;
 /// <summary>What one node is to run: an agent, its configuration, its units. A node runs one release at a time.</summary>
 /// <param name="Id">12 hex digits; the same content gives the same id.</param>
 /// <param name="MysqldId">The hash of the settings that mysqld reads only at startup.</param>
-public sealed record Release(
+internal sealed record Release(
     string Id, string MysqldId, string Version, string AgentYaml, string AgentUnit, string GuardUnit, string FenceUnit)
 {
     /// <summary>The oldest agent that shares a ring with the one of these sources, and has the commands of the steps.</summary>

@@ -6,7 +6,7 @@ namespace MySqlHa.Infra.Plan;
 /// <param name="From">Address of the bucket.</param>
 /// <param name="To">The moment: latest, a time or a transaction.</param>
 /// <param name="Key">Secret: text of the file with the backup keys.</param>
-public sealed partial record Restore(string From, string To, string Key)
+internal sealed partial record Restore(string From, string To, string Key)
 {
     private const string FromKey = "restoreFrom";
     private const string ToKey = "restoreTo";

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>The public part of the ring key: the CA certificate that clients use to verify the servers.</summary>
-public static class RingAuthority
+internal static class RingAuthority
 {
     private const string FirstLine = "MYSQLHA-RING-KEY-1";
 

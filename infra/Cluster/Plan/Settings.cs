@@ -1,7 +1,7 @@
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>The operator's settings, checked by <see cref="SettingsReader"/> for validity and consistency.</summary>
-public sealed record Settings
+internal sealed record Settings
 {
     /// <summary>In a list of ranges: the computer that runs Pulumi.</summary>
     public const string Auto = "auto";

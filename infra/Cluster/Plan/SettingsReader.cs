@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>From the stack's configuration, as text by key, to <see cref="Settings"/>. Pure.</summary>
-public static partial class SettingsReader
+internal static partial class SettingsReader
 {
     /// <summary>Every key of the project's bag.</summary>
     public static IReadOnlyList<string> Keys { get; } =

@@ -8,7 +8,7 @@ namespace MySqlHa.Infra.Plan;
 /// failure shows its output and not the whole script. The shell reads all of it before running it, or a child process could consume the
 /// rest as input.
 /// </summary>
-public static class Shell
+internal static class Shell
 {
     /// <summary>Runs a step as root, for any login user.</summary>
     public const string Runner = $"{AsRoot} bash -s";

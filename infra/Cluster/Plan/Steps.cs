@@ -5,7 +5,7 @@ namespace MySqlHa.Infra.Plan;
 /// <summary>
 /// The scripts that run on the machines, as input for <see cref="Shell.Runner"/> unless noted. Each can be rerun at any time.
 /// </summary>
-public static class Steps
+internal static class Steps
 {
     /// <summary>
     /// Checks that the machine is reachable and suitable. If it belongs to a running cluster, waits until it has rejoined. Only then is the

@@ -3,7 +3,7 @@ using MySqlHa.Packaging;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>The systemd units of the Debian package, adapted to the stack's paths and its data volume.</summary>
-public static class Units
+internal static class Units
 {
     public static string Agent { get; } = Adapt("mysqlha.service");
 

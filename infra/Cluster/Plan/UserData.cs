@@ -4,7 +4,7 @@ namespace MySqlHa.Infra.Plan;
 /// The cloud-init configuration of a new machine. It installs an ssh host key that the stack generated, so that even the first login, and
 /// with it the ring key, goes to a verified host.
 /// </summary>
-public static class UserData
+internal static class UserData
 {
     /// <param name="privateKey">An ed25519 key in OpenSSH's format. Anyone who can read the user data can impersonate the machine.</param>
     /// <param name="publicKey">The matching public key, on one line.</param>

@@ -1,6 +1,6 @@
 namespace MySqlHa.Infra.Plan;
 
-public enum ScratchSpeed
+internal enum ScratchSpeed
 {
     /// <summary>A new volume gets <see cref="VolumeSpeed.Base"/>, and an existing one keeps its speed.</summary>
     Unchanged,
@@ -10,7 +10,7 @@ public enum ScratchSpeed
 
 /// <summary>The speed of a gp3 volume.</summary>
 /// <param name="Throughput">MiB per second.</param>
-public sealed record VolumeSpeed(int Iops, int Throughput)
+internal sealed record VolumeSpeed(int Iops, int Throughput)
 {
     public const int IopsOfGigabyte = 500;
     public const int IopsOfThroughput = 4;
