@@ -133,7 +133,7 @@ internal sealed class StandbyCosts(RegionPair pair)
         await pair.Primary.LoseAsync();
         await former.StopAsync();
         var typed = DateTimeOffset.UtcNow;
-        _ = await pair.PromoteAsync("--yes");
+        _ = await pair.PromoteAsync("--accept-data-loss");
         await next.UntilMoreAsync(1);
         Add("first write", (next.Acknowledged.Min(entry => entry.EndedAt) - typed).TotalSeconds);
     }

@@ -112,7 +112,6 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
         foreach (var address in addresses)
         {
             using var message = Message(HttpMethod.Post, address, "operator");
-            message.Headers.Add("X-MySqlHa", "1"); // required by agents from before there were tokens
             message.Content = new StringContent(
                 JsonSerializer.Serialize(request, OperatorJson.Default.OperatorRequest),
                 Encoding.UTF8,
@@ -174,7 +173,7 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
     {
         using var document = JsonDocument.Parse(body);
         return document.RootElement.ValueKind is JsonValueKind.Object or JsonValueKind.Array
-            ? new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true).GetString(body)
+            ? Encoding.UTF8.GetString(body)
             : throw new JsonException($"{document.RootElement.ValueKind} is not an object or array");
     }
 
@@ -228,7 +227,7 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
         {
             return (null, DescribeError(e));
         }
-        catch (Exception e) when (e is JsonException or DecoderFallbackException)
+        catch (JsonException e)
         {
             return (null, $"does not answer like a mysqlha agent: {e.Message}");
         }

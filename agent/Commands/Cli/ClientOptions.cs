@@ -139,8 +139,7 @@ internal static class ClientOptions
                 // Its backups may be in a bucket.
                 SystemCertificates.MayBeIgnored &= sandbox.Settings?.Access is null;
                 using var ofSandbox = await SandboxTarget.ConnectAsync(parse, sandbox, cancellation);
-                var code = await run(parse, ofSandbox, cancellation);
-                return SandboxTarget.ExitCodeOf(parse, code);
+                return await run(parse, ofSandbox, cancellation);
             }
 
             var given = command.Options.Contains(Address) ? parse.GetValue(Address) ?? [] : [];

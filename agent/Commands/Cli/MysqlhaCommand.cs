@@ -41,9 +41,6 @@ public static class MysqlhaCommand
             Hidden(GuardCommand.Build(runGuard)),
             Hidden(AwsWatchCommand.Build()),
             Hidden(StackCommand.Build()),
-            Hidden(StatusCommand.BuildList()),
-            QueriesCommand.BuildKill("kill").OlderNameOf("kill-session"),
-            RestartCommand.Build("restart").OlderNameOf("restart-mysqld"),
         };
         Array.ForEach(ClusterCommands(inSandbox: false), root.Subcommands.Add);
         return root;
@@ -97,8 +94,8 @@ public static class MysqlhaCommand
         RingCommand.Build(),
         TokenCommand.Build(),
         VersionCommand.Build(),
-        QueriesCommand.BuildKill("kill-session"),
-        RestartCommand.Build("restart-mysqld"),
+        QueriesCommand.BuildKill(),
+        RestartCommand.Build(),
         ImportCommand.Build(),
         BackupCommand.Build(inSandbox),
         RestoreSchemaCommand.Build(inSandbox),
@@ -188,7 +185,7 @@ public static class MysqlhaCommand
         catch (SandboxException e)
         {
             await error.WriteLineAsync($"sandbox: {e.Message}");
-            return (int)e.Exit;
+            return e.Exit;
         }
     }
 

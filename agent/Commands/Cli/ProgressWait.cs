@@ -20,15 +20,35 @@ internal static class ProgressWait
 
     public static Option<string> Timeout { get; } = WaitCommand.TimeoutOption();
 
-    /// <summary>Prints each new state, and returns the exit code.</summary>
-    public static async Task<int> RunAsync(
+    /// <summary>The controller has stopped waiting for the end of a request, but the work goes on.</summary>
+    public static bool IsStillAtWork(OperatorAnswer answer) =>
+        answer is { Outcome: OperatorOutcome.Unknown, Reason.Code: "timed-out" };
+
+    /// <summary>Prints each new state of the work, and then its result. Returns the exit code.</summary>
+    /// <param name="begun">The answer to the request. If the work has not begun, this is the result.</param>
+    public static async Task<int> FinishAsync(
         ParseResult parse,
         ClusterClient client,
+        OperatorAnswer begun,
         Func<ClusterView, WorkState> stateOf,
         CancellationToken cancellation)
     {
-        _ = Times.TryParse(parse.GetValue(Timeout), out var limit);
+        var result = begun.Outcome == OperatorOutcome.Done
+            ? await ResultAsync(parse, client, begun, stateOf, cancellation)
+            : begun;
+        return await OperatorCall.PrintAsync(parse, result);
+    }
+
+    private static async Task<OperatorAnswer> ResultAsync(
+        ParseResult parse,
+        ClusterClient client,
+        OperatorAnswer begun,
+        Func<ClusterView, WorkState> stateOf,
+        CancellationToken cancellation)
+    {
+        var limit = Times.OrZero(parse.GetValue(Timeout) ?? WaitCommand.UsualTimeout);
         var messages = CommandOutput.Messages(parse);
+        messages.WriteLine(begun.Reason.Text);
         var job = new TimedJob(limit, client.Clock);
         WorkState? shown = null;
         while (true)
@@ -36,8 +56,7 @@ internal static class ProgressWait
             var (state, ofMembers) = await PollAsync(client, stateOf, cancellation);
             if (state.IsDone)
             {
-                messages.WriteLine(PlainText.OneLine(state.Text));
-                return ExitCodes.Ok;
+                return begun with { Reason = new Reason(begun.Reason.Code, PlainText.OneLine(state.Text)) };
             }
 
             if (state != shown)
@@ -50,11 +69,8 @@ internal static class ProgressWait
             var hasStalled = job.HasStalledAfter([own, .. ofMembers]);
             if (hasStalled && !state.IsAdvancing) // with a timeout of 0, all work has stalled
             {
-                await CommandOutput.PrintErrorAsync(
-                    parse,
-                    $"no progress for {limit.TotalSeconds:0} s: {state.Text}; "
-                    + "the cluster keeps trying: see 'mysqlha status'");
-                return ExitCodes.Unknown;
+                var why = $"no progress for {limit.TotalSeconds:0} s: {PlainText.OneLine(state.Text)}; the cluster keeps trying";
+                return begun with { Outcome = OperatorOutcome.Unknown, Reason = new Reason("timed-out", why) };
             }
 
             await Task.Delay(Pause, client.Clock, cancellation);

@@ -37,20 +37,8 @@ internal static class SandboxTarget
     public static async Task<ClusterClient> ConnectAsync(
         ParseResult parse, SandboxPlace sandbox, CancellationToken cancellation)
     {
-        var command = parse.CommandResult.Command;
-        if (command is { Name: "switchover", Arguments: [Argument<string?> next] }
-            && parse.GetValue(next) is { } target)
-        {
-            _ = sandbox.Node(target); // a wrong node is a usage error, also in a stopped sandbox
-        }
-
         using var census = new SandboxCensus();
         var answers = await census.AskAsync(Nodes(parse, sandbox), cancellation);
-        if (HasSandboxExitCodes(parse) && answers.All(answer => answer.View is null))
-        {
-            throw new SandboxException(SandboxExit.NoLeader, "no node answers; run './sandbox up'");
-        }
-
         var nodes = SandboxCensus.ByReliability(answers).Select(answer => answer.Node);
         var addresses = nodes.Select(SandboxCensus.AddressOf).ToList();
         return new ClusterClient(addresses, Access(parse, sandbox), SandboxCensus.ConnectSeconds)
@@ -58,13 +46,6 @@ internal static class SandboxTarget
             ReadTimeout = SandboxCensus.FirstAnswerTimeout,
         };
     }
-
-    public static int ExitCodeOf(ParseResult parse, int code) =>
-        code == ExitCodes.Unknown && HasSandboxExitCodes(parse) ? ExitCodes.Error : code;
-
-    /// <summary>Scripts rely on these two commands to exit with 3 if no node answers, and with 1 if the outcome is unknown.</summary>
-    private static bool HasSandboxExitCodes(ParseResult parse) =>
-        parse.CommandResult.Command.Name is "switchover" or "reinit";
 
     private static IEnumerable<SandboxNode> Nodes(ParseResult parse, SandboxPlace sandbox) =>
         parse.GetValue(ClientOptions.Address) is { Length: > 0 } named

@@ -17,7 +17,7 @@ public sealed class AwsWatch(WatchSettings settings, AwsApi aws, IDisks disks, A
         ClusterView? view = null;
         if (settings.Cluster is not null || settings.Login is not null)
         {
-            await TryAsync(async () => view = await OwnMachine.CompleteAsync(await ask(), cancellation));
+            await TryAsync(async () => view = await ask());
         }
 
         if (settings.Cluster is { } cluster)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using MySqlHa.Configuration;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cloud;
@@ -66,7 +67,7 @@ internal sealed class LoginSecret(LoginSettings settings, AwsApi aws, Action<str
         {
             ["engine"] = "mysql",
             ["host"] = settings.Host,
-            ["port"] = OwnMachine.PortForApplications(view),
+            ["port"] = ProxySettings.SessionsPort,
             ["username"] = user,
             ["password"] = password,
             ["dbClusterIdentifier"] = view.ServiceGroup.Group,

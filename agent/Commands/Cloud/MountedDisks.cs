@@ -37,16 +37,11 @@ public sealed class MountedDisks : IDisks
     {
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(program, words)
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
-            var errors = process.StandardError.ReadToEndAsync(cancellation);
-            var output = await process.StandardOutput.ReadToEndAsync(cancellation);
-            await process.WaitForExitAsync(cancellation);
-            return process.ExitCode == 0 ? output.Trim() : throw new WatchException(
-                $"'{program} {string.Join(' ', words)}' ended with status {process.ExitCode} ({PlainText.OneLine(await errors)});"
+            var run = await Process.RunAndCaptureTextAsync(program, words, cancellation);
+            cancellation.ThrowIfCancellationRequested();
+            var status = run.ExitStatus.ExitCode;
+            return status == 0 ? run.StandardOutput.Trim() : throw new WatchException(
+                $"'{program} {string.Join(' ', words)}' ended with status {status} ({PlainText.OneLine(run.StandardError)});"
                 + " check that the volume is mounted and sound");
         }
         catch (Win32Exception e)

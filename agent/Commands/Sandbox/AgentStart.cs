@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.ApiClient;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Sandbox;
@@ -27,7 +28,7 @@ internal static class AgentStart
         var taken = await TakenPort.SettleAsync(nodes, DateTime.UtcNow + Ending, cancellation);
         if (taken.Count > 0)
         {
-            throw new SandboxException(SandboxExit.Error, string.Join("\n         ", taken.DistinctBy(t => t.ToString())));
+            throw new SandboxException(ExitCodes.Error, string.Join("\n         ", taken.DistinctBy(t => t.ToString())));
         }
 
         var processes = NodeProcesses.Of(nodes);
@@ -50,26 +51,19 @@ internal static class AgentStart
     {
         var lastWords = File.Exists(node.LogFile) ? string.Join("\n  ", File.ReadLines(node.LogFile).TakeLast(5)) : "";
         return new SandboxException(
-            SandboxExit.Error, $"the agent of {node.Name} has ended; the end of its log ({node.LogFile}):\n  {lastWords}");
+            ExitCodes.Error, $"the agent of {node.Name} has ended; the end of its log ({node.LogFile}):\n  {lastWords}");
     }
 
     private static void Detached(SandboxNode node)
     {
         // Linux can share the cores among sessions first. On a busy machine, one share for all threads of an agent is too little to renew
         // a lease in time. Only root may ask for more. mysqld has its own session, and keeps one share.
-        const string RaisePriority = """{ echo -5 >/proc/self/autogroup; } 2>/dev/null; exec "$@" """;
+        const string RaisePriority = "{ echo -5 >/proc/self/autogroup; } 2>/dev/null";
 
-        // sh opens the files and setsid leaves the terminal's session; both exec, so the agent keeps the process id.
-        var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = node.Directory };
-        start.ArgumentList.Add("-c");
-        start.ArgumentList.Add($"log=$1; shift; exec setsid /bin/sh -c '{RaisePriority}' sh \"$@\" </dev/null >>\"$log\" 2>&1");
-        start.ArgumentList.Add("sh");
-        start.ArgumentList.Add(node.LogFile);
-        foreach (var word in ChildProcess.OwnProgram().Concat(["agent", "--config", node.ConfigFile]))
-        {
-            start.ArgumentList.Add(word);
-        }
-
-        using var process = Process.Start(start) ?? throw new SandboxException(SandboxExit.Error, "/bin/sh cannot be started");
+        // Several processes write to the log, and .NET opens no file with O_APPEND.
+        const string Script = $"{RaisePriority}; log=$1; shift; exec \"$@\" >>\"$log\" 2>&1";
+        string[] words = ["-c", Script, "sh", node.LogFile, .. ChildProcess.OwnProgram(), "agent", "--config", node.ConfigFile];
+        var start = new ProcessStartInfo("/bin/sh", words) { WorkingDirectory = node.Directory, StartDetached = true };
+        _ = Process.StartAndForget(start);
     }
 }

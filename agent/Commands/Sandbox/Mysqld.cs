@@ -1,3 +1,5 @@
+using MySqlHa.ApiClient;
+
 namespace MySqlHa.Sandbox;
 
 /// <summary>Finds the mysqld that a sandbox runs, and the mysql client beside it.</summary>
@@ -14,11 +16,11 @@ public static class Mysqld
         if (named is { Length: > 0 })
         {
             var path = Path.GetFullPath(named);
-            return File.Exists(path) ? path : throw new SandboxException(SandboxExit.Error, $"there is no mysqld at {path}");
+            return File.Exists(path) ? path : throw new SandboxException(ExitCodes.Error, $"there is no mysqld at {path}");
         }
 
         return OnPath("mysqld") ?? throw new SandboxException(
-            SandboxExit.Error,
+            ExitCodes.Error,
             "no mysqld is on the PATH: ./sandbox downloads one; otherwise install MySQL 8.4 or 9.x, or name its server with --mysqld");
     }
 
@@ -28,7 +30,7 @@ public static class Mysqld
         var folder = Path.GetDirectoryName(settings.Mysqld)!;
         string[] places = [Path.Combine(folder, "mysql"), Path.Combine(folder, "..", "bin", "mysql")];
         return places.Where(File.Exists).Select(Path.GetFullPath).FirstOrDefault() ?? OnPath("mysql")
-            ?? throw new SandboxException(SandboxExit.Error, $"there is no mysql client beside {settings.Mysqld} and none on the PATH");
+            ?? throw new SandboxException(ExitCodes.Error, $"there is no mysql client beside {settings.Mysqld} and none on the PATH");
     }
 
     private static string? OnPath(string program) =>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.ApiClient;
 using MySqlHa.Linux;
 
 namespace MySqlHa.Sandbox;
@@ -65,7 +66,7 @@ internal sealed class NetworkPartition(SandboxPlace place)
     {
         if (Refusal() is { } refusal)
         {
-            throw new SandboxException(SandboxExit.Refused, refusal);
+            throw new SandboxException(ExitCodes.Refused, refusal);
         }
     }
 
@@ -90,7 +91,7 @@ internal sealed class NetworkPartition(SandboxPlace place)
         await nft.WaitForExitAsync(cancellation);
         if (nft.ExitCode != 0)
         {
-            throw new SandboxException(SandboxExit.Refused, $"nft refuses: {errors.Split('\n')[0]}");
+            throw new SandboxException(ExitCodes.Refused, $"nft refuses: {errors.Split('\n')[0]}");
         }
     }
 }

@@ -1,3 +1,5 @@
+using MySqlHa.ApiClient;
+
 namespace MySqlHa.Sandbox;
 
 /// <summary>The backups of another sandbox, with which a new one begins.</summary>
@@ -17,7 +19,7 @@ internal sealed record RestoreFrom(string Folder, string? To)
         if (code != 0)
         {
             throw new SandboxException(
-                SandboxExit.Error, $"nothing was restored from {Folder}, so there is no new sandbox at {place.BaseIp}");
+                ExitCodes.Error, $"nothing was restored from {Folder}, so there is no new sandbox at {place.BaseIp}");
         }
     }
 }

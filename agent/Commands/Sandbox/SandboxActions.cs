@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
 namespace MySqlHa.Sandbox;
@@ -11,14 +12,21 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
 
     private static readonly TimeSpan FailoverTimeout = TimeSpan.FromSeconds(5);
 
-    public async Task<SandboxExit> StatusAsync(bool json, CancellationToken cancellation)
+    /// <param name="check">The exit code follows the verdict.</param>
+    public async Task<int> StatusAsync(bool json, bool check, CancellationToken cancellation)
     {
         var (view, processes) = await SettledViewAsync(cancellation);
+        view = await census.WithQuotationsAsync(view, cancellation);
         output.Write(
             json
                 ? StatusDocument.Of(place.Nodes, processes, view, ClientAccount.Of(place.Nodes)).ToJson() + "\n"
-                : StatusTable.Of(place.Nodes, processes, await census.WithQuotationsAsync(view, cancellation)));
-        return view is { LeaderServes: true } && StatusDocument.LeaderOf(view) is not null ? SandboxExit.Fine : SandboxExit.NoLeader;
+                : StatusTable.Of(place.Nodes, processes, view));
+        if (check)
+        {
+            return StatusCheck.ExitCodeOf(view);
+        }
+
+        return view is { LeaderServes: true } && StatusDocument.LeaderOf(view) is not null ? ExitCodes.Ok : ExitCodes.NoLeader;
     }
 
     /// <summary>
@@ -38,7 +46,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
             : view?.Members.Where(m => m.Role == MemberRole.Follower)
                 .OrderByDescending(m => m.Health == MemberHealth.Ok).ThenBy(m => m.Number).FirstOrDefault();
         return place.Nodes.FirstOrDefault(n => n.Ip == member?.Address.Host)
-            ?? throw new SandboxException(SandboxExit.NoLeader, $"there is no {target}: {StatusTable.Headline(view, null)}");
+            ?? throw new SandboxException(ExitCodes.NoLeader, $"there is no {target}: {StatusTable.Headline(view, null)}");
     }
 
     /// <summary>Runs the mysql client with the application's account, and returns its exit code.</summary>
@@ -46,8 +54,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
     {
         // Ctrl-C is meant for the client, which is in the same foreground process group. It cancels a statement there, and does not end
         // this command.
-        using var client = Process.Start(ClientStart(place, node, arguments))!;
-        await client.WaitForExitAsync(CancellationToken.None);
+        var client = await Process.RunAsync(ClientStart(place, node, arguments), CancellationToken.None);
         cancellation.ThrowIfCancellationRequested();
         return client.ExitCode;
     }
@@ -58,7 +65,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
         var account = File.Exists(node.ClientFile)
             ? node.ClientFile
             : throw new SandboxException(
-                SandboxExit.Error, $"{node.Name} has no application account yet ({node.ClientFile}): check './sandbox status'");
+                ExitCodes.Error, $"{node.Name} has no application account yet ({node.ClientFile}): check './sandbox status'");
         var start = new ProcessStartInfo(Mysqld.Client(sandbox.Settings!));
         // MySQL's clients read these variables, and before all else a stored login path. Both could lead to another server.
         var variables = start.Environment.Keys.Where(k => k.StartsWith("MYSQL_", StringComparison.Ordinal)).Except(OfTheClient);
@@ -80,12 +87,12 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
     /// <summary>
     /// Prints the agent's log or mysqld's error log. With <paramref name="follow"/> it continues until it is interrupted.
     /// </summary>
-    public async Task<SandboxExit> LogsAsync(SandboxNode node, bool mysqld, bool follow, CancellationToken cancellation)
+    public async Task<int> LogsAsync(SandboxNode node, bool mysqld, bool follow, CancellationToken cancellation)
     {
         var path = mysqld ? ErrorLog(node) : node.LogFile;
         if (path is null || !File.Exists(path))
         {
-            throw new SandboxException(SandboxExit.Error, $"{node.Name} has no log of its {(mysqld ? "mysqld" : "agent")} yet");
+            throw new SandboxException(ExitCodes.Error, $"{node.Name} has no log of its {(mysqld ? "mysqld" : "agent")} yet");
         }
 
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
@@ -100,10 +107,10 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
             }
         }
         while (follow);
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
-    public Task<SandboxExit> VotersAsync(int count, CancellationToken cancellation) =>
+    public Task<int> VotersAsync(int count, CancellationToken cancellation) =>
         RequestAsync(_ => new VotersRequest(0, count), cancellation);
 
     // The codes of temporary refusals, while the cluster's members, leader or controller change.
@@ -122,7 +129,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
         }
     }
 
-    private async Task<SandboxExit> RequestAsync(
+    private async Task<int> RequestAsync(
         Func<ClusterView, OperatorRequest> request, CancellationToken cancellation, SandboxNode? not = null, TimeSpan timeout = default)
     {
         var began = Stopwatch.GetTimestamp();
@@ -137,11 +144,11 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
         if (answer.Outcome == OperatorOutcome.Done)
         {
             await output.WriteLineAsync(answer.Reason.Text);
-            return SandboxExit.Fine;
+            return ExitCodes.Ok;
         }
 
         throw new SandboxException(
-            answer.Outcome == OperatorOutcome.Refused ? SandboxExit.Refused : SandboxExit.Error,
+            answer.Outcome == OperatorOutcome.Refused ? ExitCodes.Refused : ExitCodes.Unknown,
             $"{answer.Reason.Text} [{answer.Reason.Code}]");
     }
 
@@ -149,7 +156,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
         Func<ClusterView, OperatorRequest> request, SandboxNode? not, CancellationToken cancellation)
     {
         var answers = await census.AskAsync(Awake(NodeProcesses.Of([.. place.Nodes.Where(n => n != not)])), cancellation);
-        var view = SandboxCensus.Best(answers) ?? throw new SandboxException(SandboxExit.NoLeader, "no node answers");
+        var view = SandboxCensus.Best(answers) ?? throw new SandboxException(ExitCodes.NoLeader, "no node answers");
         var via = answers.First(a => a.View == view).Node;
         return await census.PostAsync(via, request(view), cancellation);
     }

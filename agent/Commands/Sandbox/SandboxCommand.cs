@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Transport;
 
@@ -23,13 +24,13 @@ public static class SandboxCommand
     /// <summary>The sandbox's own commands. All others are those of mysqlha.</summary>
     public static readonly IReadOnlyList<string> OwnNames =
     [
-        "up", "status", "list", "mysql", "logs", "stop", "down",
-        "kill-node", "kill", "start", "restart-agent", "restart", "replace", "partition", "heal",
+        "up", "status", "mysql", "logs", "stop", "down",
+        "kill-node", "start", "restart-agent", "replace", "partition", "heal",
     ];
 
-    public static readonly WaitOptions ForCluster = new("the leader is writable and all followers are healthy", byDefault: true);
+    public static readonly WaitOptions ForCluster = new("the leader is writable and all followers are healthy");
 
-    private static readonly WaitOptions ForNode = new("the node leads or follows", byDefault: false);
+    private static readonly WaitOptions ForNode = new("the node leads or follows, if enough nodes run for that");
 
     private static readonly Option<bool> Json = new("--json") { Description = "Print the state afterwards, as 'status --json' does" };
 
@@ -45,15 +46,12 @@ public static class SandboxCommand
             """);
         command.Options.Add(BaseIp);
         command.Subcommands.Add(Up());
-        command.Subcommands.Add(Status("status", "Shows the leader and the state of each node"));
-        command.Subcommands.Add(Status("list", "The same as status", hidden: true));
+        command.Subcommands.Add(Status());
         command.Subcommands.Add(Mysql());
         command.Subcommands.Add(Logs());
-        command.Subcommands.Add(Kill("kill-node"));
-        command.Subcommands.Add(Kill("kill").OlderNameOf("kill-node"));
+        command.Subcommands.Add(Kill());
         command.Subcommands.Add(Start());
-        command.Subcommands.Add(Restart("restart-agent"));
-        command.Subcommands.Add(Restart("restart").OlderNameOf("restart-agent"));
+        command.Subcommands.Add(Restart());
         command.Subcommands.Add(Replace(question));
         command.Subcommands.Add(Partition());
         command.Subcommands.Add(Heal());
@@ -117,7 +115,7 @@ public static class SandboxCommand
         });
         return WithAction(
             ForCluster.AddTo(command),
-            async (place, census, parsed, cancellation) => (int)await new SandboxUp(place, census, Messages(parsed)).RunAsync(
+            async (place, census, parsed, cancellation) => await new SandboxUp(place, census, Messages(parsed)).RunAsync(
                 new UpOptions(
                     parsed.GetValue(nodes),
                     parsed.GetValue(timing),
@@ -137,13 +135,13 @@ public static class SandboxCommand
         static Option<bool> Switch(string name, string what) => new(name) { Description = what, Arity = ArgumentArity.Zero };
     }
 
-    private static Command Status(string name, string purpose, bool hidden = false)
+    private static Command Status()
     {
-        var json = new Option<bool>("--json") { Description = "Print JSON for scripts: leader, nodes, client account" };
+        var json = new Option<bool>("--json") { Description = "Print JSON: that of 'mysqlha status', with nodes and the client's account" };
         return WithAction(
-            new Command(name, purpose) { Options = { json }, Hidden = hidden },
+            new Command("status", "Shows the leader and the state of each node") { StatusCheck.Option, json },
             async (place, census, parsed, cancellation) =>
-                (int)await Actions(place, census).StatusAsync(parsed.GetValue(json), cancellation));
+                await Actions(place, census).StatusAsync(parsed.GetValue(json), parsed.GetValue(StatusCheck.Option), cancellation));
     }
 
     private static Command Mysql()
@@ -172,11 +170,11 @@ public static class SandboxCommand
         var mysqld = new Option<bool>("--mysqld") { Description = "mysqld's error log instead of the agent's" };
         return WithAction(
             new Command("logs", "Shows the log of a node's agent") { node, follow, mysqld },
-            async (place, census, parsed, cancellation) => (int)await Actions(place, census).LogsAsync(
+            async (place, census, parsed, cancellation) => await Actions(place, census).LogsAsync(
                 place.Required().Node(parsed.GetRequiredValue(node)), parsed.GetValue(mysqld), parsed.GetValue(follow), cancellation));
     }
 
-    private static Command Kill(string name)
+    private static Command Kill()
     {
         var target = new Argument<string>("node")
         {
@@ -188,7 +186,7 @@ public static class SandboxCommand
         var mysqld = new Option<bool>("--mysqld") { Description = "Only mysqld" };
         var guard = new Option<bool>("--guard") { Description = "Only the guard" };
         var freeze = new Option<bool>("--freeze") { Description = "Freeze (SIGSTOP) instead; 'start' resumes it. The guard keeps running" };
-        var command = new Command(name, "Kills a node with kill -9") { target, machine, agent, mysqld, guard, freeze, Json };
+        var command = new Command("kill-node", "Kills a node with kill -9") { target, machine, agent, mysqld, guard, freeze, Json };
         command.Validators.Add(result =>
         {
             if (new[] { machine, agent, mysqld, guard }.Count(result.GetValue) > 1)
@@ -204,7 +202,7 @@ public static class SandboxCommand
                 var only = parsed.GetValue(guard);
                 var what = new KillTargets(
                     !only && !parsed.GetValue(mysqld), !only && !parsed.GetValue(agent), parsed.GetValue(freeze), only);
-                return (int)await Faults(place, census, parsed).KillAsync(node, what);
+                return await Faults(place, census, parsed).KillAsync(node, what);
             });
     }
 
@@ -223,17 +221,17 @@ public static class SandboxCommand
 
                 var chosen = place.Node(parsed.GetRequiredValue(node));
                 _ = await Faults(place, census, parsed).StartAsync(chosen, cancellation);
-                return await WaitIfAskedAsync(place, census, parsed, chosen, cancellation);
+                return await WaitForNodeAsync(place, census, parsed, chosen, cancellation);
             });
     }
 
-    private static Command Restart(string name)
+    private static Command Restart()
     {
         var node = Number();
         return WithAction(
-            new Command(name, "Restarts a node's agent; its mysqld keeps running") { node, Json },
+            new Command("restart-agent", "Restarts a node's agent; its mysqld keeps running") { node, Json },
             async (place, census, parsed, cancellation) =>
-                (int)await Faults(place, census, parsed).RestartAsync(place.Required().Node(parsed.GetRequiredValue(node)), cancellation));
+                await Faults(place, census, parsed).RestartAsync(place.Required().Node(parsed.GetRequiredValue(node)), cancellation));
     }
 
     private static Command Replace(SandboxQuestion question)
@@ -247,15 +245,15 @@ public static class SandboxCommand
                 var chosen = place.Required().Node(parsed.GetRequiredValue(node));
                 if (!question.MayDelete(parsed, chosen))
                 {
-                    return (int)SandboxExit.Refused;
+                    return ExitCodes.Refused;
                 }
 
                 _ = await Faults(place, census, parsed).ReplaceAsync(chosen, cancellation);
-                return await WaitIfAskedAsync(place, census, parsed, chosen, cancellation);
+                return await WaitForNodeAsync(place, census, parsed, chosen, cancellation);
             });
     }
 
-    private static async Task<int> WaitIfAskedAsync(
+    private static async Task<int> WaitForNodeAsync(
         SandboxPlace place, SandboxCensus census, ParseResult parsed, SandboxNode node, CancellationToken cancellation)
     {
         if (ForNode.Waits(parsed))
@@ -263,7 +261,7 @@ public static class SandboxCommand
             await new SandboxUp(place, census, Messages(parsed)).WaitForAsync(node, cancellation);
         }
 
-        return (int)SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
     private static Command Partition()
@@ -272,14 +270,14 @@ public static class SandboxCommand
         var clients = new Option<bool>("--from-clients") { Description = "Cut it off from everything, including clients and this command" };
         return WithAction(
             new Command("partition", "Cuts a node off from the other nodes (needs root)") { node, clients, Json },
-            async (place, census, parsed, cancellation) => (int)await Faults(place, census, parsed).PartitionAsync(
+            async (place, census, parsed, cancellation) => await Faults(place, census, parsed).PartitionAsync(
                 place.Required().Node(parsed.GetRequiredValue(node)), parsed.GetValue(clients), cancellation));
     }
 
     private static Command Heal() =>
         WithAction(
             new Command("heal", "Reconnects all nodes (needs root)") { Json },
-            async (place, census, parsed, cancellation) => (int)await Faults(place.Required(), census, parsed).HealAsync(cancellation));
+            async (place, census, parsed, cancellation) => await Faults(place.Required(), census, parsed).HealAsync(cancellation));
 
     private static Command Stop() => WithAction(
         new Command("stop", "Stops every process of the sandbox; 'up' starts it again with its data"),
@@ -292,7 +290,7 @@ public static class SandboxCommand
             new Command("down", "Stops every process of the sandbox and removes its data") { keep, question.Yes },
             (place, census, parsed, cancellation) => parsed.GetValue(keep) || place.Settings is null || question.MayDelete(parsed, place)
                 ? DownAsync(place, census, parsed.GetValue(keep), cancellation)
-                : Task.FromResult((int)SandboxExit.Refused));
+                : Task.FromResult(ExitCodes.Refused));
     }
 
     private static async Task<int> DownAsync(SandboxPlace place, SandboxCensus census, bool keepData, CancellationToken cancellation)
@@ -301,10 +299,10 @@ public static class SandboxCommand
         {
             await new NetworkPartition(place).HealIfAbleAsync(cancellation);
             Console.WriteLine($"there is no sandbox at {place.BaseIp}");
-            return (int)SandboxExit.Fine;
+            return ExitCodes.Ok;
         }
 
-        return (int)await new SandboxFaults(place, census, Console.Out).DownAsync(keepData, cancellation);
+        return await new SandboxFaults(place, census, Console.Out).DownAsync(keepData, cancellation);
     }
 
     private static Argument<string> Number() => new("node") { Description = "A node's number, name or address: 2, node2, 127.0.0.12" };
@@ -328,7 +326,7 @@ public static class SandboxCommand
                 var code = await work(place, census, parsed, cancellation);
                 if (parsed.GetValue(Json))
                 {
-                    _ = await Actions(place, census).StatusAsync(json: true, cancellation);
+                    _ = await Actions(place, census).StatusAsync(json: true, check: false, cancellation);
                 }
 
                 return code;
@@ -336,17 +334,17 @@ public static class SandboxCommand
             catch (SandboxException e)
             {
                 Console.Error.WriteLine($"sandbox: {e.Message}");
-                return (int)e.Exit;
+                return e.Exit;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or RingKeyException)
             {
                 Console.Error.WriteLine($"sandbox: {e.Message}");
-                return (int)SandboxExit.Error;
+                return ExitCodes.Error;
             }
             catch (OperationCanceledException)
             {
                 Console.Error.WriteLine("sandbox: interrupted; the nodes keep running");
-                return (int)SandboxExit.Error;
+                return ExitCodes.Error;
             }
         });
         return command;

@@ -1,3 +1,5 @@
+using MySqlHa.ApiClient;
+
 namespace MySqlHa.Sandbox;
 
 /// <summary>The processes to kill (SIGKILL), or to freeze (SIGSTOP).</summary>
@@ -16,7 +18,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
-    public async Task<SandboxExit> KillAsync(SandboxNode node, KillTargets what)
+    public async Task<int> KillAsync(SandboxNode node, KillTargets what)
     {
         var hit = new List<int>();
         // The agent is killed first, so that it neither notices the end of its mysqld nor starts another one. The repetitions find
@@ -43,17 +45,17 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
         if (hit.Count == 0)
         {
             throw new SandboxException(
-                SandboxExit.Error, $"{node.Name} has no running process that could be {(what.Freeze ? "frozen" : "killed")}");
+                ExitCodes.Error, $"{node.Name} has no running process that could be {(what.Freeze ? "frozen" : "killed")}");
         }
 
         await output.WriteLineAsync($"{node.Name} ({node.Ip}) {what}: process {string.Join(", ", hit)}; "
             + (what is { Agent: false, Freeze: false } or { Guard: true }
                 ? "its agent restarts it"
                 : $"start {node.Number} brings it back"));
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
-    public async Task<SandboxExit> StartAsync(SandboxNode node, CancellationToken cancellation)
+    public async Task<int> StartAsync(SandboxNode node, CancellationToken cancellation)
     {
         IReadOnlyList<SandboxNode> started;
         var frozen = NodeProcesses.Of(node).All.Any(p => p.Stopped);
@@ -64,11 +66,11 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
 
         var what = started.Count > 0 ? "started" : frozen ? "thawed" : "is already running";
         output.WriteLine($"{node.Name} ({node.Ip}) {what}; {await FirstStatusAsync(node, cancellation)}");
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
     /// <summary>Restarts only the agent, as an upgrade does. mysqld keeps running.</summary>
-    public async Task<SandboxExit> RestartAsync(SandboxNode node, CancellationToken cancellation)
+    public async Task<int> RestartAsync(SandboxNode node, CancellationToken cancellation)
     {
         SandboxOwner.RequireOwn(node.Directory);
         var agents = NodeProcesses.Of(node).Agents;
@@ -93,29 +95,29 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
 
         var what = agents.Count > 0 ? "restarted" : "was dead: started";
         output.WriteLine($"the agent of {node.Name} {what}; {await FirstStatusAsync(node, cancellation)}");
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
-    public async Task<SandboxExit> PartitionAsync(SandboxNode node, bool fromClients, CancellationToken cancellation)
+    public async Task<int> PartitionAsync(SandboxNode node, bool fromClients, CancellationToken cancellation)
     {
         await new NetworkPartition(place).CutAsync(node, fromClients, cancellation);
         var whom = fromClients ? "everybody" : "the other nodes; clients still reach it";
         output.WriteLine($"{node.Name} ({node.Ip}) is cut off from {whom}; heal undoes it");
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
-    public async Task<SandboxExit> HealAsync(CancellationToken cancellation)
+    public async Task<int> HealAsync(CancellationToken cancellation)
     {
         await new NetworkPartition(place).HealAsync(cancellation);
         output.WriteLine("all partitions are removed");
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
     /// <summary>
     /// Simulates a new machine that replaces this one: kills the node's processes, deletes all its data, and starts an agent with an empty
     /// directory.
     /// </summary>
-    public async Task<SandboxExit> ReplaceAsync(SandboxNode node, CancellationToken cancellation)
+    public async Task<int> ReplaceAsync(SandboxNode node, CancellationToken cancellation)
     {
         SandboxOwner.RequireOwn(node.Directory);
         using (await place.LockAsync(cancellation))
@@ -128,7 +130,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
 
         var words = await FirstStatusAsync(node, cancellation);
         output.WriteLine($"{node.Name} ({node.Ip}) is a new machine with an empty disk; {words}");
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
     /// <summary>Ends a node that the cluster does not need any more, and removes its folder.</summary>
@@ -142,7 +144,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
     }
 
     /// <summary>Stops all processes of the sandbox, ends its partitions, and removes its folder, unless its data should be kept.</summary>
-    public async Task<SandboxExit> DownAsync(bool keepData, CancellationToken cancellation)
+    public async Task<int> DownAsync(bool keepData, CancellationToken cancellation)
     {
         using (await place.LockAsync(cancellation))
         {
@@ -167,7 +169,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
 
         var data = keepData ? $"; its data stays in {place.Directory}" : " and its data is removed";
         output.WriteLine($"the sandbox at {place.BaseIp} is down{data}");
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
     /// <summary>Kills all processes of the nodes. Throws if one survives, so that its files are not deleted.</summary>
@@ -185,7 +187,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
             if (DateTime.UtcNow > until)
             {
                 throw new SandboxException(
-                    SandboxExit.Error, $"process {string.Join(", ", left.Select(p => p.Pid))} is still running after SIGKILL");
+                    ExitCodes.Error, $"process {string.Join(", ", left.Select(p => p.Pid))} is still running after SIGKILL");
             }
 
             left.ForEach(p => Signal.Send(p, Signal.Kill));

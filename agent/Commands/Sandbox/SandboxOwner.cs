@@ -1,3 +1,4 @@
+using MySqlHa.ApiClient;
 using MySqlHa.Linux;
 
 namespace MySqlHa.Sandbox;
@@ -14,7 +15,7 @@ internal static class SandboxOwner
         {
             var name = NameOf(owner.User);
             throw new SandboxException(
-                SandboxExit.Refused,
+                ExitCodes.Refused,
                 $"the sandbox in {directory} belongs to {name}: run this command as {name}, or take another --base-ip");
         }
     }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Linux;
 using MySqlHa.Model;
@@ -28,7 +29,7 @@ public sealed record SandboxSettings(
     /// <summary>The memory that each node's mysqld may use, in MiB; 0: little, as in sandboxes of earlier versions.</summary>
     public int Memory { get; init; }
 
-    /// <summary>False: agent.yaml lacks the key, which agents up to 0.4.0 refuse.</summary>
+    /// <summary>A commit waits for one disk flush instead of two.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OneFlush { get; init; }
 
@@ -64,13 +65,13 @@ public sealed class SandboxPlace
         catch (JsonException e)
         {
             throw new SandboxException(
-                SandboxExit.Error, $"{SettingsFile} is damaged ({e.Message}); remove the folder {directory} after stopping its processes");
+                ExitCodes.Error, $"{SettingsFile} is damaged ({e.Message}); remove the folder {directory} after stopping its processes");
         }
 
         if (Settings is { Nodes: < 1 or > 7 } or { Timing: null } or { Mysqld: null } or { Group: null })
         {
             throw new SandboxException(
-                SandboxExit.Error,
+                ExitCodes.Error,
                 $"{SettingsFile} is damaged (Nodes is {Settings.Nodes}; 1 to 7 is allowed, with a Timing, a Mysqld and a Group); "
                 + $"remove the folder {directory} after stopping its processes");
         }
@@ -107,7 +108,7 @@ public sealed class SandboxPlace
         return IsBase(baseIp)
             ? new SandboxPlace(baseIp, Path.Combine(Path.GetFullPath(home), baseIp))
             : throw new SandboxException(
-                SandboxExit.Usage,
+                ExitCodes.Usage,
                 $"--base-ip {baseIp}: the first node's address is one of 127.x.y.2 to 127.x.y.246, the others follow it");
     }
 
@@ -170,12 +171,12 @@ public sealed class SandboxPlace
 
     /// <summary>Throws if the sandbox was not created yet.</summary>
     public SandboxPlace Required() =>
-        Settings is not null ? this : throw new SandboxException(SandboxExit.Error, $"there is no sandbox at {BaseIp}: run 'up' first");
+        Settings is not null ? this : throw new SandboxException(ExitCodes.Error, $"there is no sandbox at {BaseIp}: run 'up' first");
 
     /// <summary>Returns the node with this number, name, address or link. Throws if there is none.</summary>
     public SandboxNode Node(string text) => Find(text)
         ?? throw new SandboxException(
-            SandboxExit.Usage,
+            ExitCodes.Usage,
             $"'{PlainText.OneLine(text)}' is not a node of this sandbox: use 1 to {Nodes.Count},"
                 + $" or {string.Join(", ", Nodes.Select(n => n.Name))}");
 
@@ -208,7 +209,7 @@ public sealed class SandboxPlace
             catch (IOException)
             {
                 throw new SandboxException(
-                    SandboxExit.Error, $"another sandbox command is still running on {BaseIp}: wait for it, or stop it");
+                    ExitCodes.Error, $"another sandbox command is still running on {BaseIp}: wait for it, or stop it");
             }
         }
     }
@@ -246,7 +247,7 @@ public sealed class SandboxPlace
     private SandboxPlace? RingOf(SandboxSettings settings) =>
         settings.RingOf is not { } ip ? null
         : IsBase(ip) ? At(ip, Path.GetDirectoryName(Directory)!).Required()
-        : throw new SandboxException(SandboxExit.Usage, $"--ring-of {ip}: a sandbox's first address is one of 127.x.y.2 to 127.x.y.246");
+        : throw new SandboxException(ExitCodes.Usage, $"--ring-of {ip}: a sandbox's first address is one of 127.x.y.2 to 127.x.y.246");
 
     private static void WriteWhole(string path, string text) =>
         AtomicFile.Replace(path, Encoding.UTF8.GetBytes(text), mode: null, FileSync.None);

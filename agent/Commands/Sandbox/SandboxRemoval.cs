@@ -1,3 +1,4 @@
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 
 namespace MySqlHa.Sandbox;
@@ -30,7 +31,7 @@ internal static class SandboxRemoval
         if (pids.Count > 0)
         {
             throw new SandboxException(
-                SandboxExit.Refused,
+                ExitCodes.Refused,
                 $"{directory} is not removed, because an agent still runs there (process {string.Join(", ", pids)}): "
                 + "run 'mysqlha stop --config FILE' with the agent.yaml of its node, and try again");
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
 namespace MySqlHa.Sandbox;
@@ -46,7 +47,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
     private TimeSpan _deadline = DeadlineToStart;
     private bool _askedForVoters;
 
-    public async Task<SandboxExit> RunAsync(UpOptions options, CancellationToken cancellation)
+    public async Task<int> RunAsync(UpOptions options, CancellationToken cancellation)
     {
         PrimaryBackups? primary = null;
         if (options.Standby is { } source)
@@ -58,14 +59,14 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         if (place.Settings is { Nodes: > 1 } && options.Nodes == 1)
         {
             throw new SandboxException(
-                SandboxExit.Refused,
+                ExitCodes.Refused,
                 "--nodes 1: a cluster cannot shrink to one node; run 'down' first, or use another --base-ip");
         }
 
         var resizes = place.Settings is { } settings && options.Nodes is { } nodes && nodes != settings.Nodes;
         if (resizes && !options.Waits)
         {
-            throw new SandboxException(SandboxExit.Usage, "this command has to guide a change of --nodes to its end: leave --no-wait out");
+            throw new SandboxException(ExitCodes.Usage, "this command has to guide a change of --nodes to its end: leave --no-wait out");
         }
 
         var wasAlone = place.Settings is { Nodes: 1 } && options.Nodes > 1 && NodeProcesses.Of(place.Nodes[0]).Agents.Count > 0;
@@ -116,10 +117,10 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             await new UpSummary(place, output).PrintAsync(view, LeaderNode(StatusDocument.LeaderOf(view)!));
         }
 
-        return SandboxExit.Fine;
+        return ExitCodes.Ok;
     }
 
-    /// <summary>Waits until one node is a healthy leader or follower. The others may be down.</summary>
+    /// <summary>Waits until one node is a healthy leader or follower, unless too many others are down for that.</summary>
     public async Task WaitForAsync(SandboxNode node, CancellationToken cancellation)
     {
         while (true)
@@ -136,6 +137,15 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             var serves = Serves(member) && Serves(own.View!.Member(own.View.Self));
             if (serves && view is { LeaderServes: true } && member!.Epoch == view.Epoch)
             {
+                return;
+            }
+
+            // A cluster is founded by all its nodes, and goes on with a majority.
+            var needed = view is { Epoch: 0 } ? place.Nodes.Count : (place.Nodes.Count / 2) + 1;
+            var awake = NodeProcesses.Of(place.Nodes).Count(other => other.Value.Agents.Any(agent => !agent.Stopped));
+            if (own.View is not null && awake < needed)
+            {
+                await output.WriteLineAsync($"{node.Name} runs, but a leader needs {needed} running nodes; start more of them");
                 return;
             }
 
@@ -190,7 +200,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         if (made is not null && (wanted.Group, wanted.RingOf) != (made.Group, made.RingOf))
         {
             throw new SandboxException(
-                SandboxExit.Refused,
+                ExitCodes.Refused,
                 $"this sandbox is in group {made.Group}, in the ring of {made.RingOf ?? place.BaseIp}, which cannot be changed: "
                 + "run 'down', then 'up'");
         }
@@ -198,13 +208,13 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         if (wanted is { Nodes: 1, RingOf: { } ring })
         {
             throw new SandboxException(
-                SandboxExit.Usage, $"--ring-of {ring} with --nodes 1: a single node cannot join a ring: use 3, 5 or 7 nodes");
+                ExitCodes.Usage, $"--ring-of {ring} with --nodes 1: a single node cannot join a ring: use 3, 5 or 7 nodes");
         }
 
         return made is null || wanted.Timing == made.Timing || NodeProcesses.Of(place.Nodes).Values.All(p => p.AgentPid == 0)
             ? wanted
             : throw new SandboxException(
-                SandboxExit.Refused,
+                ExitCodes.Refused,
                 $"nodes run with timing {made.Timing}, and all must have the same: "
                 + $"run 'down --keep-data', then 'up --timing {wanted.Timing}'");
     }
@@ -278,7 +288,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         var leader = StatusDocument.LeaderOf(view);
         var words = string.Join("\n  ", _lastStatus.OrderBy(s => s.Key.Number).Select(s => $"{s.Key.Name}: {s.Value}"));
         return new SandboxException(
-            leader is null || view is not { LeaderServes: true } ? SandboxExit.NoLeader : SandboxExit.Error,
+            leader is null || view is not { LeaderServes: true } ? ExitCodes.NoLeader : ExitCodes.Error,
             $"not ready after {_clock.Elapsed.TotalSeconds:0} s ({(view is null ? "no node answers" : Missing(view))}); "
             + $"the nodes keep running. Their last status:\n  {words}");
     }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MySqlHa.ApiClient;
 using MySqlHa.Linux;
 
 namespace MySqlHa.Sandbox;
@@ -34,7 +35,7 @@ public static class Signal
             return sent || Marshal.GetLastPInvokeError() != Libc.NotPermitted
                 ? sent
                 : throw new SandboxException(
-                    SandboxExit.Refused, $"process {process.Pid} belongs to another user: run this command as the user who ran 'up'");
+                    ExitCodes.Refused, $"process {process.Pid} belongs to another user: run this command as the user who ran 'up'");
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
@@ -42,7 +43,7 @@ internal sealed record StandbySource(string Place, BackupAccess Access, string T
         catch (Exception e) when (e is RestoreRefusedException or BackupStorageException or SupervisionException)
         {
             throw new SandboxException(
-                SandboxExit.Refused,
+                ExitCodes.Refused,
                 $"--standby-of: {e.Message.TrimEnd('.')}. Nothing was created. Use --standby-of PLACE/CLUSTER-ID to choose a cluster,"
                 + " and --key FILE for another key");
         }
@@ -63,7 +64,7 @@ internal sealed record StandbySource(string Place, BackupAccess Access, string T
         if (named is not null)
         {
             address = AddressOf(named.Settings!.Backup ?? throw new SandboxException(
-                SandboxExit.Refused,
+                ExitCodes.Refused,
                 $"the sandbox at {named.BaseIp} has no backups; run './sandbox up --base-ip {named.BaseIp} --backup FOLDER' first"));
         }
 
@@ -145,7 +146,7 @@ internal sealed record StandbySource(string Place, BackupAccess Access, string T
         catch (FormatException e)
         {
             throw new SandboxException(
-                SandboxExit.Usage, $"--standby-of: '{PlainText.OneLine(Place)}' {e.Message}; use {BackupAddress.Allowed}");
+                ExitCodes.Usage, $"--standby-of: '{PlainText.OneLine(Place)}' {e.Message}; use {BackupAddress.Allowed}");
         }
     }
 
@@ -158,7 +159,7 @@ internal sealed record StandbySource(string Place, BackupAccess Access, string T
             .Select(tens => $"{network}.{tens}1")
             .FirstOrDefault("IP");
         return new SandboxException(
-            SandboxExit.Refused,
+            ExitCodes.Refused,
             $"the sandbox at {existing.BaseIp} has a cluster already, and a standby needs addresses of its own;"
             + $" run: ./sandbox up --base-ip {free} {Typed}");
     }

@@ -75,11 +75,10 @@ internal sealed class StandbyWait(SandboxPlace place, TextWriter output)
             }
 
             var start = SandboxActions.ClientStart(place, node, ["--connect-timeout=5", "-e", "DO 1"]);
+            start.RedirectStandardOutput = true;
             start.RedirectStandardError = true;
-            using var client = Process.Start(start)!;
-            _ = await client.StandardError.ReadToEndAsync(cancellation);
-            await client.WaitForExitAsync(cancellation);
-            if (client.ExitCode != 0)
+            var client = await Process.RunAndCaptureTextAsync(start, cancellation);
+            if (client.ExitStatus.ExitCode != 0)
             {
                 return false;
             }

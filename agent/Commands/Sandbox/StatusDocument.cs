@@ -13,6 +13,10 @@ public sealed record StatusDocument(string? Leader, IReadOnlyList<NodeDocument> 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StandbyView? Standby { get; init; }
 
+    /// <summary>The document also has its fields, which are those of <c>mysqlha status --json</c>; null: no node answers.</summary>
+    [JsonIgnore]
+    public ClusterView? View { get; init; }
+
     /// <summary>Combines roles and health from the view with process ids from this machine.</summary>
     public static StatusDocument Of(
         IReadOnlyList<SandboxNode> nodes,
@@ -20,7 +24,7 @@ public sealed record StatusDocument(string? Leader, IReadOnlyList<NodeDocument> 
         ClusterView? view,
         ClientAccount? client)
     {
-        return new StatusDocument(LeaderOf(view)?.Id.Hex, [.. nodes.Select(One)], client) { Standby = view?.Standby };
+        return new StatusDocument(LeaderOf(view)?.Id.Hex, [.. nodes.Select(One)], client) { Standby = view?.Standby, View = view };
 
         NodeDocument One(SandboxNode node)
         {
@@ -50,7 +54,17 @@ public sealed record StatusDocument(string? Leader, IReadOnlyList<NodeDocument> 
     public static MemberView? MemberAt(ClusterView? view, SandboxNode node) => view?.Members.Where(m => m.Address.Host == node.Ip)
         .OrderBy(m => m.Liveness).ThenBy(m => !m.IsMember()).FirstOrDefault();
 
-    public string ToJson() => JsonSerializer.Serialize(this, StatusJson.Default.StatusDocument);
+    public string ToJson()
+    {
+        var document = JsonSerializer.SerializeToNode(this, StatusJson.Default.StatusDocument)!.AsObject();
+        var ofCluster = View is null ? [] : JsonSerializer.SerializeToNode(View, ViewJson.Default.ClusterView)!.AsObject();
+        foreach (var (name, value) in ofCluster)
+        {
+            _ = document.TryAdd(name, value?.DeepClone());
+        }
+
+        return document.ToJsonString(StatusJson.Default.Options);
+    }
 }
 
 /// <summary>One node of <see cref="StatusDocument"/>.</summary>

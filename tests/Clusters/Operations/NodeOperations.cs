@@ -20,7 +20,7 @@ internal static class NodeOperations
         _ = await year.RunAsync(region, "kill-node", leader.Name, part);
         if (part == "--machine")
         {
-            _ = await year.RunAsync(region, "start", leader.Name);
+            _ = await year.RunAsync(region, "start", leader.Name, "--no-wait");
         }
 
         await region.UntilViewAsync("a new epoch is established", view => view.Epoch > epoch && view.Established);

@@ -49,7 +49,7 @@ internal static class RegionOperations
 
         year.Note($"all nodes of {lost} are killed");
         await lost.LoseAsync();
-        var promotion = JsonNode.Parse(await year.RunAsync(year.Other, "promote", "--yes", "--json"))!["promotion"]!;
+        var promotion = JsonNode.Parse(await year.RunAsync(year.Other, "promote", "--accept-data-loss", "--json"))!["promotion"]!;
         year.LostAfter = (DateTimeOffset)promotion["until"]!;
         year.ExchangeRoles();
         year.OtherRole = OtherRegion.Lost;
@@ -66,7 +66,7 @@ internal static class RegionOperations
         await lost.UntilViewAsync("it lists the lost transactions", view => view.Standby?.Lost is not null);
         var needsCopy = (await lost.ViewAsync()).Standby?.Lost?.Transactions.IsEmpty == false;
         var copiedAfter = needsCopy ? DateTimeOffset.UtcNow : default;
-        _ = await year.RunAsync(lost, "standby", "rejoin", "--yes");
+        _ = await year.RunAsync(lost, "standby", "rejoin", "--accept-data-loss");
         await UntilFollowsAsync(year, copiedAfter);
     }
 

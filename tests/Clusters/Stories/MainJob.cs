@@ -23,7 +23,7 @@ internal sealed class MainJob(Func<string[], Task<(int Exit, string Output, stri
     public async Task ImportAndLoseLeaderAsync(WordPressDump dump)
     {
         _ = await RunAsync("import", dump.File);
-        var answers = await UnderWritersAsync(() => RunAsync("kill", "leader", "--mysqld"));
+        var answers = await UnderWritersAsync(() => RunAsync("kill-node", "leader", "--mysqld"));
         Assert.True(answers is { Truthful: true, Closed: 0 }, $"{answers}");
         await AssertAllHaveAsync(WordPressDump.Schema, dump.Contents);
     }

@@ -29,7 +29,7 @@ public sealed class MainJobTests : IAsyncDisposable
         await WriteRoundAsync();
 
         var lost = (await StatusAsync()).LeaderNumber;
-        _ = await RunAsync(Cluster, "kill", "leader", "--machine");
+        _ = await RunAsync(Cluster, "kill-node", "leader", "--machine");
         await UntilAsync("another node leads", async () => await StatusAsync() is { LeaderNumber: > 0 and var leader } status
             && leader != lost && status.Nodes[leader - 1].Health == "ok");
         await WriteRoundAsync();

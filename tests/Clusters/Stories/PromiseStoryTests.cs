@@ -111,7 +111,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
     {
         var follower = await FollowerAsync();
         var server = Cluster[follower].Processes.MysqldPid;
-        _ = await _job.RunAsync("reinit", $"{follower}", "--wait");
+        _ = await _job.RunAsync("reinit", $"{follower}", "--yes");
         _ = await Cluster.ExpectAsync("the clone follows", 300, status => status.Whole && status.Nodes[follower - 1].MysqldPid != server);
         Assert.Equal([1], await Cluster.ReadAsync(follower, "SELECT STATE = 'Completed' FROM performance_schema.clone_status"));
     }
@@ -132,7 +132,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
         BackupKeyFile.Create(KeyFile, new BackupKeys([BackupKey.Make()]));
         await File.WriteAllLinesAsync(
             CredentialsFile, ["[default]", $"aws_access_key_id = {S3Server.KeyId}", $"aws_secret_access_key = {S3Server.Secret}"]);
-        _ = await Task.WhenAll(SandboxCluster.Numbers.Select(node => _job.RunAsync("kill", $"{node}", "--machine")));
+        _ = await Task.WhenAll(SandboxCluster.Numbers.Select(node => _job.RunAsync("kill-node", $"{node}", "--machine")));
         foreach (var node in SandboxCluster.Numbers)
         {
             await File.AppendAllLinesAsync(
@@ -156,7 +156,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
         var mistake = JsonElement.Parse(found).EnumerateArray()
             .Single(transaction => transaction.GetProperty("tables")[0].GetProperty("deleted").GetInt32() == deleted);
         _ = await RepairCluster.CommandAsync(
-            ["undo", $"{mistake.GetProperty("gtid")}", "--apply", "--yes", "--from", Backups, .. BucketOptions]);
+            ["undo", $"{mistake.GetProperty("gtid")}", "--apply", "--yes", "--backups", Backups, .. BucketOptions]);
     }
 
     private async Task RestoreAsync()
@@ -169,7 +169,7 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
         node.Configure(NewMysqld, [], "timing: wan", "topology: standalone", "adopt: true");
         _ = Directory.CreateDirectory(node.Data);
         _ = await RepairCluster.CommandAsync(
-            ["restore", "--from", Backups, "--to", "latest", "--mysqld", NewMysqld, "--data", node.MysqlDirectory, .. BucketOptions]);
+            ["restore", "--backups", Backups, "--to", "latest", "--mysqld", NewMysqld, "--data", node.MysqlDirectory, .. BucketOptions]);
         node.Start();
         await node.UntilAsync("the restored node serves", async () => await node.ReadAsync("SELECT @@read_only") is ["0"], within: 300);
         await using var connection = await node.ConnectAsync(3306, within: 30);

@@ -37,7 +37,7 @@ public sealed class RunbookTests(SandboxCluster cluster)
         finally
         {
             _ = await MysqlhaProgram.RunAsync("resume");
-            _ = await MysqlhaProgram.RunAsync("user", "remove", "dumps");
+            _ = await MysqlhaProgram.RunAsync("user", "remove", "dumps", "--yes");
         }
     }
 

@@ -31,7 +31,7 @@ public sealed partial class DocumentedCommandTests
     [InlineData("$ mysqlha reinit", "Required argument 'N' missing")]
     [InlineData("$ mysqlha reinit --nonsense", "has no --nonsense")]
     [InlineData("$ ./sandbox up --nodes 4", "3, 5 or 7")]
-    [InlineData("$ ./sandbox kill leader --frozen   # thaws", "has no --frozen")]
+    [InlineData("$ ./sandbox kill-node leader --frozen   # thaws", "has no --frozen")]
     [InlineData("$ MYSQLHA_ADDRESS=db1 mysqlha wait --time 5s", "has no --time")]
     [InlineData("$ cd x && mysqlha ring turn | tail", "has no 'turn'")]
     [InlineData("eval \"$(mysqlha completion fish)\"", "fish")]

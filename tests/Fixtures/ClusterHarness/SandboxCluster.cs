@@ -151,7 +151,7 @@ public class SandboxCluster : Cluster<ClusterNode>, IAsyncLifetime
     {
         if (!IsRunning(node))
         {
-            _ = await RunAsync("start", $"{node}");
+            _ = await RunAsync("start", $"{node}", "--no-wait");
         }
     }
 
@@ -162,7 +162,7 @@ public class SandboxCluster : Cluster<ClusterNode>, IAsyncLifetime
     }
 
     /// <summary>Restarts only the agent.</summary>
-    internal virtual Task RestartAsync(int node) => RunAsync("restart", node.ToString(CultureInfo.InvariantCulture));
+    internal virtual Task RestartAsync(int node) => RunAsync("restart-agent", node.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Opens a connection with the application account.</summary>
     internal Task<DbConnection> ConnectAsync(int node, double within) => ConnectThroughAsync(node, 3306, within);

@@ -43,7 +43,7 @@ internal static class SandboxProgram
         using var census = new SandboxCensus();
         using var output = new StringWriter();
         var place = SandboxPlace.At(baseIp, SandboxCluster.Home).Required();
-        _ = await new SandboxActions(place, census, output).StatusAsync(json: true, default);
+        _ = await new SandboxActions(place, census, output).StatusAsync(json: true, check: false, default);
         return JsonSerializer.Deserialize<SandboxStatus>(output.ToString(), JsonSerializerOptions.Web)!;
     }
 }

@@ -18,7 +18,7 @@ internal static class RingRotateCommand
     /// <summary>An agent checks its file every second, and reports a change at once.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    private static readonly Option<string?> KeyFile = new("--ring-key", "--key")
+    private static readonly Option<string?> KeyFile = new("--ring-key")
     {
         Description = "This node's ring key file. "
             + "Default: the one in ./agent.yaml or /etc/mysqlha/agent.yaml",
@@ -235,9 +235,9 @@ internal static class RingRotateCommand
         {
             groups = await ServicesCommand.AskAsync(client, cancellation);
         }
-        catch (ClientException)
+        catch (ClientException e)
         {
-            return missing; // an older agent does not report other groups
+            return [$"the other groups of the ring cannot be listed: {e.Message}"];
         }
 
         foreach (var group in groups.Where(g => g.Group != own))

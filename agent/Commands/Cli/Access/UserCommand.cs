@@ -113,7 +113,7 @@ internal static class UserCommand
     {
         const string Warning = "This removes the account. "
             + "Its connections are closed, and its password cannot be recovered.";
-        return Confirmation.IsAgreed(parse, [Warning], "the account's name", NameOf(parse));
+        return Confirmation.IsGiven(parse, "that the account is removed", [Warning], "the account's name", NameOf(parse));
     }
 
     private static bool IsRepairAgreed(ParseResult parse)

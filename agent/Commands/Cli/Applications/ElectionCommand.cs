@@ -23,11 +23,6 @@ internal static class ElectionCommand
         Description = "Name under which the candidate campaigns",
     };
 
-    private static readonly Option<bool> Yes = new("--yes")
-    {
-        Description = "Confirm that all leases and terms are removed",
-    };
-
     private static readonly Argument<string?> AnyService = new("SERVICE")
     {
         Description = "Show only this service", Arity = ArgumentArity.ZeroOrOne,
@@ -52,10 +47,10 @@ internal static class ElectionCommand
             []),
         One(
             "uninstall",
-            "Removes the schema; needs --yes",
+            "Removes the schema, with all leases and terms",
             ElectionAccount.Installer,
             UninstallAsync,
-            [Yes]),
+            [Confirmation.Yes]),
         One(
             "status",
             "Shows the leader of each service, its term, and how long its lease lasts",
@@ -113,12 +108,6 @@ internal static class ElectionCommand
     private static void Validate(CommandResult result, Symbol[] symbols)
     {
         ElectionAccount.RequireBoth(result);
-        if (symbols.Contains(Yes) && !result.GetValue(Yes))
-        {
-            result.AddError(
-                "this removes all leases and resets their terms: confirm it with --yes");
-        }
-
         if (symbols.Contains(Lease) && result.GetValue(Lease) is { } text && LeaseOf(text) is null)
         {
             result.AddError(
@@ -167,6 +156,12 @@ internal static class ElectionCommand
 
     private static async Task<int> UninstallAsync(ParseResult parse, ElectionSession session)
     {
+        const string Warning = "This removes all leases, and resets their terms.";
+        if (!Confirmation.IsGiven(parse, "that all leases are removed", [Warning], "the word", "uninstall"))
+        {
+            return ExitCodes.Refused;
+        }
+
         await session.UninstallAsync();
         return CommandOutput.Done(parse, $"the schema {ElectionSql.Schema} is removed");
     }

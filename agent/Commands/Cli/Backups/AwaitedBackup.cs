@@ -7,7 +7,7 @@ namespace MySqlHa.Cli;
 internal sealed class AwaitedBackup(
     ClusterClient client, MemberView node, TextWriter progress, CancellationToken cancellation)
 {
-    /// <summary>For this many pauses the node may not show the work yet, or may not answer.</summary>
+    /// <summary>For this many pauses the node may not show the work yet.</summary>
     private const int Patience = 10;
 
     /// <summary>While the node is busy, the backups are listed only after this many pauses, because a list reads the storage.</summary>
@@ -15,6 +15,10 @@ internal sealed class AwaitedBackup(
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>How long the node may not answer. Its work goes on while the cluster changes its controller, or the network fails.</summary>
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);
+
+    /// <summary>The answer's backups list only the new copy.</summary>
     public Task<OperatorAnswer> CopyAsync() =>
         RunAsync(new BackupRequest(0, node.Id), "base copy", NewCopy, (_, now) => now.CopyError);
 
@@ -22,7 +26,7 @@ internal sealed class AwaitedBackup(
     public Task<OperatorAnswer> ProveAsync() =>
         RunAsync(new VerifyBackupsRequest(0, node.Id), "proof", NewProof, NewFailure);
 
-    private OperatorAnswer? NewCopy(OperatorAnswer begun, BackupsView before, BackupsView now)
+    private OperatorAnswer? NewCopy(BackupsView before, BackupsView now)
     {
         var added = now.Copies.ExceptBy(before.Copies.Select(c => c.Id), c => c.Id);
         if (added.FirstOrDefault(c => c.Node == node.Name) is not { } copy)
@@ -30,17 +34,17 @@ internal sealed class AwaitedBackup(
             return null;
         }
 
-        return WithText(begun, $"the base copy {copy.Id} of {node.Name} is complete");
+        return Done("backup-made", $"the base copy {copy.Id} of {node.Name} is complete") with { Backups = now with { Copies = [copy] } };
     }
 
-    private OperatorAnswer? NewProof(OperatorAnswer begun, BackupsView before, BackupsView now)
+    private OperatorAnswer? NewProof(BackupsView before, BackupsView now)
     {
         if (now.Proof is not { } proof || proof.Node != node.Name || proof.Begun == before.Proof?.Begun)
         {
             return null;
         }
 
-        return WithText(begun, $"the proof on {node.Name} has ended") with { Backups = now };
+        return Done("backup-proved", $"the proof on {node.Name} has ended") with { Backups = now };
     }
 
     private string? NewFailure(BackupsView before, BackupsView now)
@@ -50,13 +54,12 @@ internal sealed class AwaitedBackup(
         return isNew && failed?.Node == node.Name ? failed.Why : null;
     }
 
-    private static OperatorAnswer WithText(OperatorAnswer answer, string text) =>
-        answer with { Reason = answer.Reason with { Text = text } };
+    private static OperatorAnswer Done(string code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
 
     private async Task<OperatorAnswer> RunAsync(
         OperatorRequest request,
         string what,
-        Func<OperatorAnswer, BackupsView, BackupsView, OperatorAnswer?> resultOf,
+        Func<BackupsView, BackupsView, OperatorAnswer?> resultOf,
         Func<BackupsView, BackupsView, string?> errorOf)
     {
         var list = new ListBackupsRequest(0, node.Id);
@@ -73,53 +76,66 @@ internal sealed class AwaitedBackup(
         }
 
         var idleRounds = 0;
+        var heardAt = client.Clock.GetTimestamp();
         while (true)
         {
-            var hasActivity = await PauseAsync();
-            listed = await client.AskAsync(list, cancellation);
-            var now = listed.Backups;
-            if (now is not null && resultOf(begun, before, now) is { } result)
+            listed = await ListAfterPauseAsync(list);
+            if (listed.Backups is not { } now)
+            {
+                if (client.Clock.GetElapsedTime(heardAt) > Silence || cancellation.IsCancellationRequested)
+                {
+                    return listed with { Outcome = OperatorOutcome.Unknown };
+                }
+
+                continue;
+            }
+
+            heardAt = client.Clock.GetTimestamp();
+            if (resultOf(before, now) is { } result)
             {
                 return result;
             }
 
-            // An older agent lists neither periods nor its work. Its activity is then the only sign of the work.
-            var isWorking = now?.Doing is not null || (now?.Periods is null && hasActivity);
+            var isWorking = now.Doing is not null;
             idleRounds = isWorking ? 0 : idleRounds + 1;
-            var error = now is null || isWorking ? null : errorOf(before, now);
-            if (error is null && idleRounds <= Patience)
+            var error = isWorking ? null : errorOf(before, now);
+            if (error is not null || idleRounds > Patience)
             {
-                continue;
+                var why = error ?? $"see the log of {node.Name}";
+                return new OperatorAnswer(OperatorOutcome.Refused, new Reason("backups", $"no {what} was made: {why}"));
             }
-
-            if (now is null)
-            {
-                return listed with { Outcome = OperatorOutcome.Unknown };
-            }
-
-            var why = error ?? $"see the log of {node.Name}";
-            var reason = new Reason("backups", $"no {what} was made: {why}");
-            return new OperatorAnswer(OperatorOutcome.Refused, reason);
         }
     }
 
-    /// <summary>Waits until the node's activity has ended, or the next list is due. Returns whether it still has an activity.</summary>
-    private async Task<bool> PauseAsync()
+    private async Task<OperatorAnswer> ListAfterPauseAsync(ListBackupsRequest list)
+    {
+        try
+        {
+            await PauseAsync();
+            return await client.AskAsync(list, cancellation);
+        }
+        catch (ClientException e)
+        {
+            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason("no-answer", PlainText.OneLine(e.Message)));
+        }
+    }
+
+    /// <summary>Waits until the node's activity has ended, or the next list is due.</summary>
+    private async Task PauseAsync()
     {
         for (var pauses = 1; ; pauses++)
         {
             await Task.Delay(Pause, client.Clock, cancellation);
             var member = (await client.ViewAsync(cancellation)).Member(node.Id);
-            var isAlive = member?.Liveness is MemberLiveness.Alive or MemberLiveness.Suspect;
-            if (!isAlive || member is not { Activity.Length: > 0 })
+            if (member is not { Liveness: MemberLiveness.Alive or MemberLiveness.Suspect, Activity.Length: > 0 })
             {
-                return false;
+                return;
             }
 
             if (pauses == PausesPerList)
             {
                 await progress.WriteLineAsync(PlainText.OneLine(member.Activity));
-                return true;
+                return;
             }
         }
     }

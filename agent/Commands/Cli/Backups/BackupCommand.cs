@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Model;
@@ -15,9 +16,8 @@ internal static class BackupCommand
         HelpName = "NODE",
     };
 
-    private static readonly WaitOptions ForCopy = new("the copy is complete", byDefault: true);
-    private static readonly WaitOptions ForProof = new(
-        "the proof has ended; exit code 1 if it fails", byDefault: false);
+    private static readonly WaitOptions ForCopy = new("the copy is complete");
+    private static readonly WaitOptions ForProof = new("the proof has ended; exit code 1 if it fails");
 
     private static readonly Option<bool> Queue = new("--queue")
     {
@@ -70,7 +70,15 @@ internal static class BackupCommand
     {
         var progress = parse.InvocationConfiguration.Error;
         var answer = await RunOnMemberAsync(parse, client, AskAsync, cancellation);
-        return await OperatorCall.PrintAsync(parse, answer);
+        if (answer.Backups is not { Copies: [var copy] })
+        {
+            return await OperatorCall.PrintAsync(parse, answer);
+        }
+
+        var json = JsonSerializer.SerializeToNode(answer with { Backups = null }, ViewJson.Default.OperatorAnswer)!;
+        json["copy"] = copy.Id;
+        parse.InvocationConfiguration.Output.WriteLine(parse.GetValue(ClientOptions.Json) ? json.ToJsonString() : answer.Reason.Text);
+        return ExitCodes.Ok;
 
         Task<OperatorAnswer> AskAsync(MemberView member) => ForCopy.Waits(parse)
             ? new AwaitedBackup(client, member, progress, cancellation).CopyAsync()
@@ -144,13 +152,13 @@ internal static class BackupCommand
             output.WriteLine("        mysqlha backup key check FILE");
         }
 
-        var periods = backups.Periods ?? OnlyPeriodOf(backups);
+        var periods = backups.Periods ?? [];
         foreach (var (begins, until) in periods)
         {
             // Whole seconds within the period.
             var from = begins.AddTicks(TimeSpan.TicksPerSecond - 1);
             output.WriteLine(from.ToUnixTimeSeconds() <= until.ToUnixTimeSeconds()
-                ? $"every moment from {Time(from)} to {Time(until)} can be restored"
+                ? $"every moment from {TimeText.Of(from)} to {TimeText.Of(until)} can be restored"
                 : $"the moment {RestorePoint.TextOf(until)} can be restored");
         }
 
@@ -175,7 +183,7 @@ internal static class BackupCommand
         if (backups.FailedProof is { } failed)
         {
             output.WriteLine(
-                $"NO PROOF could be made on {failed.Node} at {Time(failed.At)}: "
+                $"NO PROOF could be made on {failed.Node} at {TimeText.Of(failed.At)}: "
                 + $"{PlainText.OneLine(failed.Why)}");
         }
 
@@ -189,19 +197,15 @@ internal static class BackupCommand
         {
             var seconds = (copy.Ended - copy.Begun).TotalSeconds;
             var took = FormattableString.Invariant($"{seconds:0} s");
-            var size = FormattableString.Invariant($"{copy.Bytes / 1048576.0:N0} MiB");
-            table.Add(copy.Id, copy.Node, Time(copy.Ended), took, size);
+            table.Add(copy.Id, copy.Node, TimeText.Of(copy.Ended), took, RestorePlanText.Size(copy.Bytes));
         }
 
         table.WriteTo(output);
     }
 
-    private static IReadOnlyList<RestorablePeriod> OnlyPeriodOf(BackupsView backups) =>
-        backups.Until > backups.From ? [new(backups.From.Value, backups.Until.Value)] : [];
-
     private static string HeadlineOf(ProofView proof)
     {
-        var place = $"{proof.Node} as of {Time(proof.Moment)}";
+        var place = $"{proof.Node} as of {TimeText.Of(proof.Moment)}";
         if (proof is { Compared: 0, Differences: [] })
         {
             var why = proof.Holds ? " restored, but there was no table to compare" : "";
@@ -230,9 +234,6 @@ internal static class BackupCommand
             output.WriteLine($"  {PlainText.OneLine(line)}");
         }
     }
-
-    private static string Time(DateTimeOffset at) =>
-        FormattableString.Invariant($"{at.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z");
 
     private static Command Key() =>
         new(

@@ -12,10 +12,12 @@ namespace MySqlHa.Cli;
 /// <summary>The options that say where backups are, and the storage of these backups.</summary>
 internal sealed class BackupSource : IAsyncDisposable
 {
-    public static readonly Option<string?> From = Place("--from");
-
-    /// <summary>For commands whose --from is a time.</summary>
-    public static readonly Option<string?> Backups = Place();
+    private static readonly Option<string?> Backups = new("--backups")
+    {
+        Description = "Where the backups are: s3://BUCKET/PREFIX, or a folder. "
+            + "Default: 'backup.to' of this machine's agent",
+        HelpName = "ADDRESS",
+    };
 
     private static readonly Option<string?> Key = new("--key")
     {
@@ -65,23 +67,23 @@ internal sealed class BackupSource : IAsyncDisposable
     public BackupSettings? Configured { get; private init; }
 
     /// <summary>Adds these options to a command, with validators that refuse invalid values before it runs.</summary>
-    public static void AddTo(Command command, Option<string?> place)
+    public static void AddTo(Command command)
     {
-        foreach (var option in (Option[])[place, Key, Cluster, Endpoint, Region, Credentials])
+        foreach (var option in (Option[])[Backups, Key, Cluster, Endpoint, Region, Credentials])
         {
             command.Options.Add(option);
         }
 
-        command.Validators.Add(result => Validate(result, place));
+        command.Validators.Add(Validate);
     }
 
-    private static void Validate(CommandResult result, Option<string?> place)
+    private static void Validate(CommandResult result)
     {
-        Check(result, place, text =>
+        Check(result, Backups, text =>
             WrongAddress(text) is { } wrong ? $"{wrong}; allowed: {BackupAddress.Allowed}" : null);
         if (result.GetResult(Key) is null)
         {
-            Check(result, place, _ => "needs --key; pass the file with the backup key");
+            Check(result, Backups, _ => "needs --key; pass the file with the backup key");
         }
 
         Check(result, Endpoint, text =>
@@ -89,13 +91,13 @@ internal sealed class BackupSource : IAsyncDisposable
         Check(result, Region, text =>
             BackupSection.TryRegion(text, out _) ? null : NotAllowed(BackupSection.Regions));
         Check(result, Credentials, text => File.Exists(text) ? null : "does not exist");
-        var isFolder = result.GetValue(place) is { } from && !BackupAddress.MeansBucket(from);
+        var isFolder = result.GetValue(Backups) is { } from && !BackupAddress.MeansBucket(from);
         if (isFolder)
         {
-            var why = $"applies only to a bucket, but {result.TypedName(place)} is a folder";
-            Check(result, Endpoint, _ => why);
-            Check(result, Region, _ => why);
-            Check(result, Credentials, _ => why);
+            const string Why = "applies only to a bucket, but --backups is a folder";
+            Check(result, Endpoint, _ => Why);
+            Check(result, Region, _ => Why);
+            Check(result, Credentials, _ => Why);
         }
 
         static string NotAllowed(string allowed) => $"is not allowed; allowed: {allowed}";
@@ -108,7 +110,7 @@ internal sealed class BackupSource : IAsyncDisposable
     public static IEnumerable<string> Given(ParseResult parse) =>
         from given in parse.CommandResult.Children.OfType<OptionResult>()
         from token in given.Option.ValueType == typeof(bool) ? [] : given.Tokens
-        from word in (string[])[parse.CommandResult.TypedName(given.Option), token.Value]
+        from word in (string[])[given.Option.Name, token.Value]
         select word;
 
     /// <summary>Throws <see cref="ClientException"/>, and the exceptions for backups that cannot be read.</summary>
@@ -116,7 +118,7 @@ internal sealed class BackupSource : IAsyncDisposable
     public static async Task<BackupSource> OpenAsync(
         ParseResult parse, ClusterView? view, CancellationToken cancellation)
     {
-        var given = parse.GetValue(From) ?? parse.GetValue(Backups);
+        var given = parse.GetValue(Backups);
         var own = given is null ? Own(parse, view) : new BackupSettings(AddressOf(given), "");
         var keys = BackupKeyFile.Read(parse.GetValue(Key) ?? own.Key);
         var s3 = new S3Options(
@@ -202,7 +204,7 @@ internal sealed class BackupSource : IAsyncDisposable
         var text = result.GetResult(option) is null ? null : result.GetValue(option);
         if (text is not null && wrong(text) is { } why)
         {
-            result.AddError($"{result.TypedName(option)}: '{PlainText.OneLine(text)}' {why}");
+            result.AddError($"{option.Name}: '{PlainText.OneLine(text)}' {why}");
         }
     }
 
@@ -224,13 +226,6 @@ internal sealed class BackupSource : IAsyncDisposable
         var isPath = text.Length > 0 && !text.Contains("://", StringComparison.Ordinal);
         return BackupAddress.Parse(isPath ? Path.GetFullPath(text) : text);
     }
-
-    private static Option<string?> Place(params string[] olderNames) => new("--backups", olderNames)
-    {
-        Description = "Where the backups are: s3://BUCKET/PREFIX, or a folder. "
-            + "Default: 'backup.to' of this machine's agent",
-        HelpName = "ADDRESS",
-    };
 
     /// <summary>The backups of the sandbox that the command addresses, or of this machine's agent.</summary>
     private static BackupSettings Own(ParseResult parse, ClusterView? view)

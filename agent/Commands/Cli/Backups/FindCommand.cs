@@ -12,14 +12,14 @@ namespace MySqlHa.Cli;
 /// <summary><c>mysqlha backup find</c>: lists archived transactions. It needs no node.</summary>
 internal static class FindCommand
 {
-    private static readonly Option<string?> Since = new("--since", "--from")
+    private static readonly Option<string?> Since = new("--since")
     {
         Description = "First moment, like '2026-03-01 14:15 UTC' or '10m ago'. "
             + "Default: an hour before --until",
         HelpName = "TIME",
     };
 
-    private static readonly Option<string?> Until = new("--until", "--to")
+    private static readonly Option<string?> Until = new("--until")
     {
         Description = "Last moment. Default: now", HelpName = "TIME",
     };
@@ -32,7 +32,7 @@ internal static class FindCommand
     public static Command Build()
     {
         var command = Bare();
-        BackupSource.AddTo(command, BackupSource.Backups);
+        BackupSource.AddTo(command);
         command.SetAction((parse, cancellation) => RunAsync(parse, null, cancellation));
         return command;
     }
@@ -90,10 +90,9 @@ internal static class FindCommand
         var from = first ?? to.ToUniversalTime().AddTicks(-usualTicks);
         if (from > to)
         {
-            var name = parse.CommandResult.TypedName(Since);
             throw new ClientException(
                 ExitCodes.Usage,
-                $"{name}: '{parse.GetValue(Since)}' is after {RestorePoint.TextOf(to)}; "
+                $"--since: '{parse.GetValue(Since)}' is after {RestorePoint.TextOf(to)}; "
                 + "pass an earlier time");
         }
 

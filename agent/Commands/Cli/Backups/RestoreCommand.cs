@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 
@@ -143,8 +144,8 @@ internal static class RestoreCommand
         }
 
         await output.WriteAsync(
-            $"time:     about {RestoreProgressText.Rounded(time)}\n"
-            + $"writes:   about {RestoreProgressText.Rounded(clone)} later, "
+            $"time:     about {TimeText.Rounded(time)}\n"
+            + $"writes:   about {TimeText.Rounded(clone)} later, "
             + "when the first follower is cloned\n"
             + "Nothing was restored: --dry-run\n");
     }

@@ -29,7 +29,7 @@ internal static class RestoreOptions
 
     public static void AddTo(Command command)
     {
-        BackupSource.AddTo(command, BackupSource.From);
+        BackupSource.AddTo(command);
         Array.ForEach<Option>([Moment, Before, Mysqld], command.Options.Add);
         command.Validators.Add(result =>
         {

@@ -1,4 +1,5 @@
 using MySqlHa.Backups;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 
@@ -56,16 +57,11 @@ internal sealed class RestoreProgressText(
             if (hasAdvanced && rate > 0 && statement is null)
             {
                 var time = TimeSpan.FromSeconds((total - done) / rate);
-                left = $", {counted((long)rate)}/s, {Rounded(time)} left";
+                left = $", {counted((long)rate)}/s, {TimeText.Rounded(time)} left";
             }
 
             output.WriteLine(total == 0 ? $"{step}: {counted(done)}, {counted((long)rate)}/s"
                 : FormattableString.Invariant($"{step}: {100 * done / total} %{left}{place}"));
         }
     }
-
-    public static string Rounded(TimeSpan time) =>
-        time.TotalHours >= 2 ? FormattableString.Invariant($"{time.TotalHours:0} h")
-        : time.TotalMinutes >= 2 ? FormattableString.Invariant($"{time.TotalMinutes:0} min")
-        : FormattableString.Invariant($"{time.TotalSeconds:0} s");
 }

@@ -34,7 +34,7 @@ internal static class RetireCommand
         {
             KeepDays, DryRun, Confirmation.Yes, ClientOptions.Json,
         };
-        BackupSource.AddTo(command, BackupSource.Backups);
+        BackupSource.AddTo(command);
         command.Validators.Add(result =>
         {
             var text = result.GetResult(KeepDays) is { Tokens: [var token] } ? token.Value : null;
@@ -63,7 +63,7 @@ internal static class RetireCommand
         var copies = string.Join(", ", lost.KeptCopies);
         var kept = lost.KeptCopies.Count > 0 ? $"; these base copies stay: {copies}" : "";
         var what = FormattableString.Invariant(
-            $"{lost.Objects} objects with {lost.Bytes >> 20} MiB in {source.Vault.Place}");
+            $"{lost.Objects} objects with {RestorePlanText.Size(lost.Bytes)} in {source.Vault.Place}");
         var cluster = source.Vault.Cluster;
         var report = new RetireReport(cluster, lost.Objects, lost.Bytes, lost.KeptCopies, Deleted: false);
         if (parse.GetValue(DryRun) || lost.Objects == 0)

@@ -31,7 +31,7 @@ internal static class UndoCommand
         command.Options.Add(ElectionAccount.User);
         command.Options.Add(ElectionAccount.PasswordFile);
         command.Validators.Add(ElectionAccount.RequireBoth);
-        BackupSource.AddTo(command, BackupSource.From);
+        BackupSource.AddTo(command);
         return command.Client(RunAsync);
     }
 

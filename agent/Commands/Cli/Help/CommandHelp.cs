@@ -21,7 +21,7 @@ internal static class CommandHelp
         return NeedsValue(option) ? $"{names} <{value}>" : names;
     }
 
-    /// <summary>The option's description, with its allowed values, its default and its older name.</summary>
+    /// <summary>The option's description, with its allowed values and its default.</summary>
     public static string DescriptionOf(Option option)
     {
         List<string> sentences = [(option.Description ?? "").TrimEnd('.')];
@@ -43,8 +43,6 @@ internal static class CommandHelp
             sentences.Add($"Default: {value}");
         }
 
-        var olderNames = option.Aliases.Where(alias => alias is ['-', '-', ..]);
-        sentences.AddRange(olderNames.Select(alias => $"Older name: {alias}"));
         return string.Join(". ", sentences);
     }
 

@@ -53,7 +53,7 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
 
         if (at <= now)
         {
-            why = $"'{text}' is in the past: it is {now.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z now";
+            why = $"'{text}' is in the past: it is {TimeText.Of(now)} now";
             return null;
         }
 

@@ -7,11 +7,8 @@ namespace MySqlHa.Cli;
 /// <summary><c>mysqlha failover</c>: replaces the leader now, for a leader that is known to be lost.</summary>
 internal static class FailoverCommand
 {
-    private static readonly Option<bool> AcceptLoss = new("--accept-data-loss")
-    {
-        Description = "Make the --to node leader even if acknowledged commits are missing there; "
-            + "they are then lost",
-    };
+    private static readonly Option<bool> AcceptLoss = Confirmation.AcceptLoss(
+        "Make the --to node leader even if acknowledged commits are missing there; they are then lost");
 
     private static readonly Argument<string?> Next = ClientOptions.Next();
 

@@ -17,8 +17,7 @@ internal static class LinkCommand
         HelpName = "USER@HOST[:PORT]",
     };
 
-    private static readonly WaitOptions ForCopy = new(
-        "the copy is complete and the cluster follows the source", byDefault: false);
+    private static readonly WaitOptions ForCopy = new("the copy is complete and the cluster follows the source");
 
     private static readonly Argument<string?> Source = new("USER@HOST[:PORT]")
     {
@@ -90,7 +89,7 @@ internal static class LinkCommand
             using var client = await SandboxTarget.ConnectAsync(parse, sandbox, cancellation);
             var view = await client.ViewAsync(cancellation);
             return view.Link is null
-                ? await AskAsync(parse, client, request, cancellation)
+                ? await CopyAsync(parse, client, request, cancellation)
                 : await StatusAsync(parse, client, cancellation);
         }
         catch (ClientException e)
@@ -135,7 +134,7 @@ internal static class LinkCommand
             "Makes the empty cluster read-only, copies the source into it, and follows the source")
         {
             Source, LinkOptions.PasswordFile, LinkOptions.Ca, Again,
-            ClientOptions.Json, ProgressWait.Timeout,
+            Confirmation.Yes, ClientOptions.Json, ProgressWait.Timeout,
         };
         var status = new Command(
             "status", "Shows progress, lag, the comparison, and what a switch would wait for")
@@ -175,7 +174,7 @@ internal static class LinkCommand
         command.Options.Add(ClientOptions.Json);
         return command.Client(async (parse, client, cancellation) =>
             requestOf(parse) is { } request
-                ? await AskAsync(parse, client, request, cancellation)
+                ? await OperatorCall.PrintAsync(parse, await AskAsync(parse, client, request, cancellation))
                 : ExitCodes.Refused);
     }
 
@@ -196,23 +195,35 @@ internal static class LinkCommand
                 ExitCodes.Usage, "--again copies the source that is linked; name none");
         }
 
+        const string Warning = "This drops the cluster's copy of the source's data. Until the new copy is complete, there is no switch.";
+        if (parse.GetValue(Again) && !Confirmation.IsGiven(parse, "that the cluster's copy is dropped", [Warning], "the word", "again"))
+        {
+            return ExitCodes.Refused;
+        }
+
         var request = parse.GetValue(Again)
             ? new LinkRequest(0, LinkAction.Recopy)
             : LinkOptions.Request(parse, LinkAction.Start, parse.GetValue(Source));
-        var code = await AskAsync(parse, client, request, cancellation);
-        if (code != ExitCodes.Ok || !ForCopy.Waits(parse))
+        return await CopyAsync(parse, client, request, cancellation);
+    }
+
+    private static async Task<int> CopyAsync(
+        ParseResult parse, ClusterClient client, LinkRequest request, CancellationToken cancellation)
+    {
+        var answer = await AskAsync(parse, client, request, cancellation);
+        if (answer.Outcome != OperatorOutcome.Done || !ForCopy.Waits(parse))
         {
-            return code;
+            return await OperatorCall.PrintAsync(parse, answer);
         }
 
         if (request.Action == LinkAction.Recopy)
         {
-            await Task.Delay(ProgressWait.ViewDelay, cancellation);
+            await Task.Delay(ProgressWait.ViewDelay, client.Clock, cancellation);
         }
 
         var hasTimeout = parse.GetResult(ProgressWait.Timeout) is { Implicit: false };
-        return await ProgressWait.RunAsync(
-            parse, client, view => CopyState(view, endsIfBlocked: hasTimeout), cancellation);
+        return await ProgressWait.FinishAsync(
+            parse, client, answer, view => CopyState(view, endsIfBlocked: hasTimeout), cancellation);
     }
 
     internal static WorkState CopyState(ClusterView view, bool endsIfBlocked) => view.Link switch
@@ -257,7 +268,8 @@ internal static class LinkCommand
         }
     }
 
-    private static async Task<int> AskAsync(
+    /// <summary>Sends the request, and prints what was found on the source.</summary>
+    private static async Task<OperatorAnswer> AskAsync(
         ParseResult parse,
         ClusterClient client,
         LinkRequest request,
@@ -281,7 +293,7 @@ internal static class LinkCommand
             }
         }
 
-        return await OperatorCall.PrintAsync(parse, answer);
+        return answer;
     }
 
     private static async Task<int> StatusAsync(

@@ -24,8 +24,7 @@ internal static class AddCommand
         Description = "The node replicates but does not vote",
     };
 
-    private static readonly WaitOptions Waiting = new(
-        "the node follows, and votes as requested", byDefault: true);
+    private static readonly WaitOptions Waiting = new("the node follows, and votes as requested");
 
     public static Command Build()
     {
@@ -56,13 +55,10 @@ internal static class AddCommand
     {
         var before = await client.ViewAsync(cancellation);
         var request = await RequestAsync(parse, before, node, cancellation);
-        var code = await OperatorCall.SendAsync(parse, client, request, cancellation);
-        if (code != ExitCodes.Ok || !Waiting.Waits(parse))
-        {
-            return code;
-        }
-
-        return await ProgressWait.RunAsync(parse, client, view => StateOf(view, request), cancellation);
+        var answer = await client.AskAsync(request, cancellation);
+        return Waiting.Waits(parse)
+            ? await ProgressWait.FinishAsync(parse, client, answer, view => StateOf(view, request), cancellation)
+            : await OperatorCall.PrintAsync(parse, answer);
     }
 
     private static async Task<OperatorRequest> RequestAsync(

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Invocation;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
@@ -18,8 +17,7 @@ internal static class ReinitCommand
         Description = "Member number, name, address, or beginning of an id",
     };
 
-    private static readonly WaitOptions Waiting =
-        BusyClientOptions.Waiting("the node is cloned and follows again", byDefault: false);
+    private static readonly WaitOptions Waiting = new("the node is cloned and follows again");
 
     public static Command Build()
     {
@@ -28,35 +26,15 @@ internal static class ReinitCommand
         {
             Node, Confirmation.Yes, ClientOptions.Json, ProgressWait.Timeout,
         };
-        command.Validators.Add(result => BusyClientOptions.RequireMemberBeforeWait(result, Node));
-        _ = BusyClientOptions.With(command, Waiting).Client(RunAsync);
-        var askCluster = (AsynchronousCommandLineAction)command.Action!;
-        command.SetAction((parse, cancellation) => AskUserFirstAsync(parse, askCluster, cancellation));
-        return command;
+        return Waiting.AddTo(BusyClientOptions.With(command)).Client(RunAsync);
     }
-
-    /// <summary>A sandbox knows its nodes, so it asks the user before it asks the cluster.</summary>
-    private static async Task<int> AskUserFirstAsync(
-        ParseResult parse, AsynchronousCommandLineAction askCluster, CancellationToken cancellation)
-    {
-        var node = SandboxTarget.Of(parse)?.Node(parse.GetRequiredValue(Node));
-        if (node is not null && !IsAgreed(parse, node.Name))
-        {
-            return ExitCodes.Refused;
-        }
-
-        return await askCluster.InvokeAsync(parse, cancellation);
-    }
-
-    private static bool IsAgreed(ParseResult parse, string name) =>
-        Confirmation.IsAgreed(parse, [Warning], "the node's name", name);
 
     private static async Task<int> RunAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
         var member = MemberLookup.Find(parse, view, parse.GetRequiredValue(Node));
-        if (SandboxTarget.Of(parse) is null && !IsAgreed(parse, member.Name))
+        if (!Confirmation.IsGiven(parse, $"that the data of {member.Name} is deleted", [Warning], "the node's name", member.Name))
         {
             return ExitCodes.Refused;
         }
@@ -64,14 +42,10 @@ internal static class ReinitCommand
         var force = parse.GetValue(BusyClientOptions.Force);
         var grace = BusyClientOptions.Milliseconds(parse);
         var request = new ReinitRequest(view.Epoch, member.Id, grace, force);
-        var code = await OperatorCall.SendAsync(parse, client, request, cancellation);
-        if (code != ExitCodes.Ok || !Waiting.Waits(parse))
-        {
-            return code;
-        }
-
-        return await ProgressWait.RunAsync(
-            parse, client, now => StateOf(now, member, request), cancellation);
+        var answer = await client.AskAsync(request, cancellation);
+        return Waiting.Waits(parse)
+            ? await ProgressWait.FinishAsync(parse, client, answer, now => StateOf(now, member, request), cancellation)
+            : await OperatorCall.PrintAsync(parse, answer);
     }
 
     private static WorkState StateOf(ClusterView view, MemberView before, ReinitRequest request)

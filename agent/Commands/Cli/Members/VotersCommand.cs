@@ -8,7 +8,7 @@ namespace MySqlHa.Cli;
 /// <summary><c>mysqlha voters N</c>: sets how many members vote and acknowledge.</summary>
 internal static class VotersCommand
 {
-    private static readonly WaitOptions Waiting = new("that many members vote", byDefault: false);
+    private static readonly WaitOptions Waiting = new("that many members vote");
 
     public static Command Build()
     {
@@ -36,13 +36,10 @@ internal static class VotersCommand
         // The request is for any epoch: whoever leads by then, the user wants this number of voters.
         var request = new VotersRequest(0, count);
         _ = await client.ViewAsync(cancellation); // fails with exit code 1 if no agent answers
-        var code = await OperatorCall.SendAsync(parse, client, request, cancellation);
-        if (code != ExitCodes.Ok || !Waiting.Waits(parse))
-        {
-            return code;
-        }
-
-        return await ProgressWait.RunAsync(parse, client, view => StateOf(view, count), cancellation);
+        var answer = await client.AskAsync(request, cancellation);
+        return Waiting.Waits(parse)
+            ? await ProgressWait.FinishAsync(parse, client, answer, view => StateOf(view, count), cancellation)
+            : await OperatorCall.PrintAsync(parse, answer);
     }
 
     private static WorkState StateOf(ClusterView view, int wanted) => view.VotersExpected == wanted

@@ -33,7 +33,7 @@ internal static class InstallCommand
         Description = "Service group of a new cluster. Default: default", HelpName = "NAME",
     };
 
-    private static readonly Option<string?> User = new("--ssh-user", "--user")
+    private static readonly Option<string?> User = new("--ssh-user")
     {
         Description = "Login on the machines. Default: as ssh is configured", HelpName = "NAME",
     };

@@ -36,7 +36,7 @@ internal static class ProxyCommand
         HelpName = "FILE",
     };
 
-    private static readonly Option<string> Wait = new("--leader-timeout", "--wait")
+    private static readonly Option<string> Wait = new("--leader-timeout")
     {
         Description = "How long a command waits for a leader",
         HelpName = "TIME",
@@ -203,7 +203,7 @@ internal static class ProxyCommand
 
     private static ClientException Invalid<T>(ParseResult parse, Option<T> option, string allowed)
     {
-        var given = $"{parse.CommandResult.TypedName(option)} '{parse.GetValue(option)}'";
+        var given = $"{option.Name} '{parse.GetValue(option)}'";
         return new(ExitCodes.Usage, $"{given} is not valid; allowed: {allowed}");
     }
 

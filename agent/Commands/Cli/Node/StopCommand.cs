@@ -224,11 +224,9 @@ internal static class StopCommand
     {
         try
         {
-            var start = new ProcessStartInfo("systemctl", words) { RedirectStandardOutput = true };
-            using var systemctl = Process.Start(start)!;
-            var said = await systemctl.StandardOutput.ReadToEndAsync(cancellation);
-            await systemctl.WaitForExitAsync(cancellation);
-            return systemctl.ExitCode == 0 ? said.Trim() : null;
+            var systemctl = await Process.RunAndCaptureTextAsync("systemctl", words, cancellation);
+            cancellation.ThrowIfCancellationRequested();
+            return systemctl.ExitStatus.ExitCode == 0 ? systemctl.StandardOutput.Trim() : null;
         }
         catch (Win32Exception)
         {

@@ -187,7 +187,7 @@ internal static class ConfigCommand
         (await client.ViewAsync(cancellation)).Configuration
             ?? throw new ClientException(
                 ExitCodes.Error,
-                "the node that answers is older and has no shared settings; upgrade it");
+                "the answer has no settings; check that --address names a node of the cluster");
 
     private static async Task<int> ShowAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
@@ -214,7 +214,7 @@ internal static class ConfigCommand
         }
 
         var author = known.ChangedBy.Length > 0 ? $" by {known.ChangedBy}" : "";
-        output.WriteLine($"version {known.Version}, {ViewText.Time(at)}{author}");
+        output.WriteLine($"version {known.Version}, {TimeText.Of(at)}{author}");
         var settings = new TextTable("SETTING", "VALUE") { NoWrap = true };
         foreach (var (key, value) in known.Settings)
         {

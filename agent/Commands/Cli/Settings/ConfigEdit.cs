@@ -76,9 +76,8 @@ internal static partial class ConfigEdit
         var start = OperatingSystem.IsWindows()
             ? new ProcessStartInfo("cmd.exe", $"/s /c \"{editor} \"{file}\"\"")
             : new ProcessStartInfo("/bin/sh", ["-c", $"{editor} \"$1\"", "sh", file]);
-        using var process = Process.Start(start)
-            ?? throw new ClientException(ExitCodes.Error, $"{start.FileName} cannot be started");
-        await process.WaitForExitAsync(cancellation);
+        var process = await Process.RunAsync(start, cancellation);
+        cancellation.ThrowIfCancellationRequested();
         if (process.ExitCode != 0)
         {
             throw new ClientException(

@@ -48,8 +48,7 @@ internal static class RebootCommand
         HelpName = "TIME",
     };
 
-    private static readonly WaitOptions Waiting =
-        BusyClientOptions.Waiting("all machines are back", byDefault: true);
+    private static readonly WaitOptions Waiting = new("all machines are back");
 
     public static Command Build()
     {
@@ -58,7 +57,7 @@ internal static class RebootCommand
             Rolling, All, DryRun, Cancel, Interrupt, Timeout, ClientOptions.Json,
         };
         command.Validators.Add(Validate);
-        return BusyClientOptions.With(command, Waiting).Client(RunAsync);
+        return Waiting.AddTo(BusyClientOptions.With(command)).Client(RunAsync);
     }
 
     private static void Validate(CommandResult result)

@@ -9,8 +9,7 @@ namespace MySqlHa.Cli;
 /// <summary><c>mysqlha restart-mysqld</c>: restarts one mysqld, or with <c>--rolling</c> each one that needs it.</summary>
 internal static class RestartCommand
 {
-    private static readonly WaitOptions Waiting =
-        BusyClientOptions.Waiting("each restarted mysqld is back", byDefault: true);
+    private static readonly WaitOptions Waiting = new("each restarted mysqld is back");
 
     private static readonly Argument<string?> Node = new("N")
     {
@@ -50,15 +49,15 @@ internal static class RestartCommand
             + "Asks for confirmation, unless --yes is given",
     };
 
-    public static Command Build(string name)
+    public static Command Build()
     {
         var command = new Command(
-            name, "Restarts the mysqld of a follower, or with --rolling every mysqld that needs it")
+            "restart-mysqld", "Restarts the mysqld of a follower, or with --rolling every mysqld that needs it")
         {
             Node, Rolling, All, DryRun, Cancel, Interrupt, Confirmation.Yes, ClientOptions.Json,
         };
         command.Validators.Add(Validate);
-        return BusyClientOptions.WithLeaderChange(command, Waiting).Client(RunAsync);
+        return Waiting.AddTo(BusyClientOptions.WithLeaderChange(command)).Client(RunAsync);
     }
 
     private static void Validate(CommandResult result)
@@ -68,7 +67,6 @@ internal static class RestartCommand
         if (hasMember == isRolling)
         {
             result.AddError("pass either a member or --rolling");
-            BusyClientOptions.RequireMemberBeforeWait(result, Node);
         }
 
         if (!isRolling && (result.GetValue(All) || result.GetValue(DryRun) || result.GetValue(Cancel)))
@@ -107,8 +105,7 @@ internal static class RestartCommand
 
         if (!isRolling && result.GetValue(Waiting.NoWait))
         {
-            result.AddError(
-                "--no-wait requires --rolling: the restart of one member is answered within 30 s");
+            result.AddError("--no-wait requires --rolling: leave it out to restart one member");
         }
     }
 
@@ -154,8 +151,21 @@ internal static class RestartCommand
             return ExitCodes.Refused;
         }
 
-        return await OperatorCall.SendAsync(parse, client, request, cancellation);
+        var answer = await client.AskAsync(request, cancellation);
+        if (!ProgressWait.IsStillAtWork(answer))
+        {
+            return await OperatorCall.PrintAsync(parse, answer);
+        }
+
+        // The recovery of a large server can take any time.
+        var begun = new OperatorAnswer(OperatorOutcome.Done, new Reason("restarted", answer.Reason.Text));
+        return await ProgressWait.FinishAsync(parse, client, begun, now => StateOf(now, member, request), cancellation);
     }
+
+    private static WorkState StateOf(ClusterView view, MemberView before, RestartRequest request) =>
+        view.Member(before.Id) is { } member && member.MysqldPid != before.MysqldPid
+            ? AddCommand.StateOf(view, member, request)
+            : new WorkState($"the mysqld of {before.Name} is not restarted yet");
 
     private static bool Confirmed(ParseResult parse, MemberView leader)
     {

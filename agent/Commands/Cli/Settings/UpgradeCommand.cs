@@ -46,8 +46,7 @@ internal static class UpgradeCommand
         Description = "Upgrade a single node, which takes no writes meanwhile",
     };
 
-    private static readonly WaitOptions Waiting = new(
-        "the upgrade has ended or needs you", byDefault: true);
+    private static readonly WaitOptions Waiting = new("the upgrade has ended or needs you");
 
     public static Command Build()
     {

@@ -10,10 +10,13 @@ internal static class PromoteCommand
     private const string CutOff = "If the old primary runs and cannot reach the backups, "
         + "it still takes writes: keep applications off it.";
 
+    private static readonly Option<bool> AcceptLoss = Confirmation.AcceptLoss(
+        "Promote even if the primary does not answer, or rows or settings differ. Commits that this cluster lacks are lost");
+
     private static readonly Option<bool> Force = new("--force")
     {
-        Description = "Do not ask the primary, "
-            + "and open even if the backups are unavailable or incomplete. Later commits are lost",
+        Description = "With --accept-data-loss: do not ask the primary, "
+            + "and open even if the backups are unavailable or incomplete",
     };
 
     private static readonly Option<bool> DryRun = new("--dry-run")
@@ -25,14 +28,21 @@ internal static class PromoteCommand
     public static Command Build()
     {
         const string Description = "Makes this standby the primary. "
-            + "No commit is lost if the primary answers; otherwise it asks first";
+            + "No commit is lost if the primary answers; otherwise it needs --accept-data-loss";
         var timeout = WaitCommand.TimeoutOption();
         timeout.Description = "How long to try again while the standby catches up or its leader "
             + "changes, like 30s or 5m";
         var command = new Command("promote", Description)
         {
-            Confirmation.Yes, Force, DryRun, timeout, ClientOptions.Json,
+            AcceptLoss, Force, DryRun, timeout, Confirmation.Yes, ClientOptions.Json,
         };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(Force) && !result.GetValue(AcceptLoss) && !result.GetValue(DryRun))
+            {
+                result.AddError("--force loses the commits that this cluster lacks; add --accept-data-loss");
+            }
+        });
         return command.Client((parse, client, cancellation) =>
             RunAsync(parse, client, Times.OrZero(parse.GetValue(timeout)), cancellation));
     }
@@ -46,11 +56,10 @@ internal static class PromoteCommand
             return await OperatorCall.PrintAsync(parse, Outlook(view));
         }
 
-        var acceptsLoss = parse.GetValue(Confirmation.Yes);
-        var request = new StandbyRequest(0, StandbyAction.Promote, acceptsLoss, parse.GetValue(Force));
+        var request = new StandbyRequest(0, StandbyAction.Promote, parse.GetValue(AcceptLoss), parse.GetValue(Force));
         var own = OwnStatus(view);
-        const string Unasked = "The primary is not asked to close first.";
-        if (request.Force && !IsConfirmed(parse, Unasked, own?.Until))
+        var risk = request.Force ? "The primary is not asked to close first." : "This goes on even if the primary does not answer.";
+        if (request.AcceptDataLoss && !IsConfirmed(parse, risk, own?.Until))
         {
             return await StandbyCommand.NotConfirmedAsync(parse);
         }
@@ -64,16 +73,6 @@ internal static class PromoteCommand
 
         var run = new PromoteRun(members, view, limit, messages, cancellation);
         var answer = await run.RunAsync(request);
-        if (answer.Reason.Code == "primary-silent" && Confirmation.TerminalInput() is not null)
-        {
-            if (!IsConfirmed(parse, "The primary does not answer.", answer.Promotion?.Until))
-            {
-                return await StandbyCommand.NotConfirmedAsync(parse, answer.Promotion);
-            }
-
-            answer = await run.RunAsync(request with { AcceptDataLoss = true });
-        }
-
         var code = await OperatorCall.PrintAsync(parse, answer);
         if (code == ExitCodes.Ok)
         {
@@ -122,7 +121,7 @@ internal static class PromoteCommand
             : "It is not known which of its commits this cluster has. "
                 + "All others will be missing here.";
         string[] lines = [$"{why} {loss}", CutOff];
-        return Confirmation.IsGiven(parse, "that commits may be lost", lines, "the word", "promote");
+        return Confirmation.IsAgreed(parse, lines, "the word", "promote");
     }
 
     /// <param name="promotion">Null: the answer was lost, so it is not known whether the old primary closed first.</param>

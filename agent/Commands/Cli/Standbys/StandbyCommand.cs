@@ -13,8 +13,10 @@ internal static class StandbyCommand
 {
     private const string NoStandby = "this cluster neither is a standby nor has one";
 
-    private static readonly WaitOptions Waiting = new(
-        "the cluster follows the primary", byDefault: true);
+    private static readonly WaitOptions Waiting = new("the cluster follows the primary");
+
+    private static readonly Option<bool> AcceptLoss = Confirmation.AcceptLoss(
+        "Rejoin even if this cluster has commits that the new primary lacks; they then remain only in an archive");
 
     public static Command Build()
     {
@@ -27,7 +29,7 @@ internal static class StandbyCommand
         var rejoin = new Command(
             "rejoin", "Makes this former primary a standby of the cluster that replaced it")
         {
-            Confirmation.Yes, ClientOptions.Json, ProgressWait.Timeout,
+            AcceptLoss, Confirmation.Yes, ClientOptions.Json, ProgressWait.Timeout,
         };
         var recopy = new Command(
             "recopy",
@@ -54,11 +56,10 @@ internal static class StandbyCommand
             : $"{CommandTree.Program} {words}";
 
     /// <summary>Adds the JSON document to the refusal that <see cref="Confirmation"/> has printed, and returns the exit code.</summary>
-    public static async Task<int> NotConfirmedAsync(
-        ParseResult parse, PromotionView? promotion = null)
+    public static async Task<int> NotConfirmedAsync(ParseResult parse)
     {
         var why = new Reason("not-confirmed", "the command was not confirmed; pass --yes");
-        var answer = new OperatorAnswer(OperatorOutcome.Refused, why) { Promotion = promotion };
+        var answer = new OperatorAnswer(OperatorOutcome.Refused, why);
         return parse.GetValue(ClientOptions.Json)
             ? await OperatorCall.PrintAsync(parse, answer)
             : ExitCodes.Refused;
@@ -170,7 +171,7 @@ internal static class StandbyCommand
     private static bool IsCounting(ClusterView view) =>
         view.Standby is { Phase: StandbyPhase.Fenced, Lost: null };
 
-    /// <summary>The leader asks for no confirmation. So without --yes, the request is sent only if the view shows what it costs.</summary>
+    /// <summary>The leader asks no question. So without --accept-data-loss, the view has to show that nothing is lost.</summary>
     private static async Task<int> RejoinAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
@@ -183,28 +184,32 @@ internal static class StandbyCommand
             view = await client.ViewAsync(cancellation);
         }
 
+        var losesWrites = view.Standby is { Phase: StandbyPhase.Fenced, Lost.Transactions.IsEmpty: false };
+        if (losesWrites)
+        {
+            PrintLoss(parse, view);
+        }
+
         var obstacle = view.Standby switch
         {
             null or { Phase: StandbyPhase.Primary or StandbyPhase.Closing } =>
-                "this cluster knows of no cluster that has replaced it",
-            _ when IsCounting(view) => "the leader has not counted the lost transactions yet",
+                "this cluster knows of no cluster that has replaced it; see 'mysqlha standby status'",
+            _ when IsCounting(view) => "the leader has not counted the lost transactions yet; try again later",
+            _ when losesWrites => "this cluster has commits that the new primary lacks; to give them up, add --accept-data-loss",
             _ => null,
         };
-        if (obstacle is not null && !parse.GetValue(Confirmation.Yes))
+        if (obstacle is not null && !parse.GetValue(AcceptLoss))
         {
-            var why = new Reason("standby", $"{obstacle}; see 'mysqlha standby status'");
-            var refusal = new OperatorAnswer(OperatorOutcome.Refused, why);
+            var refusal = new OperatorAnswer(OperatorOutcome.Refused, new Reason("standby", obstacle));
             return await OperatorCall.PrintAsync(parse, refusal);
         }
 
-        var losesWrites =
-            view.Standby is { Phase: StandbyPhase.Fenced, Lost.Transactions.IsEmpty: false };
-        return losesWrites && !IsLossConfirmed(parse, view)
-            ? await NotConfirmedAsync(parse)
-            : await FollowAsync(parse, client, StandbyAction.Rejoin, cancellation);
+        return obstacle is null || Confirmation.IsAgreed(parse, [], "the word", "rejoin")
+            ? await FollowAsync(parse, client, StandbyAction.Rejoin, cancellation)
+            : await NotConfirmedAsync(parse);
     }
 
-    private static bool IsLossConfirmed(ParseResult parse, ClusterView view)
+    private static void PrintLoss(ParseResult parse, ClusterView view)
     {
         var messages = CommandOutput.Messages(parse);
         messages.WriteLine(string.Join('\n', LostLines(parse, view)));
@@ -213,8 +218,6 @@ internal static class StandbyCommand
             + "These transactions are kept in an archive that"
             + $" '{LineOf(parse, "history")}' then names, "
             + "and in this cluster's own backups for as long as 'backup.keep' says.");
-        return Confirmation.IsGiven(
-            parse, "that this cluster's data is replaced", [], "the word", "rejoin");
     }
 
     private static Task<int> RecopyAsync(
@@ -228,10 +231,10 @@ internal static class StandbyCommand
         CancellationToken cancellation)
     {
         var request = new StandbyRequest(0, action);
-        var code = await OperatorCall.SendAsync(parse, client, request, cancellation);
-        if (code != ExitCodes.Ok || !Waiting.Waits(parse))
+        var answer = await client.AskAsync(request, cancellation);
+        if (answer.Outcome != OperatorOutcome.Done || !Waiting.Waits(parse))
         {
-            return code;
+            return await OperatorCall.PrintAsync(parse, answer);
         }
 
         if (action == StandbyAction.Recopy)
@@ -239,6 +242,6 @@ internal static class StandbyCommand
             await Task.Delay(ProgressWait.ViewDelay, cancellation);
         }
 
-        return await ProgressWait.RunAsync(parse, client, StateOf, cancellation);
+        return await ProgressWait.FinishAsync(parse, client, answer, StateOf, cancellation);
     }
 }

@@ -30,19 +30,12 @@ internal static class CensusCommand
 
         var view = await client.ViewAsync(cancellation);
         Write(view, output);
-        try
+        var groups = await ServicesCommand.AskAsync(client, cancellation);
+        var others = groups.Where(g => g.Group != view.ServiceGroup).ToList();
+        if (others.Count > 0)
         {
-            var groups = await ServicesCommand.AskAsync(client, cancellation);
-            var others = groups.Where(g => g.Group != view.ServiceGroup).ToList();
-            if (others.Count > 0)
-            {
-                output.WriteLine("\nother groups of the ring, by gossip:");
-                ServicesCommand.Write(others, output);
-            }
-        }
-        catch (ClientException)
-        {
-            // An older agent does not report other groups.
+            output.WriteLine("\nother groups of the ring, by gossip:");
+            ServicesCommand.Write(others, output);
         }
 
         return ExitCodes.Ok;

@@ -15,7 +15,6 @@ internal static class ExplainCommand
     private static void Write(ClusterView view, TextWriter output) => output.Write(
         view.Explanation is { } explained
             ? ExplanationText.Of(explained)
-            : $"{view.NameOf(view.Self)} has no explanation: it is not in a cluster yet, "
-                + "or its agent is older than this command\n"
+            : $"{view.NameOf(view.Self)} has no explanation: it is not in a cluster yet\n"
                 + string.Concat(view.Reasons.Take(3).Select(r => $"  - {r.Text}\n")));
 }

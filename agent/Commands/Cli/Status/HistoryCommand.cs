@@ -49,17 +49,10 @@ internal static class HistoryCommand
         }
 
         Write(await client.ViewAsync(cancellation), output);
-        try
+        if (await FetchAuditAsync(client, cancellation) is { Count: > 0 } asked)
         {
-            if (await FetchAuditAsync(client, cancellation) is { Count: > 0 } asked)
-            {
-                output.WriteLine();
-                Write([.. asked.Skip(asked.Count - LastRequests)], output);
-            }
-        }
-        catch (ClientException)
-        {
-            // An older agent has no audit log.
+            output.WriteLine();
+            Write([.. asked.Skip(asked.Count - LastRequests)], output);
         }
 
         return ExitCodes.Ok;
@@ -93,7 +86,7 @@ internal static class HistoryCommand
                 : "not known";
             table.Add(
                 a.Number.ToString(CultureInfo.InvariantCulture),
-                ViewText.Time(a.At),
+                TimeText.Of(a.At),
                 a.Who,
                 a.Role,
                 a.From,
@@ -115,8 +108,8 @@ internal static class HistoryCommand
                 e.Number.ToString(CultureInfo.InvariantCulture),
                 view.NameOf(e.Leader),
                 e.LeaderAddress,
-                ViewText.Time(e.OpenedAt),
-                e.ClosedAt is { } closed ? ViewText.Time(closed) : e.Open ? "open" : "-",
+                TimeText.Of(e.OpenedAt),
+                e.ClosedAt is { } closed ? TimeText.Of(closed) : e.Open ? "open" : "-",
                 e.OpenReason + ending);
             if (e.Phases is { } phases)
             {
@@ -126,7 +119,7 @@ internal static class HistoryCommand
             foreach (var plan in e.PlansDropped)
             {
                 var end = plan.Cancelled ? "cancelled" : $"dropped: {plan.Reason}";
-                table.Add("", "", "", ViewText.Time(plan.DroppedAt), "", $"{plan.What} was {end}");
+                table.Add("", "", "", TimeText.Of(plan.DroppedAt), "", $"{plan.What} was {end}");
             }
 
             foreach (var tail in e.Archived)
@@ -134,7 +127,7 @@ internal static class HistoryCommand
                 var count = tail.Transactions.Count;
                 var noun = count == 1 ? "transaction" : "transactions";
                 var what = $"archived: {count} {noun} of {view.NameOf(tail.Node)} in {tail.Path}";
-                table.Add("", "", "", ViewText.Time(tail.At), "", what);
+                table.Add("", "", "", TimeText.Of(tail.At), "", what);
             }
         }
 

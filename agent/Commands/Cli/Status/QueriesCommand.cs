@@ -75,10 +75,10 @@ internal static class QueriesCommand
         return command.Client(RunAsync);
     }
 
-    public static Command BuildKill(string name)
+    public static Command BuildKill()
     {
         var command = new Command(
-            name, "Ends a client's session; its open transaction is rolled back")
+            "kill-session", "Ends a client's session; its open transaction is rolled back")
         {
             Session, On,
         };
@@ -126,7 +126,7 @@ internal static class QueriesCommand
         }
         else
         {
-            var time = ViewText.Time(since);
+            var time = TimeText.Of(since);
             output.WriteLine($"{PlainText.OneLine(node)}, statements since {time}");
             var table = new TextTable(
                 "SHARE", "TOTAL", "COUNT", "MEAN", "95 %", "ROWS READ", "SENT", "SCHEMA", "STATEMENT")
@@ -191,16 +191,16 @@ internal static class QueriesCommand
 
     private static void PrintRunning(TextWriter output, ServerLoad load)
     {
+        var running = load.Running ?? [];
         var count = load switch
         {
-            { Running: null } => "unknown, because the agent is older",
             { RunningCount: 0 } => "nothing",
-            _ when load.RunningCount > load.Running.Count =>
-                $"{Count(load.RunningCount)}, the oldest {load.Running.Count} of them",
+            _ when load.RunningCount > running.Count =>
+                $"{Count(load.RunningCount)}, the oldest {running.Count} of them",
             _ => Count(load.RunningCount),
         };
         output.WriteLine($"\nrunning now: {count}");
-        if (load.Running is { Count: > 0 } running)
+        if (running.Count > 0)
         {
             var table = new TextTable("SESSION", "ACCOUNT", "FOR", "STATEMENT");
             foreach (var one in running)
@@ -225,7 +225,7 @@ internal static class QueriesCommand
             var took = $"{Time(one.Milliseconds)} ({Time(one.LockMilliseconds)} for locks)";
             var rows = $"{Count(one.RowsExamined)} rows read, {Count(one.RowsSent)} sent";
             var who = $"session {one.Session} ({one.Account}), schema {one.Schema ?? "-"}";
-            var headline = $"{ViewText.Time(one.At)}: {took}, {rows}; {who}";
+            var headline = $"{TimeText.Of(one.At)}: {took}, {rows}; {who}";
             output.WriteLine("\n" + PlainText.OneLine(headline));
             output.WriteLine("  " + PlainText.OneLine(one.Text));
         }

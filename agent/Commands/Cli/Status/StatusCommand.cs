@@ -4,6 +4,7 @@ using System.Net;
 using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
+using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
@@ -11,15 +12,10 @@ namespace MySqlHa.Cli;
 internal static class StatusCommand
 {
     public static Command Build() =>
-        Build(
-            "status",
-            "Shows the leader and the state of each member; exit code 3 if there is no leader");
-
-    /// <summary><c>mysqlha list</c>: another name, for people who look for the members.</summary>
-    public static Command BuildList() => Build("list", "The same as 'mysqlha status'");
-
-    private static Command Build(string name, string description) =>
-        new Command(name, description) { ClientOptions.Json }.Client(RunAsync);
+        new Command("status", "Shows the leader and the state of each member; exit code 3 if there is no leader")
+        {
+            StatusCheck.Option, ClientOptions.Json,
+        }.Client(RunAsync);
 
     internal static async Task<int> RunAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
@@ -35,6 +31,11 @@ internal static class StatusCommand
         {
             Write(view, output);
             WriteVerdict(view.Verdict, output);
+        }
+
+        if (parse.GetValue(StatusCheck.Option))
+        {
+            return StatusCheck.ExitCodeOf(view);
         }
 
         return ViewText.Leader(view) is null ? ExitCodes.NoLeader : ExitCodes.Ok;
@@ -107,7 +108,7 @@ internal static class StatusCommand
     {
         if (member.VerifiedAt() is { } at)
         {
-            return ViewText.Time(at);
+            return TimeText.Of(at);
         }
 
         return member.Checks is null ? "unknown" : "not yet";
@@ -129,11 +130,11 @@ internal static class StatusCommand
         {
             { Holds: false } => "the proof failed",
             { Tables: > 0, Percent: { } share } proof =>
-                $"proved {ViewText.Time(proof.Begun)} ({share} %)",
-            { Tables: > 0 } proof => $"proved {ViewText.Time(proof.Begun)}",
+                $"proved {TimeText.Of(proof.Begun)} ({share} %)",
+            { Tables: > 0 } proof => $"proved {TimeText.Of(proof.Begun)}",
             _ => "not proved yet",
         };
-        return $"base copy of {ViewText.Time(copied)}; {proved}";
+        return $"base copy of {TimeText.Of(copied)}; {proved}";
     }
 
     private static void WritePorts(ClusterView view, ProxyView proxy, TextWriter output)
@@ -197,6 +198,6 @@ internal static class StatusCommand
     private static string Maintained(MaintenanceView maintenance)
     {
         var reason = maintenance.Reason.Length > 0 ? $" ({maintenance.Reason})" : "";
-        return $"in maintenance until {ViewText.Time(maintenance.Until)}{reason}";
+        return $"in maintenance until {TimeText.Of(maintenance.Until)}{reason}";
     }
 }

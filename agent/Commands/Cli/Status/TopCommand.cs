@@ -154,7 +154,6 @@ internal static class TopCommand
         return false;
     }
 
-    /// <summary>Returns no events if the agent is too old to report them.</summary>
     private static async Task<IReadOnlyList<ClusterEvent>> EventsAsync(
         ClusterClient client, long after, CancellationToken cancellation)
     {
@@ -163,9 +162,9 @@ internal static class TopCommand
             var text = await client.ReadAsync($"v1/events?after={after}", cancellation);
             return ViewReader.Events(Encoding.UTF8.GetBytes(text));
         }
-        catch (Exception e) when (e is ClientException or JsonException)
+        catch (JsonException e)
         {
-            return [];
+            throw new ClientException(ExitCodes.Error, $"the events cannot be read: {e.Message}");
         }
     }
 }

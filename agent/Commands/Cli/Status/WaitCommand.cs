@@ -11,6 +11,8 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal static class WaitCommand
 {
+    public const string UsualTimeout = "60s";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
@@ -23,9 +25,7 @@ internal static class WaitCommand
 
     private static readonly Option<bool> Self = new("--self")
     {
-        Description = "Does not wait for other nodes that a failover needs. "
-            + "Also set by MYSQLHA_WAIT_SELF=1, which older versions ignore",
-        DefaultValueFactory = _ => Environment.GetEnvironmentVariable("MYSQLHA_WAIT_SELF") == "1",
+        Description = "Does not wait for what only a failover needs: other nodes, and the end of a pause",
     };
 
     public static Option<string> TimeoutOption()
@@ -35,7 +35,7 @@ internal static class WaitCommand
             Description = "How long to wait without progress, like 30s or 5m; "
                 + "a plain number means seconds",
             HelpName = "DURATION",
-            DefaultValueFactory = _ => "60s",
+            DefaultValueFactory = _ => UsualTimeout,
         };
         timeout.Validators.Add(result =>
         {
@@ -99,13 +99,11 @@ internal static class WaitCommand
             member is { Role: MemberRole.Follower, Health: MemberHealth.Ok };
     }
 
-    // No failover is ever possible with fewer than three voters, and a pause is the operator's wish.
+    // No failover is ever possible with fewer than three voters.
     private static IEnumerable<Reason> FailoverObstacles(ClusterView view)
     {
         var obstacles = view.VotersExpected < 3 ? [] : view.Explanation?.Obstacles ?? [];
-        return obstacles
-            .Where(o => o.Code != "paused")
-            .Select(o => o with { Text = $"no failover is possible: {o.Text}" });
+        return obstacles.Select(o => o with { Text = $"no failover is possible: {o.Text}" });
     }
 
     /// <summary>The member replicates from the current leader, and admits clients.</summary>
@@ -131,7 +129,7 @@ internal static class WaitCommand
         return standby.HasPassword
             ? null
             : "the primary has not sent the application's password yet; "
-                + "if it is lost, run 'mysqlha promote' and 'mysqlha user rotate'";
+                + "if it is lost, run 'mysqlha promote --accept-data-loss' and 'mysqlha user rotate'";
     }
 
     private static IEnumerable<Reason> FollowerWaitReasons(ClusterView view, MemberView me)

@@ -10,6 +10,9 @@ internal static class Confirmation
         Description = "Do not ask for confirmation",
     };
 
+    /// <summary>The only way to give up commits. <see cref="Yes"/> never does that, because scripts pass it to every command.</summary>
+    public static Option<bool> AcceptLoss(string description) => new("--accept-data-loss") { Description = description };
+
     /// <summary>Returns the input of the user at the terminal; null: there is no terminal.</summary>
     internal static Func<TextReader?> TerminalInput { get; set; } =
         () => Console.IsInputRedirected ? null : Console.In;
@@ -33,7 +36,8 @@ internal static class Confirmation
     }
 
     /// <summary>
-    /// Like <see cref="IsGiven"/>, for commands that scripts have always run without --yes: without a terminal no confirmation is needed.
+    /// Like <see cref="IsGiven"/>, but without a terminal no confirmation is needed: the command deletes nothing, deletes only what is
+    /// in a sandbox, or was given <see cref="AcceptLoss"/>.
     /// </summary>
     public static bool IsAgreed(
         ParseResult parse, IEnumerable<string> what, string whose, string name)

@@ -90,9 +90,6 @@ internal static class ViewText
         _ => string.Create(CultureInfo.InvariantCulture, $"{seconds:0.0} s"),
     };
 
-    public static string Time(DateTimeOffset at) =>
-        at.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-
     public static void WriteReasons(ClusterView view, TextWriter output)
     {
         foreach (var reason in view.Reasons)

@@ -6,7 +6,7 @@ main() {
         systemctl -q enable mysqlha-fence.service mysqlha-guard.service mysqlha.service
         systemctl start mysqlha.service
     fi
-    why=$(MYSQLHA_WAIT_SELF=1 mysqlha wait --timeout "$WAIT" 2>&1 >/dev/null) || {
+    why=$(mysqlha wait --self --timeout "$WAIT" 2>&1 >/dev/null) || {
         # What the agent itself has to say, not what systemd says of it.
         last=$(journalctl -u mysqlha.service -n 300 -o cat 2>/dev/null | grep -E ' crit: |^mysqlha: |^  [a-z-]+ |Unhandled exception' | tail -n 1) || true
         fail "${why#mysqlha: }${last:+; last agent error: $last}"

@@ -37,7 +37,7 @@ public sealed class BinlogReaderTests(SandboxCluster cluster, ITestOutputHelper 
             await using var probe = await WritersProbe.StartAsync(cluster, leader);
             probe.ScaleDown();
             await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("switchover", $"{(node % 3) + 1}"));
-            await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("kill", $"{node}", "--machine"));
+            await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("kill-node", $"{node}", "--machine"));
 
             // A reader of the leader itself shows that this partition does undo commits.
             leader = (await cluster.HealthyAsync(within: 60)).LeaderNumber;

@@ -43,7 +43,7 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
             var second = SandboxCluster.Numbers.First(n => n != first);
             await SandboxProgram.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
             await WaitForOrdersAsync(programs);
-            await SandboxProgram.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("kill-node", second.ToString(CultureInfo.InvariantCulture));
             await WaitForOrdersAsync(programs);
         }
         finally

@@ -42,7 +42,7 @@ public sealed class SchemaChangeTests(SandboxCluster cluster, ITestOutputHelper 
             await SandboxProgram.RunAsync(fault switch
             {
                 "switchover" => ["switchover", "1"], // the follower whose lag the tool watches
-                "crash" => ["kill", $"{leader}", "--mysqld"],
+                "crash" => ["kill-node", $"{leader}", "--mysqld"],
                 _ => ["partition", $"{leader}"],
             });
             Assert.False(tool.IsCompleted && (await tool).Exit == 0, "the tool was done before the fault");

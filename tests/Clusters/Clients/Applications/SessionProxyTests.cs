@@ -135,7 +135,7 @@ public sealed class SessionProxyTests(SandboxCluster cluster, ITestOutputHelper 
         await Eventually.HoldsAsync(
             "the migration has begun", () => Task.FromResult(first.IsCompleted || File.Exists(Path.Combine(terminal.Folder, "begun"))));
 
-        Assert.Equal(0, (await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(1), "switchover", "--wait", "5m")).Exit);
+        Assert.Equal(0, (await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(1), "switchover", "--grace", "5m")).Exit);
         var second = await terminal.TryAsync($"{migrate}; touch continue");
         _ = await first;
 
@@ -168,7 +168,7 @@ public sealed class SessionProxyTests(SandboxCluster cluster, ITestOutputHelper 
             _ = await cluster.HealthyAsync(within: 90);
         }
 
-        var (exit, printed, errors) = await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), "restart", "--rolling", "--all");
+        var (exit, printed, errors) = await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), "restart-mysqld", "--rolling", "--all");
         Assert.True(exit == 0, printed + errors);
         await attempts.ProgressAsync();
         attempts.Report("After all planned work");

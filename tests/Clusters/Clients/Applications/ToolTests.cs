@@ -246,7 +246,7 @@ public sealed class ToolTests(SandboxCluster cluster)
                 await UntilReadAsync(50);
                 await SandboxProgram.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
                 await shop.WaitForMoreAsync(orders: 50, within: 60);
-                await SandboxProgram.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
+                await SandboxProgram.RunAsync("kill-node", second.ToString(CultureInfo.InvariantCulture));
                 await shop.WaitForMoreAsync(orders: 50, within: 60);
                 _ = await reading.WaitAsync(TimeSpan.FromSeconds(30)); // its server is gone
                 reading = reader.ReadAsync(third, enough.Token);

@@ -41,7 +41,7 @@ public sealed class WebShopTests(SandboxCluster cluster)
         var second = SandboxCluster.Numbers.First(n => n != first);
         await SandboxProgram.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
         await WaitForOrdersAsync(taken, customers);
-        await SandboxProgram.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
+        await SandboxProgram.RunAsync("kill-node", second.ToString(CultureInfo.InvariantCulture));
         await WaitForOrdersAsync(taken, customers);
         await end.CancelAsync();
         await Task.WhenAll(customers);

@@ -35,7 +35,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
                 + $"unanswered {probe.Unanswered(began)}");
         }
 
-        await SandboxProgram.RunAsync("kill", "leader", "--mysqld");
+        await SandboxProgram.RunAsync("kill-node", "leader", "--mysqld");
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30, notBy: leader);
         _ = await cluster.HealthyAsync(within: 40);
         await probe.EveryRowIsEverywhereAsync(cluster);
@@ -102,7 +102,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         foreach (var follower in SandboxCluster.Numbers.Where(n => n != leader))
         {
-            await SandboxProgram.RunAsync("kill", $"{follower}");
+            await SandboxProgram.RunAsync("kill-node", $"{follower}");
         }
 
         // The remaining node is fenced when its lease expires.

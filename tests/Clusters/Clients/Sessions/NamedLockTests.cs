@@ -101,7 +101,7 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         var leader = Status.LeaderNumber;
         var bystander = await OpenAsync(1 + (leader % 3), from: Other);
         var (_, worker) = await JobAsync(holderAt: leader);
-        await SandboxProgram.RunAsync("kill", $"{leader}");
+        await SandboxProgram.RunAsync("kill-node", $"{leader}");
         Assert.Equal((NotRun, Closed), (await worker.AskAsync("SELECT 1"), await worker.AskAsync("SELECT 1")));
         Assert.Equal("1", await bystander.AskAsync("SELECT 1"));
         _ = await Cluster.ReadyAsync(within: 120);

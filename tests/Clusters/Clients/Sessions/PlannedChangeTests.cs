@@ -25,7 +25,7 @@ public sealed class PlannedChangeTests(SandboxCluster cluster) : SessionStory(cl
             (await MysqlhaAsync("switchover", "--dry-run")).Contains(named, StringComparison.Ordinal));
 
         var epoch = await Cluster[1].EpochAsync();
-        var switchover = SwitchOverWithAsync("--wait", "5m");
+        var switchover = SwitchOverWithAsync("--grace", "5m");
         await Task.Delay(3000);
         await table.DoAsync("DROP TABLE x");
         await Task.Delay(2000);
@@ -45,7 +45,7 @@ public sealed class PlannedChangeTests(SandboxCluster cluster) : SessionStory(cl
         var reading = await AfterAsync("BEGIN", "SELECT NOW(6)");
         var pinned = await AfterAsync("CREATE TEMPORARY TABLE x (n INT)");
 
-        var switchover = SwitchOverWithAsync("--wait", "5m", "--writers-only");
+        var switchover = SwitchOverWithAsync("--grace", "5m", "--writers-only");
         await switchover.WaitAsync(TimeSpan.FromMinutes(2), TestContext.Current.CancellationToken);
 
         Assert.Equal(Closed, await pinned.AskAsync("DO 1"));
@@ -116,7 +116,7 @@ public sealed class PlannedChangeTests(SandboxCluster cluster) : SessionStory(cl
             await HealthyAsync();
         }
 
-        _ = await MysqlhaAsync("restart", "--rolling", "--all");
+        _ = await MysqlhaAsync("restart-mysqld", "--rolling", "--all");
         await HealthyAsync();
     }
 }

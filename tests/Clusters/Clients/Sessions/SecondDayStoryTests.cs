@@ -32,7 +32,7 @@ public sealed class SecondDayStoryTests(SandboxCluster cluster) : SessionStory(c
         Assert.NotEqual("1", await oldSession.AskAsync("SELECT 1"));
 
         var replaced = $"{(Status.LeaderNumber % 3) + 1}";
-        _ = await SandboxProgram.RunAsync("replace", replaced);
+        _ = await SandboxProgram.RunAsync("replace", replaced, "--no-wait");
         await HealthyAsync();
         await Eventually.HoldsAsync("the new node leads", async () =>
             (await MysqlhaProgram.RunAsync("switchover", "--to", $"node{replaced}")).Exit == 0, seconds: 120);

@@ -30,7 +30,7 @@ public sealed class SecurityStoryTests(SandboxCluster cluster) : SessionStory(cl
         }
         finally
         {
-            _ = await MysqlhaAsync("user", "remove", "by_token");
+            _ = await MysqlhaAsync("user", "remove", "by_token", "--yes");
         }
     }
 

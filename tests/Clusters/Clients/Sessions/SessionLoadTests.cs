@@ -32,7 +32,7 @@ public sealed class SessionLoadTests(SandboxCluster cluster, ITestOutputHelper o
         var old = SandboxCluster.Numbers.SelectMany(ProxiesOf).ToList();
         var answers = await UnderLoadAsync(
         [
-            .. Enumerable.Repeat(SwitchOverAsync, Rounds - 1), () => MysqlhaAsync("restart", "--rolling", "--all"), UpgradeAsync,
+            .. Enumerable.Repeat(SwitchOverAsync, Rounds - 1), () => MysqlhaAsync("restart-mysqld", "--rolling", "--all"), UpgradeAsync,
             SwitchOverAsync,
         ]);
         Assert.True(answers.NoErrors, $"{answers}");
@@ -118,7 +118,7 @@ public sealed class SessionLoadTests(SandboxCluster cluster, ITestOutputHelper o
             var restart = Cluster.RestartAsync(node);
             await Eventually.HoldsAsync("a new proxy takes the clients", async () =>
             {
-                Array.ForEach([6446, 6447, RawClient.Port], port => new TcpClient(SandboxCluster.AddressOf(node), port).Dispose());
+                Array.ForEach([6446, 6447, 6451, RawClient.Port], port => new TcpClient(SandboxCluster.AddressOf(node), port).Dispose());
                 using var newcomer = await RawClient.OpenAsync(SandboxCluster.AddressOf(node), App, from: "127.9.8.7");
                 return restart.IsCompleted
                     && File.ReadAllText(Path.Combine(DataOf(node), "proxy.log")).Contains(retired, StringComparison.Ordinal);

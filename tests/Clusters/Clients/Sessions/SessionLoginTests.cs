@@ -220,7 +220,7 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
     private async Task RestartWithAsync(params string[] change)
     {
         _ = await MysqlhaAsync(["config", .. change]);
-        _ = await MysqlhaAsync("restart", "--rolling", "--all");
+        _ = await MysqlhaAsync("restart-mysqld", "--rolling", "--all");
         await HealthyAsync();
     }
 

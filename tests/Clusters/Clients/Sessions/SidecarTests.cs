@@ -88,7 +88,7 @@ public sealed class SidecarTests : OwnCluster
         [
             .. Nodes[0].Program.Skip(1),
             "proxy", "--address", Nodes[0].Host, "--ca", Path.Combine(Home, "ca.pem"), "--listen", Address,
-            "--socket", Socket, "--wait", "100s", .. flags,
+            "--socket", Socket, "--leader-timeout", "100s", .. flags,
         ]);
         (start.RedirectStandardOutput, start.RedirectStandardError, start.Environment["MYSQLHA_TOKEN"]) = (true, true, $"mha_{role}");
         _proxies.Add(Process.Start(start)!);

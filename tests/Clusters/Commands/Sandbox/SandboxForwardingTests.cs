@@ -21,7 +21,7 @@ public sealed class SandboxForwardingTests(SandboxCluster cluster)
         Assert.Equal(6450, (int)(await JsonAsync("dsn", "--sessions"))["port"]!);
         Assert.Equal("done", (string?)(await JsonAsync("queries"))["outcome"]);
 
-        var status = await JsonAsync("start", "1", "--wait");
+        var status = await JsonAsync("start", "1");
         Assert.Equal("follower", (string?)status["nodes"]![0]!["role"]);
     }
 
@@ -31,7 +31,7 @@ public sealed class SandboxForwardingTests(SandboxCluster cluster)
         var follower = ((await cluster.ReadyAsync()).LeaderNumber % 3) + 1;
         var before = (await JsonAsync("status"))["nodes"]![follower - 1]!;
 
-        _ = await SandboxProgram.RunAsync("reinit", $"{follower}", "--wait");
+        _ = await SandboxProgram.RunAsync("reinit", $"{follower}", "--yes");
 
         Assert.Equal("follower", (string?)(await JsonAsync("role", "--address", $"{follower}"))["role"]);
         Assert.NotEqual((int)before["mysqldPid"]!, (int)(await JsonAsync("status"))["nodes"]![follower - 1]!["mysqldPid"]!);

@@ -26,7 +26,7 @@ public sealed class BackupTurnsTests
         var other = cluster.Nodes.First(node => node != leader);
         var proving = cluster.Nodes.Last(node => node != leader);
 
-        _ = await cluster.RunAsync("backup", "verify", "--queue", "--node", proving.Name);
+        _ = await cluster.RunAsync("backup", "verify", "--queue", "--node", proving.Name, "--no-wait");
         var server = await FreezeTemporaryServerAsync(proving.Data);
 
         // Without its manifests the cluster has no base copy, so one is due. The proof has read its own already.

@@ -29,14 +29,14 @@ public sealed class LargeCopyTests(LinkCluster cluster, ITestOutputHelper output
         await Task.WhenAll(CreateSourceAsync(tables), NewClusterAsync());
         using var done = new CancellationTokenSource();
         var writing = WriteAsync(tables, done.Token);
-        _ = await LinkAsync(0, ["start", .. Source]);
+        _ = await LinkAsync(0, ["start", "--no-wait", .. Source]);
         foreach (var share in (double[])[0.1, 0.3, 0.5])
         {
             var link = await UntilAsync("more rows are copied", link => link.Copied > share);
             Assert.Equal(LinkPhase.Copying, link.Phase);
             var status = await Cluster.ExpectAsync("a node leads", 600, status => status.LeaderNumber > 0);
             SayMemory(status);
-            await SandboxProgram.RunAsync("kill", $"{status.LeaderNumber}", "--machine");
+            await SandboxProgram.RunAsync("kill-node", $"{status.LeaderNumber}", "--machine");
             _ = await Cluster.OtherLeaderAsync(status.LeaderNumber, within: 600);
             await Cluster.StartAsync(status.LeaderNumber);
         }

@@ -95,7 +95,7 @@ public sealed class LinkEventTests(LinkCluster cluster, ITestOutputHelper output
             "CREATE SCHEMA d", "CREATE TABLE d.runs (id SERIAL PRIMARY KEY, name VARCHAR(20))", "CREATE USER shop IDENTIFIED BY 'shop'",
             "GRANT ALL ON d.* TO shop", SessionWriters.Table, Event("copied"), .. preparations,
         ]);
-        var said = await LinkAsync(0, ["start", .. Source]);
+        var said = await LinkAsync(0, ["start", "--no-wait", .. Source]);
         _ = await UntilAsync("the rows are equal", link => link.EqualAt is not null);
         return said;
     }

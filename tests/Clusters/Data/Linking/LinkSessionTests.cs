@@ -89,6 +89,6 @@ public sealed class LinkSessionTests(LinkCluster cluster, ITestOutputHelper outp
     {
         await Task.WhenAll(Old.StartAsync(mysqld, isRds, gtids: false, flags), NewClusterAsync());
         await Old.DoAsync("CREATE SCHEMA d", SessionWriters.Table, "CREATE USER shop IDENTIFIED BY 'shop'", "GRANT ALL ON d.* TO shop");
-        _ = await LinkAsync(0, ["start", .. Source]);
+        _ = await LinkAsync(0, ["start", "--no-wait", .. Source]);
     }
 }

@@ -31,7 +31,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         await Old.DoAsync("CREATE USER app IDENTIFIED BY 'old app' DEFAULT ROLE rds_superuser_role");
 
         await using var customers = new Customers(perSecond: 20);
-        _ = await LinkAsync(0, ["start", .. Source]);
+        _ = await LinkAsync(0, ["start", "--no-wait", .. Source]);
         _ = await ReadyAsync();
         _ = await LinkAsync(Refused, "back");
         Assert.Contains("--abandon", await LinkAsync(Refused, "end", "--yes"), StringComparison.Ordinal);
@@ -41,13 +41,14 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         _ = await UntilAsync("the difference is found", link => link.Problem?.Contains("my_shop.kinds", StringComparison.Ordinal) == true);
         await StackAlarms.OfSandbox.RaisesAsync("link");
         Assert.Contains("id = 77", await LinkAsync(Refused, "switch"), StringComparison.Ordinal);
-        _ = await LinkAsync(0, "start", "--again");
+        _ = await LinkAsync(0, "start", "--again", "--yes", "--no-wait");
         _ = await ReadyAsync();
 
         // The former leader's data, with what is left of its channel, goes into a clone.
         var former = (await Cluster.HealthyAsync(within: 120)).LeaderNumber;
         await SandboxProgram.RunAsync("switchover");
-        await SandboxProgram.RunAsync("reinit", $"{6 - former - (await Cluster.OtherLeaderAsync(former, within: 120)).LeaderNumber}");
+        var third = 6 - former - (await Cluster.OtherLeaderAsync(former, within: 120)).LeaderNumber;
+        await SandboxProgram.RunAsync("reinit", $"{third}", "--yes", "--no-wait");
         _ = await Cluster.HealthyAsync(within: 180);
         await using (var slow = await Old.ConnectAsync())
         {
@@ -85,7 +86,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         Assert.Equal(256, await Cluster.DoAsync((await Cluster.HealthyAsync(within: 60)).LeaderNumber, "DELETE FROM my_shop.kinds"));
 
         await SandboxProgram.RunAsync("mysql", "--", "--default-character-set=utf8mb4", "-e", "DROP SCHEMA my_shop; DROP SCHEMA `bulk é`");
-        _ = await LinkAsync(0, ["start", .. Source]);
+        _ = await LinkAsync(0, ["start", "--no-wait", .. Source]);
         _ = await UntilAsync("the rows are equal", link => link is { EqualAt: not null, WaitsFor.Length: 1 });
         _ = await LinkAsync(0, "switch", "--no-way-back");
         _ = await LinkAsync(Refused, "back");
@@ -101,7 +102,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         Assert.Contains("binlog retention hours", await LinkAsync(Refused, ["check", .. Source]), StringComparison.Ordinal);
         await Old.DoAsync(
             "CALL mysql.rds_set_configuration('binlog retention hours', 1)", "CREATE SCHEMA s", "CREATE TABLE s.t (n SERIAL)");
-        Assert.Contains("logs for 1 h", await LinkAsync(0, ["start", .. Source]), StringComparison.Ordinal);
+        Assert.Contains("logs for 1 h", await LinkAsync(0, ["start", "--no-wait", .. Source]), StringComparison.Ordinal);
         _ = await ReadyAsync();
         var filter = Regex.Match(await LinkAsync(Refused, "switch"), "replicate-wild-ignore-table=([a-z.,%]+%)").Groups[1].Value;
         await Old.RestartAsync([.. filter.Split(',').Select(tables => $"--replicate-wild-ignore-table={tables}")]);

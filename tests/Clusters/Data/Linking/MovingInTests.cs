@@ -64,7 +64,7 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
         await Old.DoAsync([.. OldShop.Statements(Scale.Number("LINK_MEGABYTES") ?? Scale.Of(nightly: 20, soak: 2048))]);
         await NewClusterAsync();
         await using var customers = new Customers(Scale.Number("LINK_WRITES") ?? 200);
-        _ = await LinkAsync(0, ["start", .. Source]);
+        _ = await LinkAsync(0, ["start", "--no-wait", .. Source]);
         _ = await UntilAsync("rows are being copied", link => link.Copied > 0.01);
         await Old.DoAsync(
             "USE my_shop", "ALTER TABLE `bulk é`.`a``b` ADD later INT DEFAULT 7", "ALTER TABLE kinds ADD KEY (c0), FORCE",
@@ -72,7 +72,7 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
         _ = await UntilAsync("the cluster follows", link => link is { Phase: LinkPhase.Following, LagSeconds: not null });
         Assert.NotEqual(0, (await SandboxProgram.TryAsync("mysql", "--", "-e", "DELETE FROM my_shop.kinds")).Exit);
 
-        await SandboxProgram.RunAsync("kill", "leader");
+        await SandboxProgram.RunAsync("kill-node", "leader");
         _ = await Cluster.ReadyAsync(within: 600);
         await Old.DoAsync("CREATE USER late IDENTIFIED BY 'late'", "CREATE DEFINER = shop PROCEDURE my_shop.late() DO 1");
         for (var round = 0; round < 10; round++)

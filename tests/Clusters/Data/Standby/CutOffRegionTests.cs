@@ -56,7 +56,7 @@ public sealed class CutOffRegionTests(MinioServer server) : IClassFixture<MinioS
         await writers.UntilMoreAsync(40);
 
         pair.Cut(former, silently: true);
-        _ = await pair.PromoteAsync("--yes");
+        _ = await pair.PromoteAsync("--accept-data-loss");
         await AssertClosesOnConnectionAsync(pair, writers, cutOff: former);
     }
 
@@ -67,9 +67,9 @@ public sealed class CutOffRegionTests(MinioServer server) : IClassFixture<MinioS
         pair.Cut(next, silently: true);
         await using var writers = new ShopWriters(pair.Primary);
 
-        await next.RefusesAsync("--force", "promote", "--yes");
+        await next.RefusesAsync("--force", "promote", "--accept-data-loss");
         await Shop.AssertReadOnlyAsync(next);
-        _ = await pair.PromoteAsync("--yes", "--force");
+        _ = await pair.PromoteAsync("--accept-data-loss", "--force");
         await AssertClosesOnConnectionAsync(pair, writers, cutOff: next);
     }
 

@@ -67,11 +67,11 @@ public sealed class LostRegionTests(MinioServer server, ITestOutputHelper output
         var lostAt = DateTimeOffset.UtcNow;
         if (loss == 1)
         {
-            await pair.Standby.RefusesAsync("--yes", "promote");
+            await pair.Standby.RefusesAsync("--accept-data-loss", "promote", "--yes");
             await Shop.AssertReadOnlyAsync(pair.Standby);
         }
 
-        var until = (DateTimeOffset)(await pair.PromoteAsync("--yes"))["until"]!;
+        var until = (DateTimeOffset)(await pair.PromoteAsync("--accept-data-loss"))["until"]!;
         await pair.Primary.DoAsync(Shop.Note($"first {loss}"));
         var firstCommit = DateTimeOffset.UtcNow;
         var found = await pair.Primary.NumbersAsync(Shop.Entries);

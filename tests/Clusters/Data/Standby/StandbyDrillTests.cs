@@ -100,7 +100,7 @@ public sealed class StandbyDrillTests
             await UntilWritesReachPrimaryAsync(pair, "planned");
             await pair.UntilEqualAsync();
             await pair.Primary.LoseAsync();
-            _ = await pair.PromoteAsync("--yes");
+            _ = await pair.PromoteAsync("--accept-data-loss");
             await UntilWritesReachPrimaryAsync(pair, "after a loss");
         }
         finally

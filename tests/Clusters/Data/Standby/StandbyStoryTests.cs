@@ -145,7 +145,7 @@ public sealed class StandbyStoryTests
         await lost.LoseAsync();
         var lostAt = DateTimeOffset.UtcNow;
 
-        var promotion = await pair.PromoteAsync("--yes");
+        var promotion = await pair.PromoteAsync("--accept-data-loss");
         Assert.False((bool)promotion["planned"]!);
         await pair.Primary.DoAsync(Shop.Note("promoted"));
         await pair.Primary.UntilRowAsync(Shop.CountOf("promoted"), "1"); // what a follower lacks would count as lost

@@ -32,7 +32,7 @@ public sealed class CascadeTests(SandboxCluster cluster)
         }
         else
         {
-            _ = await SandboxProgram.RunAsync("kill", $"{follower}", "--machine");
+            _ = await SandboxProgram.RunAsync("kill-node", $"{follower}", "--machine");
         }
 
         await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
@@ -47,7 +47,7 @@ public sealed class CascadeTests(SandboxCluster cluster)
     {
         var former = (await cluster.ReadyAsync()).LeaderNumber;
         _ = await cluster.DoAsync(former, $"{RelatedTables.Drop}; {RelatedTables.Create}", Patience);
-        _ = await SandboxProgram.RunAsync("kill", $"{former}", "--machine");
+        _ = await SandboxProgram.RunAsync("kill-node", $"{former}", "--machine");
         var leader = (await cluster.OtherServingLeaderAsync(former, Patience)).LeaderNumber;
 
         await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
@@ -66,7 +66,7 @@ public sealed class CascadeTests(SandboxCluster cluster)
         await Task.WhenAll(SandboxCluster.Numbers.Select(node => CatchUpAsync(leader, node)));
         var recipient = Node(follower).Processes.Mysqlds.Single();
         var began = DateTime.UtcNow;
-        var cloning = SandboxProgram.RunAsync("reinit", $"{follower}");
+        var cloning = SandboxProgram.RunAsync("reinit", $"{follower}", "--yes", "--no-wait");
         await Eventually.HoldsAsync("the clone has ended", () => !recipient.Alive, Patience);
 
         await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));

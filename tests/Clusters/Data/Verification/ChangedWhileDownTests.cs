@@ -67,7 +67,7 @@ public sealed class ChangedWhileDownTests(ITestOutputHelper output) : IAsyncLife
 
     private async Task ChangeAsync(int node)
     {
-        _ = await RunAsync("kill", $"{node}", "--machine");
+        _ = await RunAsync("kill-node", $"{node}", "--machine");
         string[] flags =
         [
             "--skip-grant-tables", "--gtid-mode=ON", "--enforce-gtid-consistency", "--relay-log=relay", "--skip-replica-start",
@@ -87,7 +87,7 @@ public sealed class ChangedWhileDownTests(ITestOutputHelper output) : IAsyncLife
         var proof = default(JsonElement);
         await _cluster.UntilAsync($"node{node} has made a proof", async () =>
         {
-            isBegun = isBegun || (await MysqlhaProgram.RunAsync("backup", "verify", "--node", $"{node}")).Exit == 0;
+            isBegun = isBegun || (await MysqlhaProgram.RunAsync("backup", "verify", "--node", $"{node}", "--no-wait")).Exit == 0;
             proof = (await BackupsAsync()).GetProperty("proof");
             return proof.GetProperty("node").GetString() == $"node{node}" && proof.GetProperty("ended").GetDateTimeOffset() > asked;
         });

@@ -43,7 +43,7 @@ public sealed class DamagedFilesTests(RepairCluster cluster)
         _ = await cluster.FillAsync(l, "page");
         await cluster.WhileDownAsync(f, () => Overwrite(DataFile(f, "page/t.ibd"), (20 * Page) + 900, [.. "damaged!"u8]));
         await cluster.UntilAsync("F follows", l, view => view.Members[f - 1].ReceiverRunning);
-        _ = await RunAsync("reinit", $"{g}");
+        _ = await RunAsync("reinit", $"{g}", "--yes", "--no-wait");
         await cluster.UntilEventAsync(f, "repaired", "replaced");
         await cluster.UntilAsync(
             "all pages are checked", l, view => view.Members.All(m => m is { Defect: null, Checks.PagesAt: not null }));
@@ -80,7 +80,7 @@ public sealed class DamagedFilesTests(RepairCluster cluster)
     public async Task A_leader_with_a_damaged_binary_log_is_replaced(string damage)
     {
         var (l, f, g) = await cluster.RolesAsync();
-        _ = await RunAsync("kill", $"{f}", "--machine");
+        _ = await RunAsync("kill-node", $"{f}", "--machine");
         await cluster.SqlAsync(l, $"CREATE SCHEMA {damage}; USE {damage}; CREATE TABLE t (id INT PRIMARY KEY, v TEXT);"
             + $" INSERT t SELECT n, REPEAT('x', 1000) FROM {PlantedDifference.Numbers(1000)}");
         var (contents, log) = (await cluster.ContentsAsync(l, damage), Directory.GetFiles(DataFile(l, ""), "binlog.0*").Max()!);
@@ -111,7 +111,7 @@ public sealed class DamagedFilesTests(RepairCluster cluster)
         await cluster.WhileDownAsync(g, () => File.Delete(DataFile(g, "mysql.ibd")));
         await cluster.UntilAsync(
             "reinit is advised", l, view => view.Reasons.Any(r => r.Text.Contains($"reinit node{g}", StringComparison.Ordinal)));
-        _ = await RunAsync("reinit", $"{g}");
+        _ = await RunAsync("reinit", $"{g}", "--yes", "--no-wait");
         await cluster.AllHaveAsync(contents, "unstartable");
         _ = await CommandAsync("resume");
     }

@@ -163,7 +163,7 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
 
         var comparison = MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), "compare", "many");
         await Task.Delay(1000);
-        _ = await RunAsync("reinit", $"{f}");
+        _ = await RunAsync("reinit", $"{f}", "--yes", "--no-wait");
         Assert.False(comparison.IsCompleted, "the comparison ended before the clone began; create more tables");
 
         var (exit, found, errors) = await comparison;

@@ -45,7 +45,12 @@ public sealed class FalseAlarmTests(RepairCluster cluster, ITestOutputHelper out
             (l, var f, _) = await cluster.RolesAsync();
             var change = Task.Delay(TimeSpan.FromSeconds(25)).ContinueWith(
                 _ => TryAsync(
-                    (round % 3) switch { 0 => ["switchover", $"{f}"], 1 => ["kill", $"{l}"], _ => ["kill", $"{l}", "--machine"] }),
+                    (round % 3) switch
+                    {
+                        0 => ["switchover", $"{f}"],
+                        1 => ["kill-node", $"{l}"],
+                        _ => ["kill-node", $"{l}", "--machine"],
+                    }),
                 TaskScheduler.Default).Unwrap();
             for (; !change.IsCompleted; await Task.Delay(1000))
             {

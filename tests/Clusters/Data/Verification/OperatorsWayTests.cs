@@ -139,7 +139,7 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
     public async Task Switchovers_with_many_clients_on_busy_processors_kill_no_server()
     {
         var (l, f, g) = await cluster.RolesAsync();
-        _ = await RunAsync("kill", $"{g}", "--machine");
+        _ = await RunAsync("kill-node", $"{g}", "--machine");
         int[] Servers() => [.. new[] { l, f }.SelectMany(n => Node(n).Processes.Mysqlds).Select(p => p.Pid).Order()];
         var servers = Servers();
         await using var writers = await WritersProbe.StartAsync(cluster, l);

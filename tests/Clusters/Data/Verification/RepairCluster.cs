@@ -107,7 +107,7 @@ public sealed class RepairCluster : SandboxCluster
     /// <summary>Kills a node, changes its files, and starts it.</summary>
     internal async Task WhileDownAsync(int node, Action damage)
     {
-        _ = await SandboxProgram.RunAsync("kill", $"{node}", "--machine");
+        _ = await SandboxProgram.RunAsync("kill-node", $"{node}", "--machine");
         Array.ForEach(Directory.GetFiles(DataFile(node, ""), "*.dblwr"), File.Delete);
         damage();
         await StartAsync(node);

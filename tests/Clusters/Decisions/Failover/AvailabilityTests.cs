@@ -89,11 +89,11 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     {
         var (leader, _, probe) = await BeginAsync();
         await using var writers = probe;
-        await Task.WhenAll(SandboxCluster.Numbers.Select(n => SandboxProgram.RunAsync("kill", Text(n), "--machine")));
+        await Task.WhenAll(SandboxCluster.Numbers.Select(n => SandboxProgram.RunAsync("kill-node", Text(n), "--machine")));
         var dead = Stopwatch.GetTimestamp();
         foreach (var node in SandboxCluster.Numbers.Where(n => n != leader).Reverse().Append(leader))
         {
-            await SandboxProgram.RunAsync("start", Text(node));
+            await SandboxProgram.RunAsync("start", Text(node), "--no-wait");
         }
 
         _ = await cluster.HealthyAsync(within: 60);
@@ -109,7 +109,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
         await using var writers = probe;
         var before = await cluster.StatusAsync();
         var restart = Stopwatch.GetTimestamp();
-        await SandboxProgram.RunAsync("restart", Text(leader));
+        await SandboxProgram.RunAsync("restart-agent", Text(leader));
         var after = await cluster.ExpectAsync(
             "a whole cluster with a new agent", 40, s => s.Whole && s.Nodes[leader - 1].AgentPid != before.Nodes[leader - 1].AgentPid);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
@@ -131,7 +131,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
         _ = await cluster.DoAsync(
             leader, "CREATE EVENT clock.tick ON SCHEDULE EVERY 1 SECOND DO INSERT INTO clock.ticks (server) VALUES (@@server_id)");
         await WaitForTicksAsync(leader);
-        await SandboxProgram.RunAsync("kill", Text(leader), "--mysqld");
+        await SandboxProgram.RunAsync("kill-node", Text(leader), "--mysqld");
         var next = (await cluster.OtherServingLeaderAsync(leader, within: 40)).LeaderNumber;
         await WaitForTicksAsync(next);
         _ = await cluster.HealthyAsync(within: 40);
@@ -160,14 +160,14 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     {
         var (leader, epoch, probe) = await BeginAsync();
         await using var writers = probe;
-        string[] words = fault == "--freeze" ? ["kill", Text(leader), "--machine", "--freeze"] : ["kill", Text(leader), fault];
+        string[] words = fault == "--freeze" ? ["kill-node", Text(leader), "--machine", "--freeze"] : ["kill-node", Text(leader), fault];
         var injected = Stopwatch.GetTimestamp();
         await SandboxProgram.RunAsync(words);
         _ = await cluster.OtherLeaderAsync(leader, within: 40);
         await probe.ProgressAsync(injected + Stopwatch.Frequency, within: 30);
         if (startAgain)
         {
-            await SandboxProgram.RunAsync("start", Text(leader));
+            await SandboxProgram.RunAsync("start", Text(leader), "--no-wait");
         }
 
         await ExpectRejoinAsync(probe, leader, epoch, within: 40);

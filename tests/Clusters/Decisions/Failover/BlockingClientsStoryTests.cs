@@ -38,7 +38,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
             _ = await cluster.DoAsync(leader, "ALTER TABLE forgotten.orders ADD note TEXT", within: 30);
             await UntilAsync("explain names the blocking session", async () =>
                 (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
-            await SandboxProgram.RunAsync("kill", $"{leader}");
+            await SandboxProgram.RunAsync("kill-node", $"{leader}");
             var next = (await cluster.OtherServingLeaderAsync(than: leader, within: 25)).LeaderNumber;
             Assert.Equal([1], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM information_schema.columns"
                 + " WHERE table_schema = 'forgotten' AND column_name = 'note'"));
@@ -46,7 +46,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         finally
         {
             readers.ForEach(r => SqlClient.Abandon(r));
-            await SandboxProgram.RunAsync("start", $"{leader}");
+            await SandboxProgram.RunAsync("start", $"{leader}", "--no-wait");
         }
 
         _ = await cluster.HealthyAsync(within: 60);
@@ -73,7 +73,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
             _ = await cluster.DoAsync(leader, "INSERT INTO dumped.orders VALUES (2, 1)", within: 20);
             await UntilAsync("explain names the blocking session", async () =>
                 (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
-            await SandboxProgram.RunAsync("kill", $"{leader}");
+            await SandboxProgram.RunAsync("kill-node", $"{leader}");
             var next = (await cluster.OtherServingLeaderAsync(than: leader, within: 25)).LeaderNumber;
             Assert.Equal([2], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM dumped.orders"));
 
@@ -83,7 +83,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         finally
         {
             dumps.ForEach(d => d.Dispose());
-            await SandboxProgram.RunAsync("start", $"{leader}");
+            await SandboxProgram.RunAsync("start", $"{leader}", "--no-wait");
         }
 
         _ = await cluster.HealthyAsync(within: 60);
@@ -97,7 +97,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         var epoch = await cluster[leader].EpochAsync();
         await using var client = await cluster.ConnectAsync(leader, within: 10);
         var followers = SandboxCluster.Numbers.Where(n => n != leader);
-        var kills = Task.WhenAll(followers.Select(n => SandboxProgram.RunAsync("kill", $"{n}", "--mysqld")));
+        var kills = Task.WhenAll(followers.Select(n => SandboxProgram.RunAsync("kill-node", $"{n}", "--mysqld")));
         await UntilAsync("account statements wait", async () => await Column.ReadAsync(client, Held, value => value) is [> 0L]);
 
         _ = await SqlClient.DoAsync(client, "CREATE USER patient", within: 90);
@@ -158,9 +158,9 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
 
         await UntilAsync("a dry run names it", async () => await MysqlhaProgram.RunAsync("switchover", "--dry-run") is (0, var said, _)
             && said.Contains($"would take over {Named}", StringComparison.Ordinal));
-        await AssertOutputAsync(4, Named, "switchover", "--wait", "1s");
+        await AssertOutputAsync(4, Named, "switchover", "--grace", "1s");
         _ = await cluster.HealthyAsync(within: 40);
-        await AssertOutputAsync(0, "leads epoch", "switchover", "--wait", "1s", "--force");
+        await AssertOutputAsync(0, "leads epoch", "switchover", "--grace", "1s", "--force");
 
         var next = (await cluster.OtherServingLeaderAsync(than: leader, within: 25)).LeaderNumber;
         _ = await cluster.DoAsync(next, "XA COMMIT 't1'", within: 20);
@@ -177,14 +177,15 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
         _ = await SqlClient.DoAsync(reader, "START TRANSACTION WITH CONSISTENT SNAPSHOT", within: 10);
         var named = $"session {(await Column.ReadAsync(reader, "SELECT CONNECTION_ID()", value => value))[0]} of";
         await UntilAsync("a dry run names it", async () =>
-            (await MysqlhaProgram.RunAsync("restart", "--rolling", "--all", "--dry-run")).Output.Contains(named, StringComparison.Ordinal));
+            (await MysqlhaProgram.RunAsync("restart-mysqld", "--rolling", "--all", "--dry-run"))
+                .Output.Contains(named, StringComparison.Ordinal));
 
-        await AssertOutputAsync(4, named, "restart", address, "--wait", "0s");
-        await AssertOutputAsync(4, named, "reinit", address, "--wait", "1s");
-        await AssertOutputAsync(4, $"the restart waits for {named}", "restart", "--rolling", "--all", "--wait", "1s");
+        await AssertOutputAsync(4, named, "restart-mysqld", address, "--grace", "0s");
+        await AssertOutputAsync(4, named, "reinit", address, "--grace", "1s", "--yes");
+        await AssertOutputAsync(4, $"the restart waits for {named}", "restart-mysqld", "--rolling", "--all", "--grace", "1s");
         _ = await SqlClient.DoAsync(reader, "DO 1", within: 10);
 
-        await AssertOutputAsync(0, $"The restart ended {named}", "restart", address);
+        await AssertOutputAsync(0, $"The restart ended {named}", "restart-mysqld", address);
         SqlClient.Abandon(reader);
         _ = await cluster.HealthyAsync(within: 60);
     }

@@ -25,14 +25,14 @@ public sealed class ExplainTests(SandboxCluster cluster)
         }
 
         var follower = SandboxCluster.Numbers.First(n => n != leader);
-        await SandboxProgram.RunAsync("kill", Text(follower));
+        await SandboxProgram.RunAsync("kill-node", Text(follower));
         var alone = await UntilAsync(leader, e => !e.GetProperty("failoverPossible").GetBoolean()
             && Codes(e.GetProperty("obstacles")).Contains("no-quorum-left"));
         Assert.Contains("waiting-for-promises", Codes(alone.GetProperty("obstacles")));
         var lost = alone.GetProperty("members").EnumerateArray()
             .Single(m => m.GetProperty("address").GetString() == SandboxCluster.AddressOf(follower));
         Assert.Equal(["not-heard"], Codes(lost.GetProperty("reasons")));
-        await SandboxProgram.RunAsync("start", Text(follower));
+        await SandboxProgram.RunAsync("start", Text(follower), "--no-wait");
         _ = await cluster.HealthyAsync(within: 40);
 
         var before = await UntilAsync(leader, e => e.GetProperty("failoverPossible").GetBoolean());

@@ -31,7 +31,7 @@ public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper o
         Repository.None(killed.All());
         Assert.Equal(epoch, await cluster[leader].EpochAsync());
 
-        _ = await SandboxProgram.RunAsync("kill", "leader", "--machine");
+        _ = await SandboxProgram.RunAsync("kill-node", "leader", "--machine");
         _ = await cluster.OtherLeaderAsync(leader, within: 120);
         var next = (await cluster.ReadyAsync(within: 120)).LeaderNumber;
         _ = await cluster.DoAsync(next, $"DROP USER tenant1, tenant{accounts}", within: 60);

@@ -120,7 +120,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await cluster.AssertAsync((await MysqlhaAsync("pause")).Exit == 0, "not paused");
         var follower = SandboxCluster.Numbers.First(n => n != leader);
-        await SandboxProgram.RunAsync("kill", $"{follower}");
+        await SandboxProgram.RunAsync("kill-node", $"{follower}");
         try
         {
             var (_, _, reasons) = await cluster.ExpectAsync(
@@ -134,7 +134,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         finally
         {
             _ = await MysqlhaAsync("resume");
-            await SandboxProgram.RunAsync("start", $"{follower}");
+            await SandboxProgram.RunAsync("start", $"{follower}", "--no-wait");
         }
 
         _ = await cluster.HealthyAsync(within: 40);

@@ -60,7 +60,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         {
             // Kill the leader in any case: the next test cannot use one that locks out its followers.
             killed = Stopwatch.GetTimestamp();
-            await SandboxProgram.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture), fault);
+            await SandboxProgram.RunAsync("kill-node", leader.ToString(CultureInfo.InvariantCulture), fault);
         }
 
         _ = await Assert.ThrowsAnyAsync<DbException>(() => commit);
@@ -68,7 +68,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         var started = Stopwatch.GetTimestamp();
         if (fault == "--machine")
         {
-            await SandboxProgram.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture), "--no-wait");
         }
 
         var whole = await cluster.HealthyAsync(within: 60);

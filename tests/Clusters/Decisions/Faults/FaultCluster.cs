@@ -123,7 +123,7 @@ public sealed class FaultCluster : SandboxCluster
         }
 
         Launch(node);
-        _ = await RunAsync("start", $"{node}"); // thaws it, and waits until it answers
+        _ = await RunAsync("start", $"{node}", "--no-wait"); // thaws it, and waits until it answers
     }
 
     /// <summary>Starts a dead agent that has its own clock, and does not wait for it.</summary>

@@ -117,19 +117,19 @@ internal static class ProcessFaults
         }),
         new("a follower is killed while it is made anew", Member, async (cluster, _, followers) =>
         {
-            await SandboxProgram.RunAsync("reinit", Text(followers[0]));
+            await SandboxProgram.RunAsync("reinit", Text(followers[0]), "--yes", "--no-wait");
             await FaultCluster.CloningAsync(followers[0]);
             cluster[followers[0]].SendSignal(Signal.Kill, agent: true, mysqld: true, guard: true);
         }),
         new("the leader is killed while a follower is made anew", None, async (cluster, leader, followers) =>
         {
-            await SandboxProgram.RunAsync("reinit", Text(followers[0]));
+            await SandboxProgram.RunAsync("reinit", Text(followers[0]), "--yes", "--no-wait");
             await FaultCluster.CloningAsync(followers[0]);
             cluster[leader].SendSignal(Signal.Kill, mysqld: true);
         }),
     ];
 
-    private static Task KillAsync(int node, params string[] how) => SandboxProgram.RunAsync(["kill", Text(node), .. how]);
+    private static Task KillAsync(int node, params string[] how) => SandboxProgram.RunAsync(["kill-node", Text(node), .. how]);
 
     private static Task Now(Action inject)
     {

@@ -30,7 +30,7 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
             var replaced = five.LeaderNumber == 2 ? 3 : 2;
             var old = five.Nodes[replaced - 1].Id;
             var replace = Stopwatch.GetTimestamp();
-            await SandboxProgram.RunAsync("replace", replaced.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("replace", replaced.ToString(CultureInfo.InvariantCulture), "--no-wait");
             _ = await cluster.ExpectAsync("a new node in the old one's place", 90, s => s.Whole && s.Nodes[replaced - 1].Id != old);
             await ExpectVotersAsync(5);
             await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 5);

@@ -37,10 +37,10 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnCluster
 
         // mysqld reads this setting only at startup.
         await ExpectSuccessAsync("config", "set", "innodb_read_io_threads=7");
-        await RefusedAsync("--interrupt-writes", "restart", "1");
-        await RefusedAsync("--interrupt-writes", "restart", "--rolling", "--all");
+        await RefusedAsync("--interrupt-writes", "restart-mysqld", "1");
+        await RefusedAsync("--interrupt-writes", "restart-mysqld", "--rolling", "--all");
         since = Stopwatch.GetTimestamp();
-        await ExpectSuccessAsync("restart", "1", "--interrupt-writes", "--yes");
+        await ExpectSuccessAsync("restart-mysqld", "1", "--interrupt-writes", "--yes");
         var (person, secret) = Nodes[0].Account();
         Assert.Equal(["7"], await one.ReadAsync("SELECT CAST(@@global.innodb_read_io_threads AS CHAR)", person, secret));
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 60);
@@ -81,7 +81,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnCluster
             async () => await VotersAsync() is { Count: 3 } voters && voters.Contains(four.Host)
                 && (await one.ViewAsync()).GetProperty("established").GetBoolean(),
             within: 60);
-        await ExpectSuccessAsync("remove", four.Host);
+        await ExpectSuccessAsync("remove", four.Host, "--yes");
         await UntilVotersAsync(one, two, three);
         await RefusedAsync("empty its data directory", "add", four.Host);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 20);

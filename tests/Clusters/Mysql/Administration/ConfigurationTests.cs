@@ -38,7 +38,8 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
             // The others apply with a rolling restart, under write load.
             await using var probe = await WritersProbe.StartAsync(cluster, leader);
             var began = Stopwatch.GetTimestamp();
-            var rolling = await StackAlarms.OfSandbox.QuietDuringAsync(MysqlhaProgram.RunAsync("restart", "--rolling"), "is restarting");
+            var rolling = await StackAlarms.OfSandbox.QuietDuringAsync(
+                MysqlhaProgram.RunAsync("restart-mysqld", "--rolling"), "is restarting");
             await cluster.AssertAsync(rolling.Exit == 0, $"{rolling}");
             Assert.Contains("3 restarted in", rolling.Output, StringComparison.Ordinal);
             await probe.ProgressAsync(after: Stopwatch.GetTimestamp(), within: 20);
@@ -52,7 +53,8 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
 
             Assert.True(probe.LargestGap(began) < TimeSpan.FromSeconds(20), $"no write for {probe.LargestGap(began)}");
             await probe.EveryRowIsEverywhereAsync(cluster);
-            Assert.Contains("nothing waits", (await MysqlhaProgram.RunAsync("restart", "--rolling")).Output, StringComparison.Ordinal);
+            Assert.Contains(
+                "nothing waits", (await MysqlhaProgram.RunAsync("restart-mysqld", "--rolling")).Output, StringComparison.Ordinal);
         }
         finally
         {
@@ -65,7 +67,7 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
             Assert.Equal([300], await cluster.ReadAsync(node, "SELECT @@global.max_connections"));
         }
 
-        var again = await MysqlhaProgram.RunAsync("restart", "--rolling");
+        var again = await MysqlhaProgram.RunAsync("restart-mysqld", "--rolling");
         await cluster.AssertAsync(again.Exit == 0, $"{again}");
         foreach (var node in SandboxCluster.Numbers)
         {

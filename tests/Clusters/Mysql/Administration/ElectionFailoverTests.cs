@@ -31,7 +31,8 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
             .ToList();
         var running = candidates.Select(c => Task.Run(() => c.RunAsync(stop.Token))).ToList();
         _ = await WaitForLeaderAsync(beliefs, since: 0, within: 15);
-        foreach (var fault in (string[][])[["kill", "leader", "--mysqld"], ["switchover"], ["kill", "leader", "--mysqld"], ["switchover"]])
+        string[] crash = ["kill-node", "leader", "--mysqld"];
+        foreach (var fault in (string[][])[crash, ["switchover"], crash, ["switchover"]])
         {
             var injected = Stopwatch.GetTimestamp();
             await SandboxProgram.RunAsync(fault);

@@ -47,7 +47,7 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
             var shown = await MysqlhaProgram.RunAsync("queries");
             Assert.Equal(0, shown.Exit);
             Assert.Contains(string.Create(CultureInfo.InvariantCulture, $"session {blocker} "), shown.Output, StringComparison.Ordinal);
-            var killed = await MysqlhaProgram.RunAsync("kill", blocker.ToString(CultureInfo.InvariantCulture));
+            var killed = await MysqlhaProgram.RunAsync("kill-session", blocker.ToString(CultureInfo.InvariantCulture));
             Assert.True(killed.Exit == 0, killed.Errors);
             _ = await waits;
             Assert.Equal([4713], await cluster.ReadAsync(leader, "SELECT n FROM load_story.stock WHERE id = 1"));
@@ -66,10 +66,10 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var own = (await cluster.ReadAsync(
             leader, "SELECT ID FROM performance_schema.processlist WHERE COMMAND LIKE 'Binlog Dump%' LIMIT 1"))[0];
-        var refused = await MysqlhaProgram.RunAsync("kill", own.ToString(CultureInfo.InvariantCulture));
+        var refused = await MysqlhaProgram.RunAsync("kill-session", own.ToString(CultureInfo.InvariantCulture));
         Assert.Equal(4, refused.Exit);
         Assert.Contains("not-a-client", refused.Errors, StringComparison.Ordinal);
-        Assert.Contains("no-session", (await MysqlhaProgram.RunAsync("kill", "987654321")).Errors, StringComparison.Ordinal);
+        Assert.Contains("no-session", (await MysqlhaProgram.RunAsync("kill-session", "987654321")).Errors, StringComparison.Ordinal);
 
         foreach (var node in SandboxCluster.Numbers)
         {

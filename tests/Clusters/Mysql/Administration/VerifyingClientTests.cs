@@ -139,7 +139,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnCluster
     /// <summary>All nodes read one file: each step is done once.</summary>
     private async Task RotateAsync(string key, string step)
     {
-        await ExpectSuccessAsync("ring", "rotate", "--key", Nodes[0].KeyFile, "--new", key, "--step", step);
+        await ExpectSuccessAsync("ring", "rotate", "--ring-key", Nodes[0].KeyFile, "--new", key, "--step", step);
         var fingerprints = RingKeys.Load(Nodes[0].KeyFile).Fingerprints;
         await Nodes[0].UntilAsync(
             $"all nodes have completed step {step}",

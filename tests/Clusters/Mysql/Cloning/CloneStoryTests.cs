@@ -68,7 +68,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnCluster
         await silent.StopAsync();
         await cloned.UntilAsync("its agent is missed", async () => (await cloned.ViewAsync()).GetProperty("members").EnumerateArray()
             .Any(m => m.GetProperty("liveness").GetString() == "confirmed"), within: 60);
-        await _leader.RunCliAsync("reinit", cloned.Host, "--yes");
+        await _leader.RunCliAsync("reinit", cloned.Host, "--yes", "--no-wait");
         silent.Start();
 
         await cloned.UntilPrintedAsync("waits for commits that no follower acknowledges", within: 120);

@@ -85,12 +85,12 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
         var first = _status.Nodes.First(n => n.Role == "follower");
         await Eventually.HoldsAsync("a follower changes", () => upgrade.IsCompleted || !Directory.Exists($"/proc/{first.MysqldPid}"), 300);
         await Task.Delay(TimeSpan.FromSeconds(3), TestContext.Current.CancellationToken);
-        _ = await RunAsync(Source, "kill", first.Address, "--machine");
-        _ = await RunAsync(Source, "kill", "leader", "--agent");
+        _ = await RunAsync(Source, "kill-node", first.Address, "--machine");
+        _ = await RunAsync(Source, "kill-node", "leader", "--agent");
         _ = await RunAsync(Source, "up");
         await upgrade;
 
-        _ = await RunAsync(Source, "kill", "leader", "--mysqld");
+        _ = await RunAsync(Source, "kill-node", "leader", "--mysqld");
         await WholeAsync();
         Assert.StartsWith("9.", await AskAsync(Leader, "SELECT @@version"), StringComparison.Ordinal);
         _ = await AskAsync(Leader, "CREATE TABLE kept.vectors (id INT PRIMARY KEY, v VECTOR(3))");

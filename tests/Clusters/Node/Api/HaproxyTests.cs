@@ -50,7 +50,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
 
             var lost = Stopwatch.GetTimestamp();
             var held = await ConnectAsync(WritePort);
-            await SandboxProgram.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("kill-node", leader.ToString(CultureInfo.InvariantCulture));
             await UntilAsync(
                 "a write reaches another node",
                 async () => await DoAsync(WritePort, "REPLACE INTO h.rows_kept VALUES (3)") > 0
@@ -65,7 +65,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
             await ExpectReadersOnAsync([.. followers.Except([next])], within: 20);
             Assert.Equal([1, 3], await cluster.ReadAsync(next, "SELECT id FROM h.rows_kept ORDER BY id"));
 
-            await SandboxProgram.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
+            await SandboxProgram.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture), "--no-wait");
             await ExpectReadersOnAsync([.. SandboxCluster.Numbers.Except([next])], within: 40);
             Assert.Equal(next, await NodeBehindAsync(WritePort));
             await DoAsync(WritePort, "DROP DATABASE h");

@@ -41,7 +41,7 @@ public sealed class BlockedThreadsTests : OwnCluster
         var pipes = parts.ConvertAll(part => File.OpenHandle(part, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite));
         try
         {
-            await RunCliAsync(leader, "backup", "verify", "--node", proving.Host);
+            await RunCliAsync(leader, "backup", "verify", "--node", proving.Host, "--no-wait");
             await proving.UntilAsync(
                 "all readers hang", () => Task.FromResult(OpenFilesOf(proving).Count(parts.Contains) == Readers), Timeout);
 

@@ -23,14 +23,14 @@ public sealed class GuardTests(SandboxCluster cluster)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var mysqld = (await cluster.StatusAsync()).Nodes[leader - 1].MysqldPid;
         _ = await cluster.DoAsync(leader, "CREATE DATABASE IF NOT EXISTS guarded");
-        await SandboxProgram.RunAsync("kill", Text(leader), what, "--freeze");
+        await SandboxProgram.RunAsync("kill-node", Text(leader), what, "--freeze");
         var next = (await cluster.OtherLeaderAsync(leader, within: 20)).LeaderNumber;
         await UntilAsync(
             "the next leader is writable", async () => (await cluster[next].ViewAsync()).GetProperty("leaderWritable").GetBoolean());
         // A direct connection to the old leader fails.
         await Assert.ThrowsAnyAsync<DbException>(() => cluster.ReadAsync(leader, "SELECT 1"));
         await UntilAsync("the killed mysqld is gone", () => Task.FromResult(LiveProcess.Read(mysqld) is null));
-        await SandboxProgram.RunAsync("start", Text(leader));
+        await SandboxProgram.RunAsync("start", Text(leader), "--no-wait");
         var whole = await cluster.HealthyAsync(within: 40);
         Assert.NotEqual(leader, whole.LeaderNumber);
     }
@@ -42,9 +42,9 @@ public sealed class GuardTests(SandboxCluster cluster)
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var (epoch, before) = (await cluster[leader].EpochAsync(), (await cluster.StatusAsync()).Nodes[leader - 1]);
         var first = await GuardAsync(leader, than: 0);
-        await SandboxProgram.RunAsync("kill", Text(leader), "--guard");
+        await SandboxProgram.RunAsync("kill-node", Text(leader), "--guard");
         var second = await GuardAsync(leader, than: first);
-        await SandboxProgram.RunAsync("kill", Text(leader), "--guard", "--freeze");
+        await SandboxProgram.RunAsync("kill-node", Text(leader), "--guard", "--freeze");
         _ = await GuardAsync(leader, than: second);
         _ = await cluster.DoAsync(leader, "CREATE DATABASE IF NOT EXISTS guarded");
         var after = (await cluster.StatusAsync()).Nodes[leader - 1];
@@ -60,9 +60,9 @@ public sealed class GuardTests(SandboxCluster cluster)
         var follower = SandboxCluster.Numbers.First(n => n != leader);
         var mysqld = (await cluster.StatusAsync()).Nodes[follower - 1].MysqldPid;
         var guard = await GuardAsync(follower, than: 0);
-        await SandboxProgram.RunAsync("kill", Text(follower), "--agent");
+        await SandboxProgram.RunAsync("kill-node", Text(follower), "--agent");
         Assert.NotNull(LiveProcess.Read(guard));
-        await SandboxProgram.RunAsync("start", Text(follower));
+        await SandboxProgram.RunAsync("start", Text(follower), "--no-wait");
         var whole = await cluster.HealthyAsync(within: 40);
         Assert.Equal(guard, await GuardAsync(follower, than: 0));
         // A follower's mysqld has no deadline.

@@ -121,7 +121,7 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnCluster
     private async Task<(int Exit, string Output, string Errors)> RotateAsync(AgentNode node, string step, string? key = null)
     {
         var run = await CommandLineRun.OfAsync(
-            ["ring", "rotate", "--key", node.KeyFile, "--new", key ?? NewKey, "--step", step,
+            ["ring", "rotate", "--ring-key", node.KeyFile, "--new", key ?? NewKey, "--step", step,
                 .. Nodes.SelectMany(n => (string[])["--address", n.Host])]);
         return (run.Code, run.Output, run.Error);
     }

@@ -37,7 +37,7 @@ internal static class ClusterTerminal
         return password;
     }
 
-    public static Task RemoveAsync(string kind) => SandboxProgram.RunAsync("user", "remove", Named(kind));
+    public static Task RemoveAsync(string kind) => SandboxProgram.RunAsync("user", "remove", Named(kind), "--yes");
 
     /// <summary>A switchover, then a kill of the new leader, which is never <see cref="Host"/>. Each ends with a healthy cluster.</summary>
     public static Func<Task>[] ChangesOfLeader(SandboxCluster cluster)
@@ -54,7 +54,7 @@ internal static class ClusterTerminal
             },
             async () =>
             {
-                await SandboxProgram.RunAsync("kill", SandboxCluster.AddressOf(next));
+                await SandboxProgram.RunAsync("kill-node", SandboxCluster.AddressOf(next));
                 _ = await cluster.OtherLeaderAsync(than: next, within: 60);
                 _ = await cluster.ReadyAsync(within: 120);
             },

@@ -94,7 +94,7 @@ internal sealed class Region(string baseIp) : Cluster<ClusterNode>
     {
         foreach (var node in Nodes)
         {
-            _ = await RunAsync("start", node.Name);
+            _ = await RunAsync("start", node.Name, "--no-wait");
         }
     }
 

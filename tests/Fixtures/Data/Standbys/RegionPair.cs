@@ -89,7 +89,7 @@ internal sealed class RegionPair(S3Server? store = null) : IAsyncDisposable
     {
         var needsCopy = (await Standby.ViewAsync()).Standby?.Lost?.Transactions.IsEmpty == false;
         var copiedAfter = needsCopy ? DateTimeOffset.UtcNow : default;
-        _ = await Standby.RunAsync("standby", "rejoin", "--yes");
+        _ = await Standby.RunAsync("standby", "rejoin", "--accept-data-loss");
         await UntilReadyAsync(Standby, copiedAfter);
     }
 

@@ -10,7 +10,7 @@ public sealed class ProxyCommandTests
     [Theory]
     [InlineData("--listen", "localhost:6450")]
     [InlineData("--listen", "127.0.0.1:70000")]
-    [InlineData("--wait", "soon")]
+    [InlineData("--leader-timeout", "soon")]
     [InlineData("--max-connections", "0")]
     [InlineData("--lost-lock", "pool")]
     [InlineData("--certificate", "/no/such.pem")]

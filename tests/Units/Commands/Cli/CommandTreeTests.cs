@@ -75,12 +75,12 @@ public sealed class CommandTreeTests
         CommandGroups.Of(parent).SelectMany(group => group.Commands).Select(command => command.Name).Order()));
 
     [Fact]
-    public async Task The_list_begins_with_everyday_commands_and_hides_services_and_older_names()
+    public async Task The_list_begins_with_everyday_commands_and_hides_services()
     {
         var help = (await CommandLineRun.OfAsync("--help")).Output;
 
         Assert.Contains("[options]\n\nEveryday commands:\n  status ", help, StringComparison.Ordinal);
-        Assert.DoesNotMatch("\n  (guard|list|stack|aws-watch|kill|restart) ", help);
+        Assert.DoesNotMatch("\n  (guard|stack|aws-watch) ", help);
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class CommandTreeTests
     [InlineData("sandbox explode --help", "'explode' is not a command of './sandbox'.\n")]
     [InlineData("sandbox querys", "\nqueries\n")]
     [InlineData("sandbox install db1", "'install' does not apply to a sandbox")]
-    [InlineData("link start --again --yes", "'--yes' is not an option of this command; leave it out\n")]
+    [InlineData("link start --again --force", "'--force' is not an option of this command; leave it out\n")]
     [InlineData("switchover --yes", "'--yes' is not an option of this command; leave it out\n")]
     [InlineData("services --everything", "'--everything' is not an option of this command; leave it out\n")]
     [InlineData("config unset time_zone --force", "'--force' is not an option of this command; leave it out\n")]

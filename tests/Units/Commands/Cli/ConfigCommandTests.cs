@@ -63,14 +63,14 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
-    public async Task An_empty_configuration_and_an_older_agent_are_reported()
+    public async Task An_empty_configuration_and_a_missing_one_are_reported()
     {
         await using var api = await RunningApi.StartAsync(View with { Configuration = new ConfigurationView() });
         Assert.Contains("nothing was ever set", (await CommandLineRun.AgainstAsync(api, "config")).Output, StringComparison.Ordinal);
         api.View = SampleCluster.SeenByLeader;
-        var older = await CommandLineRun.AgainstAsync(api, "config");
-        older.Expect(1);
-        Assert.Contains("is older", older.Error, StringComparison.Ordinal);
+        var missing = await CommandLineRun.AgainstAsync(api, "config");
+        missing.Expect(1);
+        Assert.Contains("has no settings", missing.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -78,9 +78,9 @@ public sealed class ConfigCommandTests
     [InlineData("config set back_log= --if-version 4", "config back_log=", 4L)]
     [InlineData("config set a=1 --dry-run", "config a=1, dry run", null)]
     [InlineData("config unset max-connections back_log --if-version 4", "config unset back_log unset max_connections", 4L)]
-    [InlineData("restart db2", "restart 2b000000", null)]
-    [InlineData("restart db2 --interrupt-writes", "restart 2b000000, writes interrupted", null)]
-    [InlineData("restart db1 --interrupt-writes --yes", "restart 1a000000, writes interrupted", null)]
+    [InlineData("restart-mysqld db2", "restart 2b000000", null)]
+    [InlineData("restart-mysqld db2 --interrupt-writes", "restart 2b000000, writes interrupted", null)]
+    [InlineData("restart-mysqld db1 --interrupt-writes --yes", "restart 1a000000, writes interrupted", null)]
     public async Task A_command_becomes_one_request(string command, string expected, long? version)
     {
         await using var api = await RunningApi.StartAsync(View);
@@ -163,14 +163,14 @@ public sealed class ConfigCommandTests
     [InlineData("config unset")]
     [InlineData("config apply")]
     [InlineData("config set a=1 --if-version x")]
-    [InlineData("restart")]
-    [InlineData("restart 2 --rolling")]
-    [InlineData("restart 2 --all")]
-    [InlineData("restart 2 --no-wait")]
-    [InlineData("restart 2 --cancel")]
-    [InlineData("restart --rolling --cancel --all")]
-    [InlineData("restart --rolling --interrupt-writes")]
-    [InlineData("restart 2 --yes")]
+    [InlineData("restart-mysqld")]
+    [InlineData("restart-mysqld 2 --rolling")]
+    [InlineData("restart-mysqld 2 --all")]
+    [InlineData("restart-mysqld 2 --no-wait")]
+    [InlineData("restart-mysqld 2 --cancel")]
+    [InlineData("restart-mysqld --rolling --cancel --all")]
+    [InlineData("restart-mysqld --rolling --interrupt-writes")]
+    [InlineData("restart-mysqld 2 --yes")]
     public async Task Invalid_arguments_send_no_request(string command)
     {
         await using var api = await RunningApi.StartAsync(View);
@@ -183,10 +183,11 @@ public sealed class ConfigCommandTests
     {
         await using var api = await RunningApi.StartAsync(View);
         api.Answer = Done("can-roll", "would be restarted, in this order: db3, db1 (leads; hands over first)");
-        var plan = await CommandLineRun.AgainstAsync(api, "restart", "--rolling", "--dry-run");
+        var plan = await CommandLineRun.AgainstAsync(api, "restart-mysqld", "--rolling", "--dry-run");
         Assert.Equal("would be restarted, in this order: db3, db1 (leads; hands over first)\n", plan.Output);
         api.Answer = Done("nothing-waits", "nothing waits for a restart");
-        Assert.Equal("nothing waits for a restart\n", (await CommandLineRun.AgainstAsync(api, "restart", "--rolling", "--all")).Output);
+        var all = await CommandLineRun.AgainstAsync(api, "restart-mysqld", "--rolling", "--all");
+        Assert.Equal("nothing waits for a restart\n", all.Output);
         Assert.Equal(["restart --rolling, dry run", "restart --rolling --all"], api.Asked.Select(a => RequestText.Of(a, n => n.Short)));
 
         // Three steps finish before the first poll; the fourth finishes while the command is polling.
@@ -199,7 +200,7 @@ public sealed class ConfigCommandTests
             var over = View with { Rolling = Rolling(4, 4) with { UnderWay = false, End = Done("rolled", "3 restarted in 9.0 s") } };
             later = new Timer(_ => api.View = over, null, TimeSpan.FromMilliseconds(400), Timeout.InfiniteTimeSpan);
         };
-        var run = await CommandLineRun.AgainstAsync(api, "restart", "--rolling");
+        var run = await CommandLineRun.AgainstAsync(api, "restart-mysqld", "--rolling");
         run.Expect(0);
         Assert.Equal(
             """
@@ -230,7 +231,7 @@ public sealed class ConfigCommandTests
         api.Answer = Done("rolling-restart", "it begins");
         var end = new OperatorAnswer(outcome, new Reason(code, "db2 is not restarted: of something"));
         api.OnAsked = _ => api.View = View with { Rolling = Rolling(ended, 1) with { UnderWay = false, End = end } };
-        var run = await CommandLineRun.AgainstAsync(api, "restart", "--rolling");
+        var run = await CommandLineRun.AgainstAsync(api, "restart-mysqld", "--rolling");
         run.Expect(exit);
         Assert.Equal($"db2: its mysqld is restarted\n{(ended > 0 ? "db2: follows again after 2.0 s\n" : "")}", run.Output);
         Assert.Contains($"db2 is not restarted: of something [{code}]", run.Error, StringComparison.Ordinal);
@@ -255,7 +256,7 @@ public sealed class ConfigCommandTests
         api.Answer = Done("rolling-restart", "it begins");
         var end = new OperatorAnswer(OperatorOutcome.Refused, new Reason("paused", "db2 is not restarted"));
         api.OnAsked = _ => api.View = View with { Rolling = Rolling(0, 1) with { All = true, UnderWay = false, End = end } };
-        var run = await CommandLineRun.AgainstAsync(api, "restart", "--rolling", "--all");
+        var run = await CommandLineRun.AgainstAsync(api, "restart-mysqld", "--rolling", "--all");
         Assert.DoesNotContain("the remaining nodes", run.Error, StringComparison.Ordinal);
         Assert.Contains("restarts all nodes", run.Error, StringComparison.Ordinal);
     }
@@ -276,7 +277,7 @@ public sealed class ConfigCommandTests
             await asked.Task;
             await api.DisposeAsync();
         });
-        var run = await new SkippingClock().RunAgainstAsync(api, "restart", "--rolling");
+        var run = await new SkippingClock().RunAgainstAsync(api, "restart-mysqld", "--rolling");
         run.Expect(5);
         Assert.Contains("continues", run.Error, StringComparison.Ordinal);
         await gone;
@@ -303,15 +304,15 @@ public sealed class ConfigCommandTests
     {
         await using var api = await RunningApi.StartAsync(View with { Rolling = Rolling(4, 4) });
         api.Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("rolling-restart", "a rolling restart is under way already"));
-        var refused = await CommandLineRun.AgainstAsync(api, "restart", "--rolling");
+        var refused = await CommandLineRun.AgainstAsync(api, "restart-mysqld", "--rolling");
         refused.Expect(4);
         Assert.Contains("a rolling restart is under way already [rolling-restart]", refused.Error, StringComparison.Ordinal);
 
         // The rolling restart in the view predates this request.
         api.Answer = new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", "no answer"));
-        (await new SkippingClock().RunAgainstAsync(api, "restart", "--rolling")).Expect(5);
+        (await new SkippingClock().RunAgainstAsync(api, "restart-mysqld", "--rolling")).Expect(5);
         api.Answer = Done("cancelled", "it ends");
-        (await CommandLineRun.AgainstAsync(api, "restart", "--rolling", "--cancel", "--json")).Expect(0);
+        (await CommandLineRun.AgainstAsync(api, "restart-mysqld", "--rolling", "--cancel", "--json")).Expect(0);
         Assert.Equal(new StopRollingRequest(0), api.Asked[^1]);
     }
 

@@ -74,16 +74,14 @@ public sealed class ConfigEditTests : IDisposable
         Assert.Equal(expected, run.Output + run.Error);
     }
 
-    [Theory]
-    [InlineData("config", "config show")]
-    [InlineData("status", "list")]
-    public async Task Some_commands_have_two_names(string one, string other)
+    [Fact]
+    public async Task Config_alone_is_config_show()
     {
         await using var api = await RunningApi.StartAsync(View);
 
         var runs = new[]
         {
-            await CommandLineRun.AgainstAsync(api, one.Split(' ')), await CommandLineRun.AgainstAsync(api, other.Split(' ')),
+            await CommandLineRun.AgainstAsync(api, "config"), await CommandLineRun.AgainstAsync(api, "config", "show"),
         };
 
         Assert.NotEmpty(runs[0].Output);

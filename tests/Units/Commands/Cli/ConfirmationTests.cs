@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Units.Cli;
 
-/// <summary>Destructive commands ask for confirmation in a terminal, but not in scripts.</summary>
+/// <summary>Destructive commands ask for confirmation in a terminal. Without one, those that delete need <c>--yes</c>.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class ConfirmationTests : IDisposable
 {
@@ -20,17 +20,20 @@ public sealed class ConfirmationTests : IDisposable
     public void Dispose() => Confirmation.TerminalInput = _before;
 
     [Theory]
-    [InlineData("reinit 2", "db2", "deletes all data of that node")]
-    [InlineData("remove db2", "db2", "out of the cluster for good")]
-    [InlineData("failover", "db1", "abandons the leader, db1")]
-    [InlineData("user remove mon", "mon", "removes the account")]
-    [InlineData("failover db3 --accept-data-loss", "db3", "commits that db3 does not have are lost for good")]
-    public async Task A_terminal_user_must_type_the_name_and_a_script_is_not_prompted(string command, string name, string prompt)
+    [InlineData("reinit 2 --no-wait", "db2", "deletes all data of that node", true)]
+    [InlineData("remove db2", "db2", "out of the cluster for good", true)]
+    [InlineData("user remove mon", "mon", "removes the account", true)]
+    [InlineData("link start --again --no-wait", "again", "drops the cluster's copy", true)]
+    [InlineData("failover", "db1", "abandons the leader, db1", false)]
+    [InlineData("failover db3 --accept-data-loss", "db3", "commits that db3 does not have are lost for good", false)]
+    public async Task A_terminal_user_must_type_the_name_and_a_script_deletes_only_with_yes(
+        string command, string name, string prompt, bool deletes)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
         foreach (var (typed, words, asked) in new[]
         {
-            ("no", command, 0), ("", command, 0), (name, command, 1), ("no", command + " --yes", 1), (null, command, 1),
+            ("no", command, 0), ("", command, 0), (name, command, 1), ("no", command + " --yes", 1),
+            (null, command, deletes ? 0 : 1), (null, command + " --yes", 1),
         })
         {
             api.Asked.Clear();

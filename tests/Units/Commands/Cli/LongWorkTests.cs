@@ -14,16 +14,14 @@ public sealed class LongWorkTests
     private static readonly LinkView Copying = new(LinkPhase.Copying, "old", true, "old is being copied", []);
 
     [Theory]
-    [InlineData("reinit 2", 0)]
-    [InlineData("reinit 2 --no-wait", 0)]
-    [InlineData("reinit 2 --wait 30s", 0)]
-    [InlineData("reinit 2 --wait --timeout 0", 5)]
-    [InlineData("voters 5", 0)]
-    [InlineData("voters 5 --wait --timeout 0", 5)]
+    [InlineData("reinit 2 --yes --no-wait", 0)]
+    [InlineData("reinit 2 --yes --timeout 0", 5)]
+    [InlineData("reinit --wait 2 --yes --timeout 0", 5)]
+    [InlineData("voters 5 --no-wait", 0)]
+    [InlineData("voters 5 --timeout 0", 5)]
     [InlineData("add 127.0.61.9 --timeout 0", 5)]
-    [InlineData("add --wait 127.0.61.9 --timeout 0", 5)]
-    [InlineData(LinkStart, 0)]
-    [InlineData(LinkStart + " --wait --timeout 0", 5)]
+    [InlineData(LinkStart + " --no-wait", 0)]
+    [InlineData(LinkStart + " --timeout 0", 5)]
     [InlineData("restart-mysqld --rolling --no-wait", 0)]
     [InlineData("reboot --rolling --no-wait", 0)]
     [InlineData("upgrade --mysqld /opt/new/mysqld --no-wait", 0)]
@@ -31,14 +29,15 @@ public sealed class LongWorkTests
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
-        var run = await CommandLineRun.AgainstAsync(api, command.Split(' '));
+        var run = await CommandLineRun.AgainstAsync(api, $"{command} --json".Split(' '));
 
         run.Expect(code);
+        Assert.Equal(code == 0 ? "done" : "unknown", (string?)JsonNode.Parse(run.Output)!["outcome"]);
         _ = Assert.Single(api.Asked);
     }
 
     [Theory]
-    [InlineData("reinit 2", "db2 is ready")]
+    [InlineData("reinit 2 --yes", "db2 is ready")]
     [InlineData("voters 5", "5 members vote")]
     [InlineData(LinkStart + " --timeout 0", "the cluster follows")]
     public async Task A_waiting_command_returns_when_the_work_is_done(string command, string end)
@@ -54,23 +53,42 @@ public sealed class LongWorkTests
         var duration = TimeSpan.FromMilliseconds(500);
         api.Changing = () => clock.Elapsed < duration ? before : after;
 
-        var run = await clock.RunAgainstAsync(api, $"{command} --wait --json".Split(' '));
+        var run = await clock.RunAgainstAsync(api, $"{command} --json".Split(' '));
 
         Assert.True(clock.Elapsed >= duration, run.Error);
         run.Expect(0);
-        Assert.EndsWith($"{end}\n", run.Error, StringComparison.Ordinal);
-        Assert.Equal("done", (string?)JsonNode.Parse(run.Output)!["outcome"]);
+        var result = JsonNode.Parse(run.Output)!;
+        Assert.Equal(("done", end), ((string?)result["outcome"], (string?)result["reason"]!["text"]));
+    }
+
+    [Theory]
+    [InlineData("restart-mysqld 2", "restarted")]
+    [InlineData("remove 3 --yes", "removed")]
+    public async Task Work_that_outlasts_the_controllers_answer_is_followed_to_its_end(string command, string code)
+    {
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
+        api.Answer = new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", "still in progress"));
+        var before = api.View;
+        var after = before.With(SampleCluster.Id2, member => member with { MysqldPid = 999 })
+            .With(SampleCluster.Id3, member => member with { Standing = MemberStanding.Removed });
+        var clock = new SkippingClock();
+        var duration = TimeSpan.FromSeconds(1);
+        api.Changing = () => clock.Elapsed < duration ? before : after;
+
+        var run = await clock.RunAgainstAsync(api, $"{command} --json".Split(' '));
+
+        run.Expect(0);
+        Assert.True(clock.Elapsed >= duration, run.Error);
+        Assert.Equal(code, (string?)JsonNode.Parse(run.Output)!["reason"]!["code"]);
+        _ = Assert.Single(api.Asked);
     }
 
     [Theory]
     [InlineData("backup now --wait --no-wait", "--wait and --no-wait: pass only one")]
     [InlineData("reinit 2 --wait --no-wait", "--wait and --no-wait: pass only one")]
-    [InlineData("reinit --wait 2", "name the member first: reinit 2 --wait")]
-    [InlineData("reinit 2 --wait 1s --grace 2s", "the older name of --grace")]
     [InlineData("switchover --writers-only", "add --grace TIME")]
     [InlineData("restart-mysqld 2 --grace 1s --writers-only", "--writers-only requires --rolling")]
     [InlineData("switchover --grace 2h", "--grace: '2h' is not allowed")]
-    [InlineData("switchover --wait 2h", "--wait: '2h' is not allowed")]
     public async Task Conflicting_options_send_no_request(string command, string error)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);

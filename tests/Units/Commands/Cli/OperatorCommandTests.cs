@@ -22,7 +22,6 @@ public sealed class OperatorCommandTests
         { "switchover http://127.0.61.2:9631/census", new SwitchoverRequest(7, SampleCluster.Id2) },
         { "switchover HTTPS://db2/", new SwitchoverRequest(7, SampleCluster.Id2) },
         { "switchover 127.0.61.2:9638", new SwitchoverRequest(7, SampleCluster.Id2) },
-        { "switchover --wait 30", new SwitchoverRequest(7, null, 30_000) },
         { "switchover --to 127.0.61.2", new SwitchoverRequest(7, SampleCluster.Id2) },
         { "switchover --to 2b3", new SwitchoverRequest(7, SampleCluster.Id3) },
         { "switchover --to 2 --dry-run", new SwitchoverCheckRequest(7, SampleCluster.Id2) },
@@ -40,16 +39,14 @@ public sealed class OperatorCommandTests
         { "step-down", new StepDownRequest(7) },
         { "pause", new PauseRequest(0, true) },
         { "resume", new PauseRequest(0, false) },
-        { "reinit DB2", new ReinitRequest(7, SampleCluster.Id2) },
-        { "reinit --wait 30s 2", new ReinitRequest(7, SampleCluster.Id2, 30_000) },
-        { "reinit 2 --grace 30s", new ReinitRequest(7, SampleCluster.Id2, 30_000) },
+        { "reinit DB2 --yes --no-wait", new ReinitRequest(7, SampleCluster.Id2) },
+        { "reinit --grace 30s 2 --yes --no-wait", new ReinitRequest(7, SampleCluster.Id2, 30_000) },
         { "switchover --grace 30", new SwitchoverRequest(7, null, 30_000) },
-        { "switchover --wait 30s --writers-only", new SwitchoverRequest(7, null, 30_000, WritersOnly: true) },
+        { "switchover --grace 30s --writers-only", new SwitchoverRequest(7, null, 30_000, WritersOnly: true) },
         { "step-down --grace 30s --writers-only", new StepDownRequest(7, 30_000, WritersOnly: true) },
         { "restart-mysqld 2", new RestartRequest(7, SampleCluster.Id2) },
         { "kill-session 12", new KillRequest(0, SampleCluster.Id1, 12) },
-        { "kill 12", new KillRequest(0, SampleCluster.Id1, 12) },
-        { "voters 5", new VotersRequest(0, 5) },
+        { "voters 5 --no-wait", new VotersRequest(0, 5) },
         { "add 3 --voter --no-wait", new VotingRequest(0, SampleCluster.Id3, true) },
         { "add db2 --follower --no-wait", new VotingRequest(0, SampleCluster.Id2, false) },
         { "add 127.0.61.9 --no-wait", new AddRequest(0, "127.0.61.9", 9638, null) },
@@ -58,10 +55,10 @@ public sealed class OperatorCommandTests
         { "remove 3 --dry-run", new RemoveRequest(0, SampleCluster.Id3, DryRun: true) },
         { "user add mon --for exporter", new AddUserRequest(0, "mon", "exporter", null) },
         { "user add reader --for cdc --schema maxwell", new AddUserRequest(0, "reader", "cdc", "maxwell") },
-        { "user remove mon", new RemoveUserRequest(0, "mon") },
+        { "user remove mon --yes", new RemoveUserRequest(0, "mon") },
         { "user repair", new RepairUserRequest(0) },
         { "user password mon", new UserPasswordRequest(0, "mon") },
-        { "remove 3", new RemoveRequest(0, SampleCluster.Id3) },
+        { "remove 3 --yes", new RemoveRequest(0, SampleCluster.Id3) },
     };
 
     [Theory]
@@ -153,6 +150,7 @@ public sealed class OperatorCommandTests
     [InlineData("add 127.0.61.9 --voter --follower", "--voter and --follower: pass only one of them")]
     [InlineData("add 127.0.61.9 --timeout soon", "--timeout: 'soon' is not a duration")]
     [InlineData("add 300.1.1.1", "'300.1.1.1' is neither an address nor a member")]
+    [InlineData("promote --force --yes", "add --accept-data-loss")]
     [InlineData("failover --accept-data-loss", "--accept-data-loss needs --to N")]
     public async Task Invalid_or_conflicting_options_are_refused_without_a_request(string command, string says)
     {

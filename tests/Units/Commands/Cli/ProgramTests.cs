@@ -76,7 +76,7 @@ public sealed class ProgramTests : IDisposable
     [InlineData("help switchover", "--dry-run")]
     [InlineData("ring", "  rotate ")]
     [InlineData("ring help new", "--out <FILE>")]
-    [InlineData("sandbox help kill", "--freeze")]
+    [InlineData("sandbox help kill-node", "--freeze")]
     public async Task Every_way_of_asking_for_help_works(string command, string said)
     {
         var run = await CommandLineRun.OfAsync(command.Split(' ', StringSplitOptions.RemoveEmptyEntries));

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Cli;
@@ -14,7 +15,7 @@ public sealed class QueuedBackupTests
 
     [Theory]
     [InlineData("now --no-wait")]
-    [InlineData("verify")]
+    [InlineData("verify --no-wait")]
     public async Task A_busy_node_is_asked_again_only_with_queue(string command)
     {
         (await RunAsync(command, Busy)).Expect(4);
@@ -37,11 +38,23 @@ public sealed class QueuedBackupTests
     }
 
     [Fact]
+    public async Task A_copy_outlasts_a_silent_node_and_its_json_has_the_id()
+    {
+        var silent = new OperatorAnswer(OperatorOutcome.Refused, new Reason("not-heard", "db2 is not heard"));
+
+        var run = await RunAsync("now --json", [Listed(doing: null), Begun, .. Enumerable.Repeat(silent, 20), Listed(null, "new")]);
+
+        run.Expect(0);
+        var result = JsonNode.Parse(run.Output)!;
+        Assert.Equal(("backup-made", "new"), ((string?)result["reason"]!["code"], (string?)result["copy"]));
+    }
+
+    [Fact]
     public async Task Another_refusal_ends_the_wait()
     {
         var refused = new OperatorAnswer(OperatorOutcome.Refused, new Reason("no-follower", "it leads"));
 
-        var run = await RunAsync("verify --queue", Listed(doing: null), refused);
+        var run = await RunAsync("verify --queue --no-wait", Listed(doing: null), refused);
 
         run.Expect(4);
         Assert.Contains("it leads", run.Error, StringComparison.Ordinal);
@@ -54,7 +67,7 @@ public sealed class QueuedBackupTests
         var working = Begun with { Backups = idle with { Doing = "any words", CopyError = "earlier" } };
         var failed = Begun with { Backups = idle with { CopyError = "the disk is full" } };
 
-        var run = await RunAsync("now --wait", Listed(doing: null), Begun, working, failed);
+        var run = await RunAsync("now", Listed(doing: null), Begun, working, failed);
 
         run.Expect(4);
         Assert.Contains("no base copy was made: the disk is full", run.Error, StringComparison.Ordinal);
@@ -63,21 +76,21 @@ public sealed class QueuedBackupTests
     [Theory]
     [InlineData(true, 0, "4 tables are equal")]
     [InlineData(false, 1, "RESTORED BACKUPS DIFFER")]
-    public async Task Verify_with_wait_reports_the_new_proof(bool holds, int code, string text)
+    public async Task Verify_reports_the_new_proof(bool holds, int code, string text)
     {
         var earlier = new ProofView(!holds, "db2", default, default, default, 4, 1, 1, [], [], "");
         var backups = Listed("comparing").Backups! with { Proof = earlier };
         var before = Begun with { Backups = backups };
         var after = Begun with { Backups = backups with { Proof = earlier with { Holds = holds, Begun = DateTimeOffset.UnixEpoch } } };
 
-        var run = await RunAsync("verify --wait", before, Begun, before, after);
+        var run = await RunAsync("verify", before, Begun, before, after);
 
         run.Expect(code);
         Assert.Contains(text, run.Output, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Verify_with_wait_gives_the_reason_of_its_own_attempt_and_not_of_an_earlier_one()
+    public async Task Verify_gives_the_reason_of_its_own_attempt_and_not_of_an_earlier_one()
     {
         var earlier = new FailedProof("db2", DateTimeOffset.UnixEpoch, "the earlier reason");
         var idle = Listed(doing: null).Backups! with { FailedProof = earlier };

@@ -24,7 +24,7 @@ public sealed class RebootCommandTests
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         api.Answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("can-roll", "would be rebooted"));
-        var words = "reboot --rolling --all --dry-run --interrupt-writes --timeout 20m --wait 1m --force".Split(' ');
+        var words = "reboot --rolling --all --dry-run --interrupt-writes --timeout 20m --grace 1m --force".Split(' ');
         var run = await CommandLineRun.AgainstAsync(api, words);
         run.Expect(0);
         Assert.Equal("would be rebooted\n", run.Output);

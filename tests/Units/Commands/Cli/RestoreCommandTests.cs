@@ -29,10 +29,10 @@ public sealed class RestoreCommandTests : IDisposable
     [InlineData("--region", "eu central", "--region: 'eu central' is not allowed")]
     [InlineData("--credentials", "/nowhere/file", "--credentials: '/nowhere/file' does not exist")]
     [InlineData("--mysqld", "/nowhere/mysqld", "--mysqld: '/nowhere/mysqld' does not exist")]
-    [InlineData("--from", "ftp://x", "--from: 'ftp://x' has an unsupported scheme; allowed: s3://BUCKET/PREFIX")]
+    [InlineData("--backups", "ftp://x", "--backups: 'ftp://x' has an unsupported scheme; allowed: s3://BUCKET/PREFIX")]
     public async Task An_invalid_value_is_reported_with_the_allowed_values(string option, string value, string why)
     {
-        string[] from = option == "--from" ? [] : ["--from", "s3://backups/mysql"];
+        string[] from = option == "--backups" ? [] : ["--backups", "s3://backups/mysql"];
         var run = await CommandLineRun.OfAsync(["restore", .. from, "--key", Key, "--dry-run", option, value]);
         Assert.Equal(ExitCodes.Usage, run.Code);
         Assert.Contains(why, run.Error, StringComparison.Ordinal);
@@ -45,7 +45,7 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Contains("is not a transaction", (await RunAsync("--dry-run", "--before")).Error, StringComparison.Ordinal);
         var bucketOnly = await RunAsync("--dry-run", "--region", "eu-central-1");
         Assert.Contains(
-            "--region: 'eu-central-1' applies only to a bucket, but --from is a folder", bucketOnly.Error, StringComparison.Ordinal);
+            "--region: 'eu-central-1' applies only to a bucket, but --backups is a folder", bucketOnly.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Contains("name one with --cluster: ab, ab01, abc", several.Error, StringComparison.Ordinal);
         Assert.Contains("there is no base copy", (await RunAsync("--dry-run", "--cluster", "ab01")).Error, StringComparison.Ordinal);
         Assert.Contains("'zz' has no backups", (await RunAsync("--dry-run", "--cluster", "zz")).Error, StringComparison.Ordinal);
-        var inside = await CommandLineRun.OfAsync("restore", "--from", Path.Combine(Store, "ab"), "--key", Key, "--dry-run");
+        var inside = await CommandLineRun.OfAsync("restore", "--backups", Path.Combine(Store, "ab"), "--key", Key, "--dry-run");
         Assert.Contains("there is no base copy", inside.Error, StringComparison.Ordinal);
     }
 
@@ -93,7 +93,7 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     private Task<CommandLineRun> RunAsync(params string[] options) =>
-        CommandLineRun.OfAsync(["restore", "--from", Store, "--key", Key, .. options]);
+        CommandLineRun.OfAsync(["restore", "--backups", Store, "--key", Key, .. options]);
 
     private async Task WriteAsync(string cluster)
     {

@@ -96,6 +96,20 @@ public sealed class RingRotateTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_list_of_the_other_groups_stops_the_step()
+    {
+        await using var api = await StartAsync();
+        (await RotateAsync(api, "accept")).Expect(0);
+        ApplyKeys(api);
+        api.View = api.View with { GroupsWhenRead = new Lazy<ImmutableArray<GroupView>>(() => throw new IOException("broken")) };
+
+        var run = await RotateAsync(api, "use");
+
+        run.Expect(4);
+        Assert.Contains("the other groups of the ring cannot be listed", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void All_members_are_checked_and_non_members_are_ignored()
     {
         var view = Members();
@@ -152,7 +166,7 @@ public sealed class RingRotateTests : IDisposable
 
     private Task<CommandLineRun> RotateAsync(RunningApi api, string step, params string[] more) => new SkippingClock().RunAsync(
     [
-        "ring", "rotate", "--key", KeyFile, "--new", _directory.File("new.key"), "--step", step,
+        "ring", "rotate", "--ring-key", KeyFile, "--new", _directory.File("new.key"), "--step", step,
         "--address", api.Address.Authority, .. more,
     ]);
 

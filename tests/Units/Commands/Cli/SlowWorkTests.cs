@@ -19,7 +19,6 @@ public sealed class SlowWorkTests
 
     [Theory]
     [InlineData(Rejoin, "the first follower is cloned")]
-    [InlineData(Rejoin, "the first follower is cloned by an older agent")]
     [InlineData(Turn, "a rolling restart waits for a recovery")]
     [InlineData("wait --self", "the lag falls")]
     public async Task Work_is_waited_for_as_long_as_it_advances(string command, string work)
@@ -64,8 +63,6 @@ public sealed class SlowWorkTests
         {
             "the first follower is cloned" =>
                 unserved.With(Id2, member => member with { Mysqld = MysqldState.Cloning, Job = new JobProgress("cloning", step) }),
-            "the first follower is cloned by an older agent" =>
-                unserved.With(Id2, member => member with { Mysqld = MysqldState.Cloning, Activity = $"cloning from db1: {step} %" }),
             "a rolling restart waits for a recovery" => (SeenByLeader with { Rolling = restart })
                 .With(Id2, member => member with { Mysqld = MysqldState.Starting, Job = new JobProgress("starting mysqld", step) }),
             _ => SeenByFollower.With(Id2, member => member with { LagSeconds = 900, Job = new JobProgress("reducing", step) }),

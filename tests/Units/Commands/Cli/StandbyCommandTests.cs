@@ -81,7 +81,7 @@ public sealed class StandbyCommandTests : IDisposable
 
     [Theory]
     [InlineData("standby-behind", "promote --timeout 0 --json")]
-    [InlineData("standby-incomplete", "promote --yes --json")]
+    [InlineData("standby-incomplete", "promote --accept-data-loss --json")]
     [InlineData("primary-silent", "promote --json")]
     public async Task A_refused_promotion_has_the_moment_in_its_json(string code, string command)
     {
@@ -96,14 +96,15 @@ public sealed class StandbyCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("promote", "promote", 0, 2)]
-    [InlineData("promote", "no", 4, 1)]
-    [InlineData("promote --yes", null, 0, 1)]
-    [InlineData("promote --force", "promote", 0, 1)]
-    [InlineData("promote --force", "no", 4, 0)]
-    [InlineData("promote --force", null, 4, 0)]
-    [InlineData("promote --force --yes", null, 0, 1)]
-    public async Task A_promotion_that_may_lose_commits_needs_a_confirmation(string command, string? typed, int code, int requests)
+    [InlineData("promote", "promote", 4, 1)]
+    [InlineData("promote --yes", null, 4, 1)]
+    [InlineData("promote --accept-data-loss", null, 0, 1)]
+    [InlineData("promote --accept-data-loss", "promote", 0, 1)]
+    [InlineData("promote --accept-data-loss", "no", 4, 0)]
+    [InlineData("promote --force", "promote", 2, 0)]
+    [InlineData("promote --force --accept-data-loss", "no", 4, 0)]
+    [InlineData("promote --force --accept-data-loss", null, 0, 1)]
+    public async Task A_promotion_that_may_lose_commits_needs_the_option_that_says_so(string command, string? typed, int code, int requests)
     {
         await using var api = await StartAsync(Following);
         api.OnAsked = request =>
@@ -113,7 +114,8 @@ public sealed class StandbyCommandTests : IDisposable
 
         run.Expect(code);
         Assert.Equal(requests, api.Asked.Count);
-        Assert.Equal(typed is not null, run.Error.Contains(MomentText, StringComparison.Ordinal));
+        var isAsked = typed is not null && command.EndsWith("--accept-data-loss", StringComparison.Ordinal);
+        Assert.Equal(isAsked, run.Error.Contains(MomentText, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -144,11 +146,12 @@ public sealed class StandbyCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("standby rejoin", null, 4)]
-    [InlineData("standby rejoin", "no", 4)]
-    [InlineData("standby rejoin", "rejoin", 0)]
-    [InlineData("standby rejoin --yes", null, 0)]
-    public async Task Rejoin_shows_the_lost_transactions_and_needs_a_confirmation(string command, string? typed, int code)
+    [InlineData("standby rejoin", "rejoin", 4)]
+    [InlineData("standby rejoin --yes", null, 4)]
+    [InlineData("standby rejoin --accept-data-loss", "no", 4)]
+    [InlineData("standby rejoin --accept-data-loss", "rejoin", 0)]
+    [InlineData("standby rejoin --accept-data-loss", null, 0)]
+    public async Task Rejoin_shows_the_lost_transactions_and_needs_their_loss_accepted(string command, string? typed, int code)
     {
         await using var api = await StartAsync(Fenced);
         api.OnAsked = _ => api.View = ViewOf(Following);
@@ -163,7 +166,8 @@ public sealed class StandbyCommandTests : IDisposable
 
     [Theory]
     [InlineData("standby rejoin --timeout 0", 4, 0)]
-    [InlineData("standby rejoin --yes --timeout 0", 5, 1)]
+    [InlineData("standby rejoin --yes --timeout 0", 4, 0)]
+    [InlineData("standby rejoin --accept-data-loss --timeout 0", 5, 1)]
     [InlineData("standby recopy --no-wait", 0, 1)]
     [InlineData("standby forget aaaaaaaa", 0, 1)]
     [InlineData("standby forget west", 2, 0)]

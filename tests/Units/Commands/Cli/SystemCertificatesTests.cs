@@ -34,7 +34,7 @@ public sealed class SystemCertificatesTests : IDisposable
         Assert.Equal((0, false), await RunAsync([.. wait, .. at, "--ring-key", "ring.key"]));
         Assert.Equal((0, true), await RunAsync([.. wait, .. at, "--ca", "other.pem"]));
         // This command queries the cluster first, then fails because it has no account.
-        string[] restore = ["restore-schema", "shop", "--from", "backups", "--key", "none", "--temp", "new", "--mysqld", "other.pem"];
+        string[] restore = ["restore-schema", "shop", "--backups", "backups", "--key", "none", "--temp", "new", "--mysqld", "other.pem"];
         Assert.True((await RunAsync([.. restore, .. at, "--ring-key", "ring.key"])).WereRead);
     }
 

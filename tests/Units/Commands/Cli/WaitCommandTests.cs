@@ -51,6 +51,32 @@ public sealed class WaitCommandTests
         Assert.Contains(said, run.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task During_a_pause_only_the_node_itself_can_be_ready()
+    {
+        var view = SampleCluster.SeenByFollower;
+        var paused = view.Explanation! with { Obstacles = [new Reason("paused", "automatic failover is paused")] };
+        await using var api = await RunningApi.StartAsync(view with { Paused = true, Explanation = paused });
+
+        var run = await CommandLineRun.AgainstAsync(api, "wait", "--timeout", "0");
+
+        run.Expect(1);
+        Assert.Contains("no failover is possible: automatic failover is paused", run.Error, StringComparison.Ordinal);
+        (await CommandLineRun.AgainstAsync(api, "wait", "--self", "--timeout", "0")).Expect(0);
+    }
+
+    [Theory]
+    [InlineData("healthy", 0, 0)]
+    [InlineData("receives nothing", 0, 6)]
+    [InlineData("nobody leads", 3, 3)]
+    public async Task Only_with_check_does_status_exit_by_the_verdict(string what, int plain, int withCheck)
+    {
+        await using var api = await RunningApi.StartAsync(what == "healthy" ? SampleCluster.SeenByFollower : Unhealthy(what));
+
+        (await CommandLineRun.AgainstAsync(api, "status")).Expect(plain);
+        (await CommandLineRun.AgainstAsync(api, "status", "--check")).Expect(withCheck);
+    }
+
     /// <summary>Repeatedly restarting a mysqld that crashes at startup does not count as progress.</summary>
     [Fact]
     public async Task A_restart_loop_does_not_extend_the_timeout()

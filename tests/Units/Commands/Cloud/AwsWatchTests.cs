@@ -14,7 +14,7 @@ namespace MySqlHa.Tests.Units.Cloud;
 /// <summary>Runs of a machine's timer against a local stand-in for AWS.</summary>
 public sealed class AwsWatchTests : IAsyncLifetime
 {
-    private static readonly ClusterView Leader = SeenByLeader.With(Id1, m => m with { AgentVersion = "0.5.0-g0123456789ab" });
+    private static readonly ClusterView Leader = SeenByLeader;
     private readonly LoopbackAws _aws = new();
     private readonly TemporaryDirectory _folder = new();
     private readonly List<string> _said = [];
@@ -77,17 +77,6 @@ public sealed class AwsWatchTests : IAsyncLifetime
         Assert.Equal(2, (await RunAsync(Grows(), null, new(Full: 70))).Count);
         Assert.Equal(["data 150"], _aws.Modifications);
         Assert.Equal(("0", "0"), (_aws.Metrics["Leader"], _aws.Metrics["Reporting"]));
-    }
-
-    [Theory]
-    [InlineData("0.3.9", "0")]
-    [InlineData("0.4.0", "1")]
-    public async Task The_port_for_sessions_is_probed_for_an_old_agent_that_has_one(string release, string problem)
-    {
-        using var closed = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        closed.Bind(IPEndPoint.Parse("127.0.61.1:6450"));
-        Assert.Empty(await RunAsync(Reports, Leader.With(Id1, m => m with { AgentVersion = release }), new()));
-        Assert.Equal(problem, _aws.Metrics["SessionProblem"]);
     }
 
     [Theory]

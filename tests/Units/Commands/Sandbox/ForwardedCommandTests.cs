@@ -32,21 +32,19 @@ public sealed class ForwardedCommandTests : IDisposable
         Assert.Equal(RingKeys.Load(_sandbox.Place.RingKeyFile).AuthorityPem.Trim(), await RunAsync("ring ca", 0));
 
     [Fact]
-    public async Task A_switchover_has_the_sandboxs_exit_codes()
+    public async Task A_switchover_has_the_exit_codes_of_mysqlha()
     {
-        _ = await RunAsync("switchover", 3);
+        _ = await RunAsync("switchover", 1);
 
         await using var api = await StartAsync("2", SampleCluster.SeenByFollower);
         api.Answer = new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", "it takes long"));
-        _ = await RunAsync("switchover", 1);
+        _ = await RunAsync("switchover", 5);
         _ = Assert.Single(api.Asked);
     }
 
     [Fact]
     public async Task A_wrong_node_number_is_not_taken_for_the_beginning_of_an_id()
     {
-        _ = await RunAsync("switchover 4", 2);
-
         var view = SampleCluster.SeenByLeader;
         var renamed = view.Members[^1] with { Id = NodeId.Parse(new string('4', 32)), Name = "other" };
         await using var api = await StartAsync("2", view with { Members = [.. view.Members.SkipLast(1), renamed] });

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Api;
@@ -84,7 +85,7 @@ public sealed class SandboxFaultsTests : IDisposable
     public async Task Killing_a_node_that_is_not_running_is_an_error()
     {
         var kill = () => Faults.KillAsync(_sandbox.Place.Nodes[2], new KillTargets(Agent: true, Mysqld: true, Freeze: false));
-        Assert.Equal(SandboxExit.Error, (await Assert.ThrowsAsync<SandboxException>(kill)).Exit);
+        Assert.Equal(ExitCodes.Error, (await Assert.ThrowsAsync<SandboxException>(kill)).Exit);
     }
 
     [Fact]
@@ -118,7 +119,7 @@ public sealed class SandboxFaultsTests : IDisposable
 
         var refusal = await Assert.ThrowsAsync<SandboxException>(() => faults.DownAsync(keepData: false, CancellationToken.None));
 
-        Assert.Equal(SandboxExit.Refused, refusal.Exit);
+        Assert.Equal(ExitCodes.Refused, refusal.Exit);
         Assert.Contains($"an agent still runs there (process {agent.Pid})", refusal.Message, StringComparison.Ordinal);
         Assert.True(Directory.Exists(node.DataDirectory));
     }

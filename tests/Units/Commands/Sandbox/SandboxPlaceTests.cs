@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
@@ -64,9 +65,9 @@ public sealed class SandboxPlaceTests
     }
 
     [Theory]
-    [InlineData("nonsense", SandboxExit.Usage, "--ring-of nonsense: ")]
-    [InlineData("127.0.51.99", SandboxExit.Error, "there is no sandbox at 127.0.51.99")]
-    public void An_unknown_ring_is_refused_before_anything_is_written(string ring, SandboxExit exit, string why)
+    [InlineData("nonsense", ExitCodes.Usage, "--ring-of nonsense: ")]
+    [InlineData("127.0.51.99", ExitCodes.Error, "there is no sandbox at 127.0.51.99")]
+    public void An_unknown_ring_is_refused_before_anything_is_written(string ring, int exit, string why)
     {
         using var sandbox = new TemporarySandbox("127.0.51.31");
         var other = SandboxPlace.At("127.0.51.81", Path.GetDirectoryName(sandbox.Place.Directory)!);
@@ -120,7 +121,7 @@ public sealed class SandboxPlaceTests
         SandboxOwner.RequireOwn(sandbox.Place.Directory);
         var other = Environment.IsPrivilegedProcess ? OfNobody() : "/";
         var refusal = Assert.Throws<SandboxException>(() => SandboxOwner.RequireOwn(other));
-        Assert.Equal(SandboxExit.Refused, refusal.Exit);
+        Assert.Equal(ExitCodes.Refused, refusal.Exit);
         var owner = Environment.IsPrivilegedProcess ? "nobody" : "root";
         Assert.Contains($"belongs to {owner}: run this command as {owner}", refusal.Message, StringComparison.Ordinal);
 
@@ -174,7 +175,7 @@ public sealed class SandboxPlaceTests
     [InlineData("node1")]
     [InlineData("::1")]
     public void A_base_address_must_be_loopback_and_leave_room_for_the_nodes(string address) =>
-        Assert.Equal(SandboxExit.Usage, Assert.Throws<SandboxException>(() => SandboxPlace.At(address, Path.GetTempPath())).Exit);
+        Assert.Equal(ExitCodes.Usage, Assert.Throws<SandboxException>(() => SandboxPlace.At(address, Path.GetTempPath())).Exit);
 
     [Theory]
     [InlineData("0")]
@@ -183,6 +184,6 @@ public sealed class SandboxPlaceTests
     public void An_unknown_node_is_a_usage_error(string number)
     {
         using var sandbox = new TemporarySandbox("127.0.51.31");
-        Assert.Equal(SandboxExit.Usage, Assert.Throws<SandboxException>(() => sandbox.Place.Node(number)).Exit);
+        Assert.Equal(ExitCodes.Usage, Assert.Throws<SandboxException>(() => sandbox.Place.Node(number)).Exit);
     }
 }

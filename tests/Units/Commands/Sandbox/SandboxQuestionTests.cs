@@ -9,7 +9,6 @@ public sealed class SandboxQuestionTests
     /// <param name="typed">The user's input, or null if there is no terminal.</param>
     [Theory]
     [InlineData("replace 2", "no", "(node2)", 4, true)]
-    [InlineData("reinit 2", "node1", "(node2)", 4, true)]
     [InlineData("down", "", "(down)", 4, true)]
     [InlineData("down", "down", "(down)", 0, false)]
     [InlineData("down --yes", "no", "is down", 0, false)]

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
@@ -27,7 +28,7 @@ public sealed class StandbySandboxTests : IDisposable
 
         var refusal = await Assert.ThrowsAsync<SandboxException>(() => source.CheckAsync(_first.Place, "/bin/true", Cancellation));
 
-        Assert.Equal(SandboxExit.Refused, refusal.Exit);
+        Assert.Equal(ExitCodes.Refused, refusal.Exit);
         Assert.EndsWith(
             "./sandbox up --base-ip 127.0.51.21 --standby-of 'my backups' --nodes 1", refusal.Message, StringComparison.Ordinal);
     }

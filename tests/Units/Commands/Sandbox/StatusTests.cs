@@ -42,6 +42,16 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void The_json_has_every_field_of_mysqlha_status()
+    {
+        var ofSandbox = JsonElement.Parse(StatusDocument.Of(Nodes, Processes, View(), null).ToJson());
+        var ofCluster = JsonSerializer.SerializeToElement(View(), ViewJson.Default.ClusterView);
+
+        Assert.Equal(View().Verdict.Summary, ofSandbox.GetProperty("verdict").GetProperty("summary").GetString());
+        Assert.All(ofCluster.EnumerateObject(), one => Assert.True(JsonElement.DeepEquals(one.Value, ofSandbox.GetProperty(one.Name))));
+    }
+
+    [Fact]
     public void Without_an_answer_there_is_no_leader_and_no_role()
     {
         var status = StatusDocument.Of(Nodes, Processes, null, null);

@@ -20,7 +20,8 @@ public sealed class KilledRestoreTests(MysqldTemplate template) : IClassFixture<
         var target = Path.Combine(archived.Home, "target");
         string[] words =
         [
-            "restore", "--from", archived.Store, "--key", archived.WriteKeyFile(), "--mysqld", MysqldOnThisMachine.Mysqld, "--data", target,
+            "restore", "--backups", archived.Store, "--key", archived.WriteKeyFile(), "--mysqld", MysqldOnThisMachine.Mysqld,
+            "--data", target,
         ];
         var killed = MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), words);
         var server = await ProcessWithAsync($"--datadir={Path.Combine(target, ".restoring", "data")}", killed);
