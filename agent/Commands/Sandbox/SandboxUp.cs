@@ -145,7 +145,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
             var awake = NodeProcesses.Of(place.Nodes).Count(other => other.Value.Agents.Any(agent => !agent.Stopped));
             if (own.View is not null && awake < needed)
             {
-                await output.WriteLineAsync($"{node.Name} runs, but a leader needs {needed} running nodes; start more of them");
+                output.WriteLine($"{node.Name} runs, but a leader needs {needed} running nodes; start more of them");
                 return;
             }
 

@@ -15,7 +15,7 @@ internal sealed class AwaitedBackup(
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long the node may not answer. Its work goes on while the cluster changes its controller, or the network fails.</summary>
+    /// <summary>How long the node may not answer. Its work goes on while the network fails.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);
 
     /// <summary>The answer's backups list only the new copy.</summary>

@@ -20,13 +20,14 @@ public sealed class SandboxForwardingTests(SandboxCluster cluster)
         Assert.True((bool)(await JsonAsync("wait", "--self"))["ready"]!);
         Assert.Equal(6450, (int)(await JsonAsync("dsn", "--sessions"))["port"]!);
         Assert.Equal("done", (string?)(await JsonAsync("queries"))["outcome"]);
+        Assert.Equal(6, (await SandboxProgram.TryAsync("status", "--check")).Exit);
 
         var status = await JsonAsync("start", "1");
         Assert.Equal("follower", (string?)status["nodes"]![0]!["role"]);
     }
 
     [Fact]
-    public async Task Reinit_with_wait_returns_when_the_cloned_node_follows()
+    public async Task Reinit_returns_when_the_cloned_node_follows()
     {
         var follower = ((await cluster.ReadyAsync()).LeaderNumber % 3) + 1;
         var before = (await JsonAsync("status"))["nodes"]![follower - 1]!;
