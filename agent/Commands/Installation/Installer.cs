@@ -91,7 +91,8 @@ public sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> ma
         var client = $"{root}mysql --defaults-file={Account} -h {first.Address} -P {NodePort.ForWriters}";
         yield return $"  {ssh.Shown(request.Hosts[0], client)}";
         yield return $"Applications use port {NodePort.ForSessions} of any machine, as 'app' with the password in {Account}.";
-        yield return "'mysqlha dsn --sessions' on a machine prints connection strings for them.";
+        yield return "'sudo mysqlha dsn' on a machine prints connection strings for them.";
+        yield return "'sudo mysqlha token read' on a machine prints a token for the web page.";
     }
 
     /// <summary>Surveys the machines. Returns those that answer, and why the others do not.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
@@ -16,11 +17,15 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
     public async Task<int> StatusAsync(bool json, bool check, CancellationToken cancellation)
     {
         var (view, processes) = await SettledViewAsync(cancellation);
-        view = await census.WithQuotationsAsync(view, cancellation);
         output.Write(
             json
                 ? StatusDocument.Of(place.Nodes, processes, view, ClientAccount.Of(place.Nodes)).ToJson() + "\n"
                 : StatusTable.Of(place.Nodes, processes, view));
+        if (check && !json && view?.Verdict is { } verdict)
+        {
+            output.WriteLine($"verdict: {JsonNamingPolicy.CamelCase.ConvertName(verdict.Level.ToString())}: {verdict.Summary}");
+        }
+
         if (check)
         {
             return StatusCheck.ExitCodeOf(view);

@@ -122,7 +122,10 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
             """;
         var view = JsonElement.Parse(View).GetProperty("serviceGroup").GetRawText();
         var least = Encoding.UTF8.GetBytes(Least.Replace("""{"name":"production"}""", view, StringComparison.Ordinal));
-        await using var agent = new FakeAgent { Answer = _ => FakeAgent.Http(200, "application/json", least) };
+        await using var agent = new FakeAgent
+        {
+            Answer = line => FakeAgent.Http(200, "application/json", line.Contains("/view", StringComparison.Ordinal) ? least : "[]"u8),
+        };
         (await CommandLineRun.OfAsync("status", "--address", agent.Address)).Expect(3);
         foreach (var command in new[] { "history", "explain", "census", "role" })
         {

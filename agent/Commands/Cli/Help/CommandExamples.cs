@@ -14,7 +14,7 @@ internal static class CommandExamples
         [""] =
         [
             "status --address 10.0.0.11",
-            "dsn --sessions --driver jdbc",
+            "dsn --driver jdbc",
             "import shop.sql.gz",
             "queries --slow",
             "config set max_connections=500",
@@ -23,8 +23,8 @@ internal static class CommandExamples
         ["top"] = ["", "--every 5s"],
         ["dsn"] =
         [
-            "--sessions",
-            "--sessions --driver jdbc --database shop --write-ca mysqlha-ca.pem",
+            "",
+            "--driver jdbc --database shop --write-ca mysqlha-ca.pem",
             "--read-only --driver go",
         ],
         ["queries"] = ["", "--slow", "2 --by rows --top 20"],
@@ -131,7 +131,7 @@ internal static class CommandExamples
         [""] =
         [
             "up",
-            "dsn --sessions",
+            "dsn",
             "import shop.sql.gz",
             "config set max_connections=500",
             "kill-node leader",

@@ -156,8 +156,9 @@ public sealed class SandboxFaultsTests : IDisposable
         var (one, two) = (_sandbox.Place.Nodes[0], _sandbox.Place.Nodes[1]);
         _ = (_sandbox.Agent(one), _sandbox.Agent(two));
         var alone = SampleCluster.SeenByFollower.WithoutLeader() with { Election = ElectionStatus.NoQuorum };
-        await using var started = await RunningApi.StartAsync(alone, host: one.Ip, port: one.Address.HttpPort);
-        await using var other = await RunningApi.StartAsync(SampleCluster.SeenByFollower, host: two.Ip, port: two.Address.HttpPort);
+        var access = new MySqlHa.Api.AccessOptions { RingTokens = [MySqlHa.Transport.RingKey.Load(_sandbox.Place.RingKeyFile).ApiToken] };
+        await using var started = await RunningApi.StartAsync(alone, access, host: one.Ip, port: one.Address.HttpPort);
+        await using var other = await RunningApi.StartAsync(SampleCluster.SeenByFollower, access, host: two.Ip, port: two.Address.HttpPort);
 
         _ = await Faults.StartAsync(one, CancellationToken.None);
 

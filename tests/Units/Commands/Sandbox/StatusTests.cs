@@ -66,7 +66,9 @@ public sealed class StatusTests
         slow.Start();
         var view = JsonSerializer.SerializeToUtf8Bytes(View(), ViewJson.Default.ClusterView);
         using var census = new SandboxCensus();
-        var asking = census.AskAsync(Nodes, CancellationToken.None);
+        using var folder = new MySqlHa.Tests.Support.TemporaryDirectory();
+        MySqlHa.Transport.RingKey.Create("test").Save(folder.File("ring.key"));
+        var asking = census.AskAsync(Nodes.Select(node => node with { Directory = folder.File(node.Name) }), CancellationToken.None);
         var request = await slow.GetContextAsync().WaitAsync(TimeSpan.FromSeconds(60));
         await Task.Delay(1500); // the node is this slow
         request.Response.Close(view, willBlock: true);

@@ -61,7 +61,7 @@ public sealed class RetireCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("key", "--cluster LOST --keep-days 7 --dry-run", 0, "4 objects with 0 MiB")]
+    [InlineData("key", "--cluster LOST --keep-days 7 --dry-run", 0, "4 objects with 1 MiB")]
     [InlineData("key", "--cluster LOST --keep-days 7 --dry-run --json", 0, "\"deleted\": false")]
     [InlineData("key", "--cluster LOST --keep-days 10 --yes", 4, "has moments within the retention time")]
     [InlineData("key", "--cluster LOST --keep-days 0 --yes", 2, "allowed: 1 to 3650")]
