@@ -64,13 +64,13 @@ public sealed partial class StackOnMachinesTests
     {
         await using var writer = await RowWriter.StartAsync(fixture);
         var before = await Task.WhenAll(fixture.Machines.Select(StartedAsync));
-        _ = await fixture.ExecAsync(fixture.Machines[0], $"{Admin} restart --rolling --all");
+        _ = await fixture.ExecAsync(fixture.Machines[0], $"{Admin} restart-mysqld --rolling --all");
         var after = await Task.WhenAll(fixture.Machines.Select(StartedAsync));
         Assert.All(before.Zip(after), pair => Assert.NotEqual(pair.First, pair.Second));
 
         var follower = await FollowerAsync();
         var server = await ReadAsync(follower, "@@server_uuid");
-        _ = await fixture.ExecAsync(follower, $"{Admin} reinit {follower.Record.Name}");
+        _ = await fixture.ExecAsync(follower, $"{Admin} reinit {follower.Record.Name} --yes");
         async Task<bool> IsAnewAsync() => await TryReadAsync(follower, "@@server_uuid") is { } now && now != server;
         await Eventually.HoldsAsync($"{follower.Record.Name} is made anew", IsAnewAsync, seconds: 90, every: StackFixture.Pause);
         await StackFixture.FollowsAsync(follower, within: 60);

@@ -19,8 +19,8 @@ internal static class CommandRuns
         "status --json", "top --once", "census --json", "services --json", "services production --json", "history --json",
         "history --audit --json", "explain --json", "role", "dsn", "dsn --driver go", "wait", "switchover --json", "switchover --dry-run",
         "switchover --at +15m", "switchover --cancel", "failover --to 2", "step-down", "pause", "resume", "maintenance 2 --for 30m",
-        "maintenance 2 --end", "reinit 2", "voters 5", "config --json", "config set max_connections=500", "config unset max_connections",
-        "config apply FILE", "restart 2", "add 127.0.61.9 --no-wait", "remove 3 --dry-run",
+        "maintenance 2 --end", "reinit 2 --yes --no-wait", "voters 5 --no-wait", "config --json", "config set max_connections=500",
+        "config unset max_connections", "config apply FILE", "restart-mysqld 2", "add 127.0.61.9 --no-wait", "remove 3 --dry-run",
     ];
 
     private static readonly string[] WithoutAgent =

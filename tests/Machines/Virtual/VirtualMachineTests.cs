@@ -74,7 +74,7 @@ public sealed class VirtualMachineTests(VirtualStack stack) : IClassFixture<Virt
         Assert.Equal("/usr/sbin/mysqld (enforce)", await stack.RunAsync($"cat /proc/{Mysqld}/attr/apparmor/current"));
         _ = await stack.RunAsync("""
             mysqlha backup now --queue
-            mysqlha backup verify --queue
+            mysqlha backup verify --queue --no-wait
             until mysqlha backup list | grep ': [1-9][0-9]* tables are equal'; do sleep 5; done
             """);
     }

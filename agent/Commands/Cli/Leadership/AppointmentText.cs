@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 
@@ -53,7 +54,7 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
 
         if (at <= now)
         {
-            why = $"'{text}' is in the past: it is {now.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z now";
+            why = $"'{text}' is in the past: it is {TimeText.Of(now)} now";
             return null;
         }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Api;
@@ -84,7 +85,7 @@ public sealed class SandboxFaultsTests : IDisposable
     public async Task Killing_a_node_that_is_not_running_is_an_error()
     {
         var kill = () => Faults.KillAsync(_sandbox.Place.Nodes[2], new KillTargets(Agent: true, Mysqld: true, Freeze: false));
-        Assert.Equal(SandboxExit.Error, (await Assert.ThrowsAsync<SandboxException>(kill)).Exit);
+        Assert.Equal(ExitCodes.Error, (await Assert.ThrowsAsync<SandboxException>(kill)).Exit);
     }
 
     [Fact]
@@ -118,7 +119,7 @@ public sealed class SandboxFaultsTests : IDisposable
 
         var refusal = await Assert.ThrowsAsync<SandboxException>(() => faults.DownAsync(keepData: false, CancellationToken.None));
 
-        Assert.Equal(SandboxExit.Refused, refusal.Exit);
+        Assert.Equal(ExitCodes.Refused, refusal.Exit);
         Assert.Contains($"an agent still runs there (process {agent.Pid})", refusal.Message, StringComparison.Ordinal);
         Assert.True(Directory.Exists(node.DataDirectory));
     }
@@ -155,8 +156,9 @@ public sealed class SandboxFaultsTests : IDisposable
         var (one, two) = (_sandbox.Place.Nodes[0], _sandbox.Place.Nodes[1]);
         _ = (_sandbox.Agent(one), _sandbox.Agent(two));
         var alone = SampleCluster.SeenByFollower.WithoutLeader() with { Election = ElectionStatus.NoQuorum };
-        await using var started = await RunningApi.StartAsync(alone, host: one.Ip, port: one.Address.HttpPort);
-        await using var other = await RunningApi.StartAsync(SampleCluster.SeenByFollower, host: two.Ip, port: two.Address.HttpPort);
+        var access = new MySqlHa.Api.AccessOptions { RingTokens = [MySqlHa.Transport.RingKey.Load(_sandbox.Place.RingKeyFile).ApiToken] };
+        await using var started = await RunningApi.StartAsync(alone, access, host: one.Ip, port: one.Address.HttpPort);
+        await using var other = await RunningApi.StartAsync(SampleCluster.SeenByFollower, access, host: two.Ip, port: two.Address.HttpPort);
 
         _ = await Faults.StartAsync(one, CancellationToken.None);
 

@@ -42,6 +42,16 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void The_json_has_every_field_of_mysqlha_status()
+    {
+        var ofSandbox = JsonElement.Parse(StatusDocument.Of(Nodes, Processes, View(), null).ToJson());
+        var ofCluster = JsonSerializer.SerializeToElement(View(), ViewJson.Default.ClusterView);
+
+        Assert.Equal(View().Verdict.Summary, ofSandbox.GetProperty("verdict").GetProperty("summary").GetString());
+        Assert.All(ofCluster.EnumerateObject(), one => Assert.True(JsonElement.DeepEquals(one.Value, ofSandbox.GetProperty(one.Name))));
+    }
+
+    [Fact]
     public void Without_an_answer_there_is_no_leader_and_no_role()
     {
         var status = StatusDocument.Of(Nodes, Processes, null, null);
@@ -56,7 +66,9 @@ public sealed class StatusTests
         slow.Start();
         var view = JsonSerializer.SerializeToUtf8Bytes(View(), ViewJson.Default.ClusterView);
         using var census = new SandboxCensus();
-        var asking = census.AskAsync(Nodes, CancellationToken.None);
+        using var folder = new MySqlHa.Tests.Support.TemporaryDirectory();
+        MySqlHa.Transport.RingKey.Create("test").Save(folder.File("ring.key"));
+        var asking = census.AskAsync(Nodes.Select(node => node with { Directory = folder.File(node.Name) }), CancellationToken.None);
         var request = await slow.GetContextAsync().WaitAsync(TimeSpan.FromSeconds(60));
         await Task.Delay(1500); // the node is this slow
         request.Response.Close(view, willBlock: true);
