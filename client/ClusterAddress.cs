@@ -59,7 +59,7 @@ internal sealed class ClusterAddress
         try
         {
             var settings = new MySqlConnectionStringBuilder(text);
-            SetDefault("Port", "6446");
+            SetDefault("Port", "6450");
             SetDefault("Load Balance", nameof(MySqlLoadBalance.FailOver));
             SetDefault("Connection Timeout", "5");
             SetDefault("Connection Lifetime", "300");

@@ -9,7 +9,7 @@ public sealed class MySqlHaOptions
     /// A connection string of MySqlConnector that names the nodes, as <c>mysqlha dsn --driver mysqlconnector</c> prints it.
     /// </summary>
     /// <remarks>
-    /// These options have other defaults than in MySqlConnector: <c>Port=6446</c>, <c>Load Balance=FailOver</c>,
+    /// These options have other defaults than in MySqlConnector: <c>Port=6450</c>, <c>Load Balance=FailOver</c>,
     /// <c>Connection Timeout=5</c> and <c>Connection Lifetime=300</c>.
     /// </remarks>
     public string ConnectionString { get; set; } = "";

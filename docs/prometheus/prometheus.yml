@@ -12,6 +12,12 @@ rule_files: [mysqlha-alerts.yml]
 
 scrape_configs:
   - job_name: mysqlha
+    # Make both files on a node, and put them beside this one:
+    #   sudo mysqlha token read > mysqlha.token
+    #   sudo mysqlha ring ca > mysqlha-ca.pem
+    scheme: https
+    authorization: { credentials_file: mysqlha.token }
+    tls_config: { ca_file: mysqlha-ca.pem }
     static_configs:
       - targets: ["10.0.0.11:9631", "10.0.0.12:9631", "10.0.0.13:9631"]
         labels: { cluster: production }

@@ -151,7 +151,7 @@ internal sealed class AgentCluster(
 
     public string ConfigFolder(int node) => Path.GetDirectoryName(Node(node).ConfigFile)!;
 
-    public static Task<ClusterView> ViewAsync(int node) => ClusterNode.ClusterViewAtAsync(BenchmarkNetwork.Address(node), within: 1);
+    public Task<ClusterView> ViewAsync(int node) => Node(node).ClusterViewAsync(within: 1);
 
     /// <summary>
     /// A new cluster loads the named time zones in one large transaction, which must not overlap a measurement. A timeout is no failure,

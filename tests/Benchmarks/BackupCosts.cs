@@ -218,7 +218,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         return (first, Stopwatch.GetTimestamp());
     }
 
-    private static async Task<bool> IsIdleAsync(int node) => (await AgentCluster.ViewAsync(node)).Members
+    private async Task<bool> IsIdleAsync(int node) => (await cluster.ViewAsync(node)).Members
         .Single(m => m.Address.Host == BenchmarkNetwork.Address(node)).Activity.Length == 0;
 
     private async Task<double> ReadAsync(int node, string sql)

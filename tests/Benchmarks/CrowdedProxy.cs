@@ -65,7 +65,7 @@ internal sealed class CrowdedProxy(BenchmarkNetwork network, AgentCluster cluste
     }
 
     private static async Task<ProxyView> ViewAsync(LeaderRoutes ways) =>
-        (await AgentCluster.ViewAsync(ways.Host)).Proxy ?? throw new InvalidOperationException("the agent has no proxy");
+        (await ways.HostViewAsync()).Proxy ?? throw new InvalidOperationException("the agent has no proxy");
 
     /// <summary>The 99th percentile latency of sequential queries, in milliseconds.</summary>
     private static double MeasureP99(DbConnection worker)

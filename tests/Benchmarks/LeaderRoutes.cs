@@ -1,5 +1,6 @@
 using System.Globalization;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Sandbox;
 
 namespace MySqlHa.Tests.Benchmarks;
@@ -19,6 +20,8 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
 
     /// <summary>The node that runs the proxies.</summary>
     public int Host { get; } = cluster.Nodes.First(n => n != leader);
+
+    public Task<ClusterView> HostViewAsync() => cluster.ViewAsync(Host);
 
     private string HaproxyFile => Path.Combine(folder, "haproxy.cfg");
 

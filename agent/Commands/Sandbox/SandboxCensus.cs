@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
@@ -9,7 +10,7 @@ namespace MySqlHa.Sandbox;
 /// <summary>One node's view of the cluster. If View is null, the node did not answer, and Silence says why.</summary>
 public sealed record NodeAnswer(SandboxNode Node, ClusterView? View, string Silence);
 
-/// <summary>Reads the nodes' views of the cluster, which needs no token, and sends operators' requests with the ring's token.</summary>
+/// <summary>Reads the nodes' views of the cluster, and sends operators' requests, with the tokens of the sandbox's ring key.</summary>
 /// <param name="keyFile">The sandbox's ring key; null: only views can be read.</param>
 public sealed class SandboxCensus(string? keyFile = null) : IDisposable
 {
@@ -22,9 +23,15 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
     // If no node answers in that time, the machine is probably busy.
     public static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ClusterClient _reader = new([], new ClientAccess(null, null, null, plain: true), ConnectSeconds);
+    private readonly ConcurrentDictionary<string, ClusterClient> _readers = new(StringComparer.Ordinal);
 
-    public void Dispose() => _reader.Dispose();
+    public void Dispose()
+    {
+        foreach (var reader in _readers.Values)
+        {
+            reader.Dispose();
+        }
+    }
 
     /// <summary>Asks all nodes at the same time. The short timeout begins when one of them has answered.</summary>
     public async Task<IReadOnlyList<NodeAnswer>> AskAsync(IEnumerable<SandboxNode> nodes, CancellationToken cancellation)
@@ -54,7 +61,11 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
     {
         try
         {
-            return new NodeAnswer(node, await _reader.ViewOfAsync(AddressOf(node), timeout.Token), "");
+            return new NodeAnswer(node, await ReaderOf(node).ViewOfAsync(AddressOf(node), timeout.Token), "");
+        }
+        catch (RingKeyException e)
+        {
+            return new NodeAnswer(node, null, $"cannot be asked: {e.Message}");
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -69,6 +80,13 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
             return new NodeAnswer(node, null, $"sends an answer that cannot be read: {e.Message}");
         }
     }
+
+    /// <summary>
+    /// Views are polled with short timeouts, so over the loopback interface without TLS. That verifies no server, so the admin's token is
+    /// not sent, but the proxies', which every agent of a ring knows.
+    /// </summary>
+    private ClusterClient ReaderOf(SandboxNode node) => _readers.GetOrAdd(node.RingKeyFile, static file =>
+        new([], new ClientAccess(null, TokenText.OfProxies(RingKeys.Load(file).First.ApiToken), null, plain: false), ConnectSeconds));
 
     /// <summary>
     /// Returns the most reliable view: that of a node that reaches a majority, otherwise the newest one; null: no node answers.

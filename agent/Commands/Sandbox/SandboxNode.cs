@@ -16,6 +16,9 @@ public sealed record SandboxNode(int Number, string Ip, string Directory, int My
 
     public string ConfigFile => Path.Combine(Directory, ConfigName);
 
+    /// <summary>All nodes of a sandbox share it.</summary>
+    public string RingKeyFile => Path.Combine(Path.GetDirectoryName(Directory)!, "ring.key");
+
     public string LogFile => Path.Combine(Directory, "agent.log");
 
     /// <summary>Contains everything that the agent and its mysqld write.</summary>

@@ -19,12 +19,15 @@ internal sealed class UpSummary(SandboxPlace place, TextWriter output)
     public async Task PrintAsync(ClusterView view, SandboxNode leader)
     {
         var follower = place.Nodes.FirstOrDefault(n => n != leader) ?? leader;
+        var token = RingKeys.Load(place.RingKeyFile).First.ApiToken;
         await output.WriteLineAsync(
             $"""
 
             leaderIp:   {leader.Ip}
             censusUrl:  http://{leader.Ip}:{leader.Address.HttpPort}/census
-            token:      {RingKeys.Load(place.RingKeyFile).First.ApiToken}
+            page:       http://{leader.Ip}:{leader.Address.HttpPort}/#token={TokenText.OfReaders(token)}
+                        (shows everything, and changes nothing)
+            token:      {token}
                         (for the buttons of that page; it opens this sandbox and nothing else)
             leader:     {Client(leader, leader.Address.MysqlPort)}
             """);

@@ -251,7 +251,7 @@ public static class AgentOptionsFile
             given.Path("certificate", "a PEM file with the certificate and its chain"),
             given.Path("key", "a PEM file with the certificate's private key"))
         {
-            CensusOnly = given.Optional("without-token", ValueText.TryWithoutToken, ValueText.WithoutToken, false),
+            CensusOnly = given.Optional("without-token", ValueText.TryWithoutToken, ValueText.WithoutToken, true),
         };
     }
 

@@ -187,7 +187,7 @@ internal sealed class OptionsReader(IReadOnlyDictionary<string, RawValue> values
             RawText { Text: var wanted } when SecretText.IsSecret(wanted) => "looks like a secret",
             RawText => "is not allowed",
             RawList => "is a list, not a single value",
-            _ => "is a mapping, not a single value",
+            RawMap => "is a mapping, not a single value",
         };
         problems.Add(new ConfigurationProblem(key, raw.Shown, wrong, allowed, raw.Where));
         return false;

@@ -5,7 +5,7 @@ namespace MySqlHa.Configuration;
 
 /// <summary>A value as it was written, before it is checked.</summary>
 /// <param name="Where">File and line, or the flag.</param>
-internal abstract record RawValue(string Where)
+internal closed record RawValue(string Where)
 {
     /// <summary>The value as shown in messages.</summary>
     public abstract string Shown { get; }

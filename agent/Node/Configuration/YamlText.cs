@@ -15,12 +15,6 @@ internal static class YamlText
     public static RawMap? Read(string text, string path, List<ConfigurationProblem> problems)
     {
         var name = Path.GetFileName(path);
-        if (Mistakes(text, path, name, broken: false) is { Count: > 0 } slips)
-        {
-            problems.AddRange(slips);
-            return null;
-        }
-
         var stream = new YamlStream();
         try
         {
@@ -31,12 +25,6 @@ internal static class YamlText
             }
 
             stream.Load(new StringReader(text));
-        }
-        catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException
-            && Mistakes(text, path, name, broken: true) is { Count: > 0 } causes)
-        {
-            problems.AddRange(causes);
-            return null;
         }
         catch (YamlException e)
         {
@@ -62,17 +50,14 @@ internal static class YamlText
             return (RawMap)Raw(root, name, Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
 
-        var glued = Mistakes(text, path, name, broken: true);
-        problems.AddRange(glued.Count > 0 ? glued : [new(path, "", "is not one mapping", "one mapping of keys to values", name)]);
+        problems.Add(new ConfigurationProblem(path, "", "is not one mapping", "one mapping of keys to values", name));
         return null;
     }
 
-    private static List<ConfigurationProblem> Mistakes(string text, string path, string name, bool broken) =>
-        [.. YamlMistakes.In(text, broken).Select(s => new ConfigurationProblem(path, "", s.Why, s.Allowed, $"{name} line {s.Line}"))];
-
     /// <summary>
     /// Finds aliases, anchors and deep nesting. No configuration needs them, and they can crash a reader: an alias may refer to a node that
-    /// contains it, and a few lines of aliases can expand to more than the memory can hold.
+    /// contains it, and a few lines of aliases can expand to more than the memory can hold. Also finds what editors and web pages put in place
+    /// of quotes and spaces, which would silently become part of a path or a setting.
     /// </summary>
     private static (long Line, string Why, string Allowed)? Unwanted(string text)
     {
@@ -85,6 +70,10 @@ internal static class YamlText
                     return (line, "has an alias (*name)", "the value itself");
                 case NodeEvent { Anchor.IsEmpty: false, Start.Line: var line }:
                     return (line, "has an anchor (&name)", "values without one");
+                case Scalar { Style: ScalarStyle.Plain, Value: ['“' or '”' or '„' or '‘' or '’' or '«', ..], Start.Line: var line }:
+                    return (line, "has typographic quotation marks", "\" or '");
+                case Scalar { Style: ScalarStyle.Plain, Start.Line: var line } plain when plain.Value.Contains('\u00A0'):
+                    return (line, "has a no-break space (U+00A0)", "an ordinary space");
             }
 
             depth += parser.Current!.NestingIncrease;

@@ -88,10 +88,10 @@ internal sealed class WarmLeader(BenchmarkNetwork hosts, AgentCluster cluster)
     private async Task CrashAsync(int leader)
     {
         var witness = cluster.Nodes.First(node => node != leader);
-        var epoch = (await AgentCluster.ViewAsync(witness)).Epoch;
+        var epoch = (await cluster.ViewAsync(witness)).Epoch;
         await cluster.KillMysqldAsync(leader);
         await BenchmarkedCluster.UntilAsync("another node leads", within: 60, async () =>
-            await AgentCluster.ViewAsync(witness) is { LeaderWritable: true } view && view.Epoch > epoch);
+            await cluster.ViewAsync(witness) is { LeaderWritable: true } view && view.Epoch > epoch);
         if (BenchmarkPlan.Machines.Count == 0)
         {
             await hosts.KillAllAsync(leader);
@@ -129,7 +129,7 @@ internal sealed class WarmLeader(BenchmarkNetwork hosts, AgentCluster cluster)
         }
 
         await BenchmarkedCluster.UntilAsync("all nodes have the rows and their caches", within: 900, async () =>
-            (await AgentCluster.ViewAsync(leader)).Members.All(m => m is { LoadsCache: false, LagSeconds: null or 0 }));
+            (await cluster.ViewAsync(leader)).Members.All(m => m is { LoadsCache: false, LagSeconds: null or 0 }));
     }
 
     /// <summary>Twice, because InnoDB evicts pages that were read only once.</summary>

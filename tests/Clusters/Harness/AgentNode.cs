@@ -31,7 +31,6 @@ public sealed class AgentNode : ClusterNode, IAsyncDisposable
         _memory = released ? "" : "memory: small"; // otherwise each node would take most of the machine's memory
         _others = [.. others];
         _ = System.IO.Directory.CreateDirectory(Directory);
-        KeyFile = Path.Combine(home, "ring.key");
         if (!File.Exists(KeyFile))
         {
             RingKey.Create("starts").Save(KeyFile);
@@ -41,8 +40,6 @@ public sealed class AgentNode : ClusterNode, IAsyncDisposable
     }
 
     internal int Last => Place.Number;
-
-    internal string KeyFile { get; set; }
 
     /// <summary>The command that runs the agent, without the agent's arguments. Defaults to this build.</summary>
     internal IReadOnlyList<string> Program { get; set; } = TestedAgent.Command;

@@ -69,7 +69,7 @@ public sealed partial class ContainerFilesTests : IDisposable
     [Fact]
     public void Variable_values_are_escaped_in_YAML_and_SQL()
     {
-        var (exit, errors) = Run("node", new()
+        var (exit, _, errors) = Run("node", new()
         {
             ["MYSQLHA_LISTEN"] = "127.0.84.11",
             ["MYSQLHA_PEERS"] = "db1, db2:9000",
@@ -108,21 +108,54 @@ public sealed partial class ContainerFilesTests : IDisposable
     [InlineData("MYSQL_PASSWORD_FILE", "/no/such/file", "MYSQL_PASSWORD_FILE: '/no/such/file' cannot be read")]
     public void An_invalid_variable_is_refused_with_a_clear_error(string variable, string value, string why)
     {
-        var (exit, errors) = Run("node", new() { ["MYSQLHA_LISTEN"] = "127.0.84.11", [variable] = value });
+        var (exit, _, errors) = Run("node", new() { ["MYSQLHA_LISTEN"] = "127.0.84.11", [variable] = value });
 
         Assert.Equal(2, exit);
         Assert.Contains(why, errors, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_log_of_a_sandbox_has_no_secret_but_the_command_that_shows_them()
+    {
+        var node = _folder.CreateSubdirectory("sandbox/127.0.0.11/node1/data");
+        File.WriteAllText(Path.Combine(node.FullName, "client.cnf"), "[client]\npassword=hidden-password\n");
+
+        var (exit, output, errors) = Run("sandbox", new() { ["MYSQLHA_SANDBOX_HOME"] = Path.Combine(_folder.FullName, "sandbox") });
+
+        Assert.True(exit == 0, errors);
+        Assert.DoesNotContain("hidden", output + errors, StringComparison.Ordinal);
+        var file = Path.Combine(_folder.FullName, "data", "secrets");
+        Assert.Matches($@"docker exec \S+ cat {Regex.Escape(file)} ", output);
+        Assert.Matches(
+            @"^password +hidden-password\nweb page +http://127.0.0.1:9631/#token=hidden-read\ntoken +hidden-admin ", File.ReadAllText(file));
+    }
+
+    [Fact]
+    public void The_documents_publish_ports_only_on_the_loopback_address()
+    {
+        var documented = PublishedPort().Matches(string.Join('\n', Repository.Lines("docs/start/containers.md")));
+        Assert.NotEmpty(documented);
+        Assert.All(
+            documented.Select(port => port.Groups[1].Value).Concat(ComposeService.All.SelectMany(service => service.Ports)),
+            port => Assert.StartsWith("127.0.0.1:", port, StringComparison.Ordinal));
+    }
+
     /// <summary>Runs the entry point with a test folder as its volume, and with stub programs that only record their input.</summary>
-    private (int Exit, string Errors) Run(string mode, Dictionary<string, string> variables)
+    private (int Exit, string Output, string Errors) Run(string mode, Dictionary<string, string> variables)
     {
         var (data, programs) = (_folder.CreateSubdirectory("data").FullName, _folder.CreateSubdirectory("bin").FullName);
         var script = Path.Combine(_folder.FullName, "entrypoint");
         var text = string.Join('\n', Repository.Lines(Entrypoint)).Replace("/var/lib/mysqlha", data, StringComparison.Ordinal);
         File.WriteAllText(script, text);
-        WriteStub(programs, "mysqlha", "case $1 in ring) while [ $# -gt 1 ]; do shift; done; echo key >\"$1\" ;; agent) sleep 1 ;; esac");
+        WriteStub(programs, "mysqlha", """
+            case $1 in
+                ring) while [ $# -gt 1 ]; do shift; done; echo key >"$1" ;;
+                agent) sleep 1 ;;
+                sandbox) printf 'started\n\npage:  http://127.0.0.12:9631/#token=hidden-read\ntoken:  hidden-admin\n' ;;
+            esac
+            """);
+        WriteStub(programs, "haproxy", "");
         WriteStub(programs, "mysql", $"cat >'{_folder.FullName}/sql'");
         File.WriteAllText(Path.Combine(_folder.FullName, "key"), "key");
         var call = new ProgramCall("sh", script, mode);
@@ -133,8 +166,7 @@ public sealed partial class ContainerFilesTests : IDisposable
             call.Variables[name] = value;
         }
 
-        var (exit, _, errors) = call.Try();
-        return (exit, errors);
+        return call.Try();
     }
 
     private static void WriteStub(string folder, string name, string text)
@@ -148,4 +180,7 @@ public sealed partial class ContainerFilesTests : IDisposable
 
     [GeneratedRegex(@"\b(MYSQLHA|MYSQL)_[A-Z_]*[A-Z]\b")]
     private static partial Regex Variable();
+
+    [GeneratedRegex(@"-p (\S+:\d+)")]
+    private static partial Regex PublishedPort();
 }

@@ -1,11 +1,17 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Globalization;
+using System.Net;
+using System.Net.Http.Headers;
 using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
+using MySqlHa.ApiClient;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Support;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Tests.Fixtures.ClusterHarness;
 
@@ -18,9 +24,11 @@ public class ClusterNode
     internal const int SessionPort = 6450;
 
     private static readonly HttpClient Http = new();
+    private static readonly ConcurrentDictionary<string, HttpClient> Verifying = new();
+    private static readonly ConcurrentDictionary<string, RingKeys> ParsedKeys = new();
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    internal ClusterNode(SandboxNode place) => Place = place;
+    internal ClusterNode(SandboxNode place) => (Place, KeyFile) = (place, place.RingKeyFile);
 
     /// <summary>The node's address and folder. Every node has the layout of the sandbox.</summary>
     internal SandboxNode Place { get; }
@@ -39,6 +47,8 @@ public class ClusterNode
 
     internal string ConfigFile => Place.ConfigFile;
 
+    internal string KeyFile { get; set; }
+
     internal string LogFile => Place.LogFile;
 
     internal NodeProcesses Processes => NodeProcesses.Of(Place);
@@ -49,10 +59,6 @@ public class ClusterNode
     /// <summary>Whether an agent or a server has refused something, or could not be reached.</summary>
     internal static bool IsUnavailable(Exception e) =>
         e is HttpRequestException or DbException or IOException or SocketException or TaskCanceledException or TimeoutException;
-
-    /// <summary>Reads the <c>/view</c> of any host.</summary>
-    internal static async Task<ClusterView> ClusterViewAtAsync(string host, double within) =>
-        ViewReader.View(await GetAsync(host, "/view", within));
 
     /// <exception cref="TimeoutException">One of them still runs after ten seconds.</exception>
     internal static async Task UntilEndedAsync(IReadOnlyList<LiveProcess> processes)
@@ -84,7 +90,9 @@ public class ClusterNode
     /// <summary>Reads <c>/view</c> by its published names.</summary>
     internal Task<JsonElement> ViewAsync() => JsonAsync("/view");
 
-    internal Task<ClusterView> ClusterViewAsync() => ClusterViewAtAsync(Host, within: 5);
+    internal async Task<ClusterView> ClusterViewAsync(double within = 5) => ViewReader.View(await GetAsync("/view", within));
+
+    internal async Task<string> MetricsAsync() => Encoding.UTF8.GetString(await GetAsync("/metrics", within: 30));
 
     internal Task<JsonElement> CensusAsync() => JsonAsync("/census");
 
@@ -178,14 +186,29 @@ public class ClusterNode
     /// <summary>What a failure shows of this node.</summary>
     private protected virtual string Describe() => LogTail;
 
-    private static async Task<byte[]> GetAsync(string host, string path, double within)
+    /// <summary>
+    /// Reads with the ring's token, which every release knows. It is sent as a user would: with TLS, unless the node is on this machine.
+    /// </summary>
+    private async Task<byte[]> GetAsync(string path, double within)
     {
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(within));
-        return await Http.GetByteArrayAsync(new Uri($"http://{host}:9631{path}"), deadline.Token);
+        var keys = Keys();
+        var isLocal = IPAddress.IsLoopback(IPAddress.Parse(Host));
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{(isLocal ? "http" : "https")}://{Host}:9631{path}");
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", keys.First.ApiToken);
+        var http = isLocal ? Http : Verifying.GetOrAdd(keys.First.Fingerprint, _ => ClientThatTrusts(keys));
+        using var answer = await http.SendAsync(request, deadline.Token);
+        return await answer.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(deadline.Token);
     }
+
+    private static HttpClient ClientThatTrusts(RingKeys keys) =>
+        new(new SocketsHttpHandler { SslOptions = new ClientAccess(keys, null, null, plain: false).Tls() });
+
+    /// <summary>Tests poll, and rotate keys, so the file is read each time, but parsed once.</summary>
+    private RingKeys Keys() => ParsedKeys.GetOrAdd(File.ReadAllText(KeyFile), RingKeys.Parse);
 
     private Task<string> DescribeAsync() => Task.FromResult(Describe());
 
     private async Task<JsonElement> JsonAsync(string path) =>
-        JsonSerializer.Deserialize<JsonElement>(await GetAsync(Host, path, within: 5));
+        JsonSerializer.Deserialize<JsonElement>(await GetAsync(path, within: 5));
 }

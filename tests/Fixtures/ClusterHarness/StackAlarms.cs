@@ -7,12 +7,12 @@ using Xunit;
 namespace MySqlHa.Tests.Fixtures.ClusterHarness;
 
 /// <summary>Evaluates the conditions of the stack's CloudWatch alarms on what the machines of these nodes would report.</summary>
-internal sealed class StackAlarms(IEnumerable<string> hosts)
+internal sealed class StackAlarms(IEnumerable<ClusterNode> nodes)
 {
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Steady = TimeSpan.FromSeconds(1.5);
 
-    public static StackAlarms OfSandbox { get; } = new(SandboxCluster.Numbers.Select(SandboxCluster.AddressOf));
+    public static StackAlarms OfSandbox { get; } = new(SandboxCluster.Numbers.Select(SandboxCluster.Node));
 
     /// <summary>The names of the alarms whose conditions hold in a minute with these reports.</summary>
     /// <param name="views">Null: that agent does not answer.</param>
@@ -99,11 +99,11 @@ internal sealed class StackAlarms(IEnumerable<string> hosts)
     private static string Describe(ClusterView?[] views) => string.Join('\n', views.Select(view =>
         view is null ? "no answer" : $"{view.Verdict.Summary}: {string.Join(" | ", view.Verdict.Alarms.Select(alarm => alarm.Text))}"));
 
-    private static async Task<ClusterView?> ViewAsync(string host)
+    private static async Task<ClusterView?> ViewAsync(ClusterNode node)
     {
         try
         {
-            var view = await ClusterNode.ClusterViewAtAsync(host, within: 2);
+            var view = await node.ClusterViewAsync(within: 2);
             return view with { Members = [.. view.Members.Select(WithoutTheHost)] };
         }
         catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
@@ -121,7 +121,7 @@ internal sealed class StackAlarms(IEnumerable<string> hosts)
 
     private async Task<(SortedSet<string> Holding, ClusterView?[] Views)> LookAsync()
     {
-        var views = await Task.WhenAll(hosts.Select(ViewAsync));
+        var views = await Task.WhenAll(nodes.Select(ViewAsync));
         return (Holding(views), views);
     }
 }

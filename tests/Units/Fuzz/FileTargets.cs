@@ -282,8 +282,7 @@ internal static class FileTargets
 
     internal static bool IsClear(string refusal) =>
         !refusal.Any(char.IsControl) && !refusal.Contains("System.", StringComparison.Ordinal) && refusal.Length < 600
-        && (refusal.Contains("allowed: ", StringComparison.Ordinal) || refusal.Contains(" appears twice", StringComparison.Ordinal)
-            || refusal.Contains("is not valid Unicode", StringComparison.Ordinal)
+        && (refusal.Contains("allowed: ", StringComparison.Ordinal)
             || refusal.Contains("needs one of the properties", StringComparison.Ordinal));
 
     private static FuzzTarget Views() => new(

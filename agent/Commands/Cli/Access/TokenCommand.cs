@@ -4,13 +4,49 @@ using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Cli;
 
-/// <summary><c>mysqlha token new</c>: creates an API token, and the line that makes the nodes accept it.</summary>
+/// <summary><c>mysqlha token</c>: creates API tokens, and shows the one for reading that every node accepts.</summary>
 internal static class TokenCommand
 {
-    public static Command Build() => new("token", "Tokens for the API") { New() };
+    public static Command Build() => new("token", "Tokens for the API") { Read(), New() };
+
+    private static Command Read()
+    {
+        var path = new Option<string?>("--ring-key")
+        {
+            Description = "Ring key file. Default: the one in ./agent.yaml or /etc/mysqlha/agent.yaml",
+            HelpName = "FILE",
+        };
+        const string Description = "Prints the ring's token with the role read, for the web page and Prometheus. "
+            + "Every node accepts it until the ring key changes";
+        var command = new Command("read", Description) { path, ClientOptions.Json };
+        command.SetAction(parse => PrintOfReadersAsync(parse, parse.GetValue(path) ?? RingCommand.UsualFile(parse)));
+        return command;
+    }
+
+    private static async Task<int> PrintOfReadersAsync(ParseResult parse, string? keyFile)
+    {
+        if (keyFile is null)
+        {
+            await CommandOutput.PrintErrorAsync(parse, "no ring key is known: run this with sudo on a node, or give --ring-key FILE");
+            return ExitCodes.Usage;
+        }
+
+        try
+        {
+            var token = TokenText.OfReaders(RingKeys.Load(keyFile).First.ApiToken);
+            CommandOutput.Print(parse, token, new JsonObject { ["token"] = token });
+            return ExitCodes.Ok;
+        }
+        catch (RingKeyException e)
+        {
+            await CommandOutput.PrintErrorAsync(parse, e.Message);
+            return ExitCodes.Error;
+        }
+    }
 
     private static Command New()
     {
@@ -20,7 +56,7 @@ internal static class TokenCommand
         };
         var role = new Option<string>("--role")
         {
-            Description = "admin: may change the cluster; read: may read if reading needs a token; "
+            Description = "admin: may change the cluster; read: may see the cluster; "
                 + "proxy: for 'mysqlha proxy'",
             DefaultValueFactory = _ => Caller.Reader,
         };

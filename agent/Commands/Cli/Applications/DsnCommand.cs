@@ -38,8 +38,13 @@ internal static class DsnCommand
 
     private static readonly Option<bool> Sessions = new("--sessions")
     {
-        Description = "Use port 6450 (recommended), "
-            + "which keeps connections open when the leader changes. Default: port 6446",
+        Description = "Insist on port 6450, the default, which keeps connections open when the leader changes. "
+            + "Without this option, a node that runs no session proxy gives port 6446",
+    };
+
+    private static readonly Option<bool> ReadWrite = new("--read-write")
+    {
+        Description = "Use port 6446, which only forwards bytes to the leader, and closes connections when the leader changes",
     };
 
     private static readonly Option<bool> Binlog = new("--binlog")
@@ -71,12 +76,12 @@ internal static class DsnCommand
     public static Command Build()
     {
         const string Description =
-            "Prints connection strings for your application; use --sessions for port 6450\n"
+            "Prints connection strings for your application, by default for port 6450\n"
             + "Replace PASSWORD in them with the one in client.cnf, "
             + "in a node's data directory or from './sandbox status --json'.";
         var command = new Command("dsn", Description)
         {
-            Sessions, ReadOnly, Binlog, Driver, User, Schema, WriteAuthority, ClientOptions.Json,
+            Sessions, ReadWrite, ReadOnly, Binlog, Driver, User, Schema, WriteAuthority, ClientOptions.Json,
         };
         command.Validators.Add(Validate);
         return command.Client(RunAsync);
@@ -87,21 +92,13 @@ internal static class DsnCommand
         view.Proxy?.Sessions?.Port ?? throw new ClientException(
             ExitCodes.Error,
             $"{view.NameOf(view.Self)} runs no session proxy: "
-            + "check 'proxy.sessions' in its agent.yaml and its proxy.log, or upgrade it");
+            + "check 'proxy.sessions' in its agent.yaml and its proxy.log");
 
     private static void Validate(CommandResult result)
     {
-        if (result.GetValue(Sessions) && result.GetValue(ReadOnly))
+        if (new[] { Sessions, ReadWrite, ReadOnly, Binlog }.Where(result.GetValue).ToList() is { Count: > 1 } ports)
         {
-            result.AddError(
-                "--sessions leads to the leader and --read-only to a follower: "
-                + "pass only one of them");
-        }
-
-        if (result.GetValue(Binlog) && (result.GetValue(Sessions) || result.GetValue(ReadOnly)))
-        {
-            result.AddError(
-                "--binlog, --sessions and --read-only each choose a port: pass only one of them");
+            result.AddError($"{string.Join(" and ", ports.Select(port => port.Name))} each choose a port: pass only one of them");
         }
 
         foreach (var option in new[] { User, Schema })
@@ -162,7 +159,7 @@ internal static class DsnCommand
             var node = view.NameOf(view.Self);
             throw new ClientException(
                 ExitCodes.Error,
-                $"{node} runs no proxy: remove 'proxy: false', or upgrade its agent");
+                $"{node} runs no proxy: remove 'proxy: false' from its agent.yaml");
         }
 
         var serving = view.Members.Where(Serves);
@@ -174,9 +171,8 @@ internal static class DsnCommand
 
         var only = parse.GetValue(Driver);
         var tool = SchemaChangeTool.All.SingleOrDefault(t => t.Name == only);
-        var portOfTools = proxy.Sessions?.Port ?? proxy.ReadWrite.Port;
-        var port = tool is null ? ChosenPort(parse, view, proxy) : portOfTools;
         var forms = tool is null ? Forms : [FormOf(tool, parse, view)];
+        var port = ChosenPort(parse, view, proxy);
         var others = view.Members
             .Where(m => hosts.Contains(m.Address.Host) && m.Certificate != MemberView.OfCluster)
             .Select(m => m.Name).ToList();
@@ -185,7 +181,7 @@ internal static class DsnCommand
             Write(path, client.Authority, others);
         }
 
-        // Existing scripts use a single string, and do not have the CA file that a verifying one needs.
+        // A script takes a single string as it is, so that names a CA file only if this command has written it.
         var usualAuthority = only is null && others.Count == 0 ? UsualFile : null;
         var authority = path is null ? usualAuthority : PathInStrings(path);
         var user = parse.GetValue(User)!;
@@ -218,7 +214,7 @@ internal static class DsnCommand
         }
 
         table.WriteTo(output);
-        PrintAdvice(parse, wanted, proxy, others);
+        PrintAdvice(parse, wanted, others);
         return ExitCodes.Ok;
     }
 
@@ -229,8 +225,7 @@ internal static class DsnCommand
         return full.Contains(' ', StringComparison.Ordinal) ? path : full;
     }
 
-    private static void PrintAdvice(
-        ParseResult parse, DriverString.Wanted wanted, ProxyView proxy, List<string> others)
+    private static void PrintAdvice(ParseResult parse, DriverString.Wanted wanted, List<string> others)
     {
         var error = parse.InvocationConfiguration.Error;
         var dsn = CommandTree.PathOf(parse.CommandResult.Command);
@@ -256,19 +251,22 @@ internal static class DsnCommand
         var frameworks = FrameworkSettings.All.Select(framework => framework.Name);
         var further = frameworks.Concat(SchemaChangeTool.All.Select(tool => tool.Name));
         error.WriteLine($"{Driver.Name} also takes: {string.Join(", ", further)}");
-        if (wanted.Port == proxy.ReadWrite.Port && proxy.Sessions is { } sessions)
-        {
-            error.WriteLine(
-                $"Prefer '{dsn} --sessions': "
-                + $"port {sessions.Port} keeps connections open when the leader changes");
-        }
     }
 
     private static int ChosenPort(ParseResult parse, ClusterView view, ProxyView proxy) =>
         parse.GetValue(Sessions) ? SessionsPort(view)
         : parse.GetValue(Binlog) ? BinlogPort(view)
         : parse.GetValue(ReadOnly) ? proxy.ReadOnly.Port
-        : proxy.ReadWrite.Port;
+        : parse.GetValue(ReadWrite) ? proxy.ReadWrite.Port
+        : proxy.Sessions?.Port ?? PortWithoutSessions(parse, view, proxy);
+
+    private static int PortWithoutSessions(ParseResult parse, ClusterView view, ProxyView proxy)
+    {
+        parse.InvocationConfiguration.Error.WriteLine(
+            $"{view.NameOf(view.Self)} runs no session proxy, so this is port {proxy.ReadWrite.Port}, "
+            + "which closes connections when the leader changes");
+        return proxy.ReadWrite.Port;
+    }
 
     private static int BinlogPort(ClusterView view)
     {
@@ -283,7 +281,7 @@ internal static class DsnCommand
         return view.Proxy?.Binlog?.Port ?? throw new ClientException(
             ExitCodes.Error,
             $"{view.NameOf(view.Self)} has no port for the binary log: "
-            + "check 'proxy.binlog' in its agent.yaml and its log, or upgrade it");
+            + "check 'proxy.binlog' in its agent.yaml and its log");
     }
 
     private static bool IsSingleNode(ClusterView view) => view.VotersExpected == 1;
@@ -358,6 +356,6 @@ internal static class DsnCommand
     {
         var verb = members.Count == 1 ? "does" : "do";
         return $"{string.Join(", ", members)} {verb} not present the cluster's certificate:"
-            + " the server uses your own certificate, has not run yet, or its agent is older";
+            + " the server uses your own certificate, or has not run yet";
     }
 }

@@ -16,7 +16,7 @@ internal static class RequestBody
     {
         try
         {
-            using var json = JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = 4 });
+            using var json = JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = 4, AllowDuplicateProperties = false });
             var root = json.RootElement;
             if (root.ValueKind != JsonValueKind.Object)
             {
@@ -26,19 +26,19 @@ internal static class RequestBody
                 throw new FormatException($"it is {shown}; allowed: {whole}");
             }
 
-            RequireUniqueNames(root);
             return read(root);
         }
         catch (JsonException e)
         {
-            var place = $"at byte {e.BytePositionInLine ?? 0} of line {(e.LineNumber ?? 0) + 1}";
-            throw new FormatException(
-                $"the JSON is invalid or nested too deeply {place}; allowed: {whole}", e);
+            // The library's own message may quote the body. It gives a place for every error but a duplicate.
+            var why = e.LineNumber is { } line
+                ? $"the JSON is invalid or nested too deeply at byte {e.BytePositionInLine} of line {line + 1}"
+                : "a property appears twice, or its name is invalid";
+            throw new FormatException($"{why}; allowed: {whole}", e);
         }
         catch (InvalidOperationException e)
         {
-            var place = FirstInvalidString(body.Span) is { } start ? $" at byte {start}" : "";
-            throw new FormatException($"a string is not valid Unicode{place}", e);
+            throw new FormatException("a string is not valid Unicode; allowed: UTF-8", e);
         }
     }
 
@@ -80,41 +80,6 @@ internal static class RequestBody
         JsonValueKind.Object => "an object",
         _ => element.GetRawText(),
     };
-
-    /// <summary>Where the first string with an unpaired surrogate or invalid UTF-8 begins; null: there is none.</summary>
-    private static long? FirstInvalidString(ReadOnlySpan<byte> json)
-    {
-        var reader = new Utf8JsonReader(json);
-        try
-        {
-            while (reader.Read())
-            {
-                if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName)
-                {
-                    _ = reader.GetString();
-                }
-            }
-
-            return null;
-        }
-        catch (InvalidOperationException)
-        {
-            return reader.TokenStartIndex;
-        }
-    }
-
-    private static void RequireUniqueNames(JsonElement root)
-    {
-        var seen = new HashSet<string>();
-        foreach (var property in root.EnumerateObject())
-        {
-            var isFirst = seen.Add(property.Name);
-            if (!isFirst)
-            {
-                throw new FormatException($"the property '{Shown(property.Name)}' appears twice");
-            }
-        }
-    }
 
     private static void CheckOne(JsonProperty given, string verb, IReadOnlyCollection<BodyProperty> known)
     {

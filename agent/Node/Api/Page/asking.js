@@ -7,10 +7,22 @@ const safePage = `https://${location.host}/census`;
 
 const credentials = () => lineIsSafe && token() ? { Authorization: `Bearer ${token()}` } : {};
 
+// Why the node has refused to show the cluster to this tab; null: it has not. It is asked again when the token changes.
+let refusal = null;
+
 function keepToken(value) {
+  refusal = null;
   kept(sessionStorage, "mysqlha-token", value || null);
   byId("forget").hidden = !token();
   if (!token()) hideLoad();
+}
+
+// A link may bring the token: /#token=TOKEN. Browsers send no fragment, and it leaves the address bar and the tab's history at once.
+function takeLinkedToken() {
+  const linked = new URLSearchParams(location.hash.slice(1)).get("token");
+  if (linked === null) return;
+  history.replaceState(null, "", location.pathname + location.search);
+  if (linked) keepToken(linked);
 }
 
 // Returns null if the node does not answer or refuses.
@@ -34,8 +46,5 @@ async function ask(method, path, body) {
   const words = String(said?.reason?.text ?? said?.detail ?? `the node answered with status ${answer.status}`);
   if (["done", "refused", "unknown"].includes(said?.outcome)) return { ...said, code, text: words };
   if (answer.status === 401 || answer.status === 403) return { outcome: "token", code, text: words };
-  if (answer.status === 404 && code === "no-such-resource") {
-    return { outcome: "refused", code, text: "this agent is too old to accept requests from the page: upgrade the agent" };
-  }
   return { outcome: answer.status === 504 ? "unknown" : "refused", code, text: words };
 }

@@ -13,7 +13,7 @@ function openDialog(wanted) {
   body.append(make("ul", "sentences"));
   byId("token").value = "";
   sayAnswer(null);
-  showToken(!token());
+  showToken(!token() || refusal !== null);
   text("dialog-do", action.verb);
   text("dialog-close", "Dismiss");
   drawDialog(lastView);
@@ -77,8 +77,8 @@ async function checkAction() {
 }
 
 function needToken(said) {
-  sayAnswer("warning", token() ? "The token was rejected" : "An operator token is required", said.text);
-  keepToken("");
+  const isTooWeak = ["token-missing", "role-missing"].includes(said.code);
+  sayAnswer("warning", isTooWeak ? "An operator token is required" : "The token was rejected", said.text);
   showToken(true);
   if (lineIsSafe) byId("token").focus();
 }
@@ -96,7 +96,7 @@ function sayAnswer(tone, head, words, lines = []) {
 async function doAction() {
   const mine = action;
   if (!mine || mine.busy || mine.over || byId("dialog-do").disabled) return; // asked once, however often it is pressed
-  const given = byId("token").value.trim();
+  const given = byId("token").value.trim(), before = token();
   if (given) keepToken(given);
   byId("token").value = "";
   mine.busy = true;
@@ -104,6 +104,7 @@ async function doAction() {
   showToken(false);
   sayAnswer("unknown", "Request sent; waiting for the result …", "");
   const said = await mine.act(mine.seenEpoch);
+  if (given && said.outcome === "token") keepToken(before); // a reader who mistypes keeps the page
   if (action !== mine) return;
   mine.busy = false;
   if (said.outcome === "token") {
@@ -134,15 +135,15 @@ function startDialog() {
   keepToken(token());
 }
 
-// Where even looking needs a token.
+// A token for looking.
 function openToken() {
   openDialog({
-    head: "Enter a token", verb: "View", sentences: () => [["unknown", "This node requires a token to show the cluster."]],
+    head: "Enter a token", verb: "View", sentences: () => [["unknown", "With a token, this page shows the whole cluster."]],
     act: async () => {
       const answer = await fetch("/view", { headers: credentials(), cache: "no-store" }).catch(() => null);
       if (!answer) return { outcome: "unknown", text: "no response" };
       const said = await answer.json().catch(() => null);
-      if (answer.status === 401 || answer.status === 403) return { outcome: "token", text: said?.detail ?? "" };
+      if (answer.status === 401 || answer.status === 403) return { outcome: "token", code: said?.code, text: said?.detail ?? "" };
       startEvents();
       return { outcome: "done", text: "The page shows the cluster now." };
     },

@@ -1,4 +1,4 @@
-// Events as they happen: by a stream, else by asking; an agent that has none says so quietly.
+// Events as they happen: by a stream, else by asking.
 const mostEvents = 200;
 let lastEvent = 0, waiting = [];
 
@@ -69,12 +69,9 @@ async function followEvents(stop) {
   const headers = { ...credentials(), Accept: "text/event-stream" };
   if (lastEvent > 0) headers["Last-Event-ID"] = String(lastEvent);
   const answer = await fetch("/v1/events", { headers, cache: "no-store", signal: stop.signal });
-  if (answer.status === 404 || answer.status === 405) return "none";
   if (answer.status === 503) return "ask"; // as many streams are open as the node serves
   if (answer.status === 401 || answer.status === 403) return "token";
-  const type = answer.headers.get("Content-Type") ?? "";
   if (!answer.ok) return "later";
-  if (!type.startsWith("text/event-stream")) return "ask";
   eventsState("as they happen");
   await readStream(answer.body);
   return "again";
@@ -84,8 +81,7 @@ async function askEvents(stop) {
   const headers = { ...credentials(), Accept: "application/json" };
   const answer = await fetch(`/v1/events?after=${lastEvent}`, { headers, cache: "no-store", signal: stop.signal });
   if (!answer.ok) return "later";
-  const found = await answer.json();
-  takeEvents(Array.isArray(found) ? found : found.events ?? []);
+  takeEvents(await answer.json());
   eventsState("every two seconds");
   return "ask";
 }
@@ -111,7 +107,6 @@ async function keepEvents() {
       how = "later";
     }
     if (stop.signal.aborted) return;
-    if (how === "none") return void eventsState("this agent is too old for events");
     if (how === "token") return void eventsState("token required");
     if (how === "later") eventsState("disconnected");
     wait = how === "later" ? Math.min(wait * 2, 10) : how === "ask" ? 2 : Date.now() - since < 1000 ? 1 : 0.2;

@@ -84,8 +84,8 @@ function drawLoad(id, load) {
   text("load-rest", [load.otherShare > 0 && `Other statements took ${percentWords(load.otherShare)} of the time.`,
     load.unlistedShare > 0 && `${percentWords(load.unlistedShare)} of the time is not itemised: MySQL's table of statements was full.`]
     .filter(Boolean).join(" "));
-  drawSessions("load-running", (load.running ?? []).map(session => runningLine(id, name, session)), load.runningCount,
-    load.running ? "No statement of a client is running." : "This node's agent is too old to list running statements.");
+  drawSessions("load-running", load.running.map(session => runningLine(id, name, session)), load.runningCount,
+    "No statement of a client is running.");
   drawSessions("load-blocked", load.blocked.map(b => blockedLine(id, name, b)), load.blockedCount, "No session waits for another one.");
 }
 

@@ -12,35 +12,42 @@ const parts = [drawVerdict, drawCards, drawFacts, drawTopology, drawChange, draw
   drawDialog, refreshConnect, refreshTrends];
 
 function take(view) {
+  document.body.classList.remove("closed");
   lastView = view;
   lastAnswer = Date.now();
   parts.forEach(part => part(view));
   live(true);
 }
 
+async function askView() {
+  const sent = token();
+  const answer = await fetch("/view", { headers: credentials(), cache: "no-store", signal: AbortSignal.timeout(3000) });
+  if (answer.ok) return take(await answer.json());
+  if (answer.status !== 401 && answer.status !== 403) throw new Error(`status ${answer.status}`);
+  const said = await answer.json();
+  if (sent === token()) refusal = said;
+}
+
 async function refresh() {
   if (!document.hidden) {
     try {
-      const answer = await fetch("/view", { headers: credentials(), cache: "no-store", signal: AbortSignal.timeout(3000) });
-      if (answer.status === 401 || answer.status === 403) {
-        // What a forgotten or revoked token has shown must not stay on the screen.
-        if (lastView && !byId("dialog").open) return void location.reload();
-        const said = await answer.json().catch(() => null);
-        drawClosed(said?.detail ?? "");
-      } else if (!answer.ok) {
-        throw new Error(`status ${answer.status}`);
-      } else {
-        take(await answer.json());
-      }
+      if (!refusal) await askView();
+      // What a forgotten or revoked token has shown must not stay on the screen.
+      if (refusal && lastView && !byId("dialog").open) return void location.reload();
+      if (refusal) await refreshCensus();
     } catch (error) {
       console.warn(`refresh failed: ${error.message}`);
       live(false);
-      if (lastView && Date.now() - lastAnswer > 2500) drawSilence(lastView, (Date.now() - lastAnswer) / 1000);
+      const seconds = (Date.now() - lastAnswer) / 1000;
+      if (lastView && seconds > 2.5) drawSilence(lastView, seconds);
+      else if (refusal && seconds > 2.5) drawHead("unknown", "This node does not answer: cluster state unknown");
     }
   }
   setTimeout(refresh, 1000);
 }
 
+takeLinkedToken();
+addEventListener("hashchange", () => { takeLinkedToken(); startEvents(); });
 startScheme();
 startDialog();
 drawLegend();

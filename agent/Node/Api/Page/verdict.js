@@ -1,9 +1,7 @@
 // The head of the page: the verdict, the answers, what can be done, and the figures.
 function drawVerdict(view) {
   const { level: tone, summary: head } = view.verdict;
-  dress(byId("verdict"), `verdict ${tone}`);
-  show(byId("sign"), [sign(tone)], tone);
-  text("verdict-text", head);
+  drawHead(tone, head);
   const found = answers(view);
   show(byId("answers"), found.map(([kind, question, more]) => {
     const line = make("li", kind);
@@ -19,6 +17,12 @@ function drawVerdict(view) {
   text("seen", me ? `as ${me.name} (${me.address.host}) sees it` : `as ${view.self.slice(0, 8)} sees it`);
   text("version", me ? `mysqlha ${me.agentVersion}, MySQL ${me.mysqlVersion || "not known"}` : "mysqlha");
   title(tone, head, view);
+}
+
+function drawHead(tone, head) {
+  dress(byId("verdict"), `verdict ${tone}`);
+  show(byId("sign"), [sign(tone)], tone);
+  text("verdict-text", head);
 }
 
 function title(tone, head, view) {
@@ -137,7 +141,7 @@ function connectCard(view) {
   return [tone, answer, `${addresses}${proxy ? ` Read-only: port ${proxy.readOnly.port}.` : ""}`, url, buttons,
     isStandby(view) && !view.standby.hasPassword ? "The primary has not sent the password yet."
       : withCode("The password is in ", "client.cnf", " in a node's data directory."),
-    proxy && withCode("For drivers and frameworks: ", `mysqlha dsn${sessions ? " --sessions" : ""}`), refused];
+    proxy && withCode("For drivers and frameworks: ", "mysqlha dsn"), refused];
 }
 
 function tlsRefusalLine(view) {
@@ -201,28 +205,13 @@ function spaceCard(view) {
 // What is shown is not of now.
 function drawSilence(view, seconds) {
   const name = memberOf(view, view.self)?.name ?? "this node";
-  dress(byId("verdict"), "verdict unknown");
-  show(byId("sign"), [sign("unknown")], "unknown");
-  text("verdict-text", `${name} does not answer: cluster state unknown`);
+  drawHead("unknown", `${name} does not answer: cluster state unknown`);
   const line = make("li", "unknown");
   line.append(sign("unknown"), make("span", "", "The last known state is shown below. Try the page of another member."));
   show(byId("answers"), [line]);
   show(byId("reasons"), []);
   show(byId("actions"), [], "silent");
   title("unknown", `${name} does not answer for ${span(seconds)}`, view);
-}
-
-// This node shows nothing without a token.
-function drawClosed(why) {
-  dress(byId("verdict"), "verdict unknown");
-  show(byId("sign"), [sign("unknown")], "closed");
-  text("verdict-text", "This node requires a token");
-  const line = make("li", "unknown");
-  line.append(sign("unknown"), make("span", "", why));
-  show(byId("answers"), [line], why);
-  show(byId("reasons"), lineIsSafe ? [] : [make("li", "", `this connection is not encrypted: open ${safePage}`)]);
-  show(byId("actions"), lineIsSafe ? [button("Enter a token …", "plain", openToken)] : [], "closed");
-  live(true);
 }
 
 // Colours: the system's, unless a person says otherwise in this browser.

@@ -28,7 +28,7 @@ function formerName(view, id) {
   return name ? `old ${name}` : id.slice(0, 8);
 }
 
-// Whose transactions a member receives, or is to receive; an older agent does not say, and then it is the leader.
+// Whose transactions a member receives, or is to receive.
 function sourceOf(view, m) {
   const leader = leaderOf(view);
   if (m.id === leader?.id) return undefined;

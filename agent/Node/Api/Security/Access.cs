@@ -196,8 +196,8 @@ internal sealed class Access(AccessOptions options, ILogger logger)
 
         return IsBeyondCensus(context)
             ? "without a token this node shows only its census and health checks"
-                + " (api.without-token: census):"
-                + " send 'Authorization: Bearer TOKEN', or run mysqlha with sudo on a node"
+                + " (api.without-token: census): run mysqlha with sudo on a node,"
+                + " or send 'Authorization: Bearer TOKEN' with the output of 'sudo mysqlha token read'"
             : null;
     }
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using System.Text;
 using MySqlHa.Model;
 
 namespace MySqlHa.Api;
@@ -68,8 +67,7 @@ internal sealed class TokenStore(AccessOptions options)
             }
             catch (Exception e) when (IsFileProblem(e))
             {
-                var why = e is DecoderFallbackException ? "not UTF-8 text" : e.Message;
-                Problem = $"the tokens in {path} cannot be loaded ({why}); "
+                Problem = $"the tokens in {path} cannot be loaded ({e.Message}); "
                     + $"{_fromFile.Length} loaded earlier and the ring's stay valid";
             }
 
@@ -86,14 +84,14 @@ internal sealed class TokenStore(AccessOptions options)
             return;
         }
 
-        var text = new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes);
-        _fromFile = TokenFile.Parse(text);
+        using var text = new StreamReader(new ReadOnlyMemoryStream(bytes));
+        _fromFile = TokenFile.Parse(text.ReadToEnd());
         _read = bytes;
         Problem = "";
     }
 
     private static bool IsFileProblem(Exception e) =>
-        e is IOException or UnauthorizedAccessException or FormatException or DecoderFallbackException;
+        e is IOException or UnauthorizedAccessException or FormatException;
 
     private static ImmutableArray<TokenEntry> OfRing(IEnumerable<string> tokens) =>
     [
@@ -101,6 +99,7 @@ internal sealed class TokenStore(AccessOptions options)
         {
             new(Caller.Ring, Caller.Admin, TokenText.Digest(token)),
             new(Caller.Ring, Caller.Proxy, TokenText.Digest(TokenText.OfProxies(token))),
+            new(Caller.Ring, Caller.Reader, TokenText.Digest(TokenText.OfReaders(token))),
         }),
     ];
 }

@@ -5,7 +5,7 @@ namespace MySqlHa.Api;
 
 /// <summary>
 /// The web page: one self-contained document, built at startup from the files in Page/. It sends requests only to its own node:
-/// <c>/view</c>, <c>/v1</c>.
+/// <c>/view</c>, <c>/v1</c>, and without a token <c>/census</c>.
 /// </summary>
 internal static class CensusPage
 {
@@ -16,8 +16,8 @@ internal static class CensusPage
     public static readonly string[] Scripts =
     [
         "base.js", "words.js", "asking.js", "verdict.js", "standby.js", "topology.js", "history.js",
-        "trends.js", "members.js", "load.js", "events.js", "actions.js", "work.js", "dialog.js",
-        "main.js",
+        "trends.js", "members.js", "census.js", "load.js", "events.js", "actions.js", "work.js",
+        "dialog.js", "main.js",
     ];
 
     private static readonly string Style = string.Concat(Styles.Select(Part));

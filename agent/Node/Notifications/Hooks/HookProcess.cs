@@ -55,7 +55,9 @@ internal static class HookProcess
         }
         catch (Exception e) when (e is Win32Exception or InvalidOperationException or IOException)
         {
-            return new HookOutcome(null, "", $"it did not start: {LineEndProblem(path) ?? e.Message}");
+            // Linux takes a CR for a part of the interpreter's name, and reports only that a file is missing.
+            const string Advice = "check that its first line names an installed program, and ends with LF, not CRLF";
+            return new HookOutcome(null, "", $"it did not start: {e.Message}; {Advice}");
         }
 
         OomScore.Unprotect(process.Id);
@@ -78,23 +80,6 @@ internal static class HookProcess
             End(process, run);
             cancellation.ThrowIfCancellationRequested();
             return new HookOutcome(null, output.LastLine(), $"it was killed at its time limit of {limit.TotalSeconds:0.###} s");
-        }
-    }
-
-    /// <summary>Linux takes a CR for a part of the interpreter's name, and reports only that a file is missing.</summary>
-    private static string? LineEndProblem(string path)
-    {
-        try
-        {
-            using var file = File.OpenRead(path);
-            var buffer = new byte[256];
-            var start = buffer.AsSpan(0, file.Read(buffer));
-            var endsWithCr = start.IndexOfAny("\r\n"u8) is >= 0 and var end && start[end] == '\r';
-            return start.StartsWith("#!"u8) && endsWithCr ? "its first line ends with CR or CRLF; save it with LF as line ends" : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
         }
     }
 

@@ -17,7 +17,10 @@ public static partial class TokenText
     public static string Of(ReadOnlySpan<byte> secret) => Beginning + Convert.ToHexStringLower(secret);
 
     /// <summary>The token of the nodes' session proxies. The ring's token cannot be derived from it.</summary>
-    public static string OfProxies(string ringToken) => Of(HMACSHA256.HashData(Encoding.UTF8.GetBytes(ringToken), "proxy"u8));
+    public static string OfProxies(string ringToken) => Derived(ringToken, "proxy"u8);
+
+    /// <summary>The ring's token with the role read. The ring's other tokens cannot be derived from it.</summary>
+    public static string OfReaders(string ringToken) => Derived(ringToken, "read"u8);
 
     /// <summary>The line for the token file. The token cannot be derived from it.</summary>
     public static string Line(string name, string role, string token) =>
@@ -25,6 +28,9 @@ public static partial class TokenText
 
     /// <summary>SHA-256. A token has 256 random bits, so nothing slower is needed.</summary>
     public static byte[] Digest(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
+
+    private static string Derived(string ringToken, ReadOnlySpan<byte> role) =>
+        Of(HMACSHA256.HashData(Encoding.UTF8.GetBytes(ringToken), role));
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63}\z")]
     private static partial Regex Name();

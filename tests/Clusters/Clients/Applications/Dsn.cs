@@ -23,8 +23,8 @@ internal static class Dsn
             .Replace($"DB_{client.Password}", "DB_PASSWORD", StringComparison.Ordinal); // WordPress' constant
     }
 
-    /// <summary>The options with which <c>dsn</c> prints this port of the leader: 6450, or its default 6446.</summary>
-    public static string[] OptionsFor(int port) => port == 6450 ? ["--sessions"] : [];
+    /// <summary>The options with which <c>dsn</c> prints this port of the leader: 6446, or its default 6450.</summary>
+    public static string[] OptionsFor(int port) => port == 6450 ? [] : ["--read-write"];
 
     public static string AnotherAuthority()
     {

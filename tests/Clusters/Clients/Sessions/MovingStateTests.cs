@@ -122,9 +122,8 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
             @"cannot move: session \d+ of ‹app@127.0.0.1› \([a-z-]+\);.*; 3 more", await MysqlhaAsync("switchover", "--dry-run"));
         await KeepsAnswersAsync([.. UnusualValues.Select(value => $"SET @v = {value}")], "SELECT @v, HEX(@v)", SwitchOverAsync);
         Assert.Equal(Closed, await killed.AskAsync("DO 1"));
-        using var http = new HttpClient();
         await Eventually.HoldsAsync("the metric counts by reason", async () =>
-            (await http.GetStringAsync(new Uri($"http://{SandboxCluster.AddressOf(1)}:9631/metrics")))
+            (await SandboxCluster.Node(1).MetricsAsync())
             .Contains("mysqlha_sessions_closed_total{proxy=\"node1\",reason=\"temporary-table\"}", StringComparison.Ordinal));
     });
 

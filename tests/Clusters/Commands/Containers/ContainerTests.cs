@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MySqlHa.Machines.Hosts;
@@ -27,12 +28,13 @@ public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFix
 
         var log = await container.LogAsync();
         var (port, user) = (Number(WriteLine().Match(log).Groups[1].Value), WriteLine().Match(log).Groups[2].Value);
-        var password = PasswordLine().Match(log).Groups[1].Value;
+        var secrets = await container.RunAsync(SecretsLine().Match(log).Groups[1].Value.Split(' '));
+        var password = PasswordLine().Match(secrets).Groups[1].Value;
         await Container.DoAsync(port, user, password, "CREATE DATABASE t");
         await Container.DoAsync(port, user, password, "CREATE TABLE t.kept (id INT PRIMARY KEY)");
         for (var id = 1; id <= 2; id++)
         {
-            _ = await container.RunAsync("mysqlha", "sandbox", "kill", "leader");
+            _ = await container.RunAsync("mysqlha", "sandbox", "kill-node", "leader");
             await Container.DoAsync(port, user, password, $"REPLACE INTO t.kept VALUES ({id})");
             var (_, status, _) = await Shell.RunAsync("podman", ["exec", container.Name, "mysqlha", "sandbox", "status", "--json"]);
             using var cluster = JsonDocument.Parse(status);
@@ -46,6 +48,12 @@ public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFix
         using var http = new HttpClient();
         http.DefaultRequestHeaders.Accept.ParseAdd("text/html");
         Assert.Contains("<html", await http.GetStringAsync(new Uri($"http://{Container.Host}:9631/")), StringComparison.Ordinal);
+        var view = new Uri($"http://{Container.Host}:9631/view");
+        using var refused = await http.GetAsync(view);
+        Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
+        http.DefaultRequestHeaders.Authorization = new("Bearer", LinkedToken().Match(secrets).Groups[1].Value);
+        Assert.Contains("node1", await http.GetStringAsync(view), StringComparison.Ordinal);
+        Assert.DoesNotMatch($"mh[ar]_|{Regex.Escape(password)}", await container.LogAsync());
         await fixture.RemoveContainersAsync();
     }
 
@@ -154,6 +162,12 @@ public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFix
 
     [GeneratedRegex(@"write +mysql -h 127\.0\.0\.1 -P (\d+) -u (\S+) -p")]
     private static partial Regex WriteLine();
+
+    [GeneratedRegex(@"Secrets: +docker exec \S+ (cat \S+)")]
+    private static partial Regex SecretsLine();
+
+    [GeneratedRegex(@"http://127\.0\.0\.1:9631/#token=(\S+)")]
+    private static partial Regex LinkedToken();
 
     [GeneratedRegex(@"password +(\S+)")]
     private static partial Regex PasswordLine();

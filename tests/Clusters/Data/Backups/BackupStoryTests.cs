@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Connections;
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
@@ -170,11 +171,10 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 
         Directory.Move(away, _backups);
         var last = await WriteAsync(151, 200);
-        using var http = new HttpClient();
+        var agents = SandboxPlace.At(Source, SandboxCluster.Home).Nodes.Select(node => new ClusterNode(node)).ToList();
         await Eventually.HoldsAsync(
             "the gap is reported",
-            async () => (await Task.WhenAll(nodes.Select(n => http.GetStringAsync(new Uri($"http://{n.Address}:9631/v1/events")))))
-                .Any(events => events.Contains("backup-gap", StringComparison.Ordinal)),
+            async () => (await Task.WhenAll(agents.Select(agent => agent.EventsAsync("backup-gap")))).Any(events => events.Count > 0),
             seconds: 120);
         var listed = await UntilAsync("a base copy after the gap", backups => backups.Copies.Count > 1 && backups.Until > last.At);
         Assert.Equal((200, 200), await RestoreAsync(listed.Until!.Value));

@@ -87,7 +87,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : O
         var since = Stopwatch.StartNew();
         var moment = await WriteUntilAsync($"'{words}' is reported", () => ReportsAsync(words), within: 120);
         output.WriteLine($"'{words}' is reported after {since.Elapsed.TotalSeconds:0} s");
-        await new StackAlarms(Nodes.Select(n => n.Host)).RaisesAsync("backups");
+        await new StackAlarms(Nodes).RaisesAsync("backups");
         return moment;
     }
 

@@ -43,10 +43,9 @@ public sealed partial class HangingCommitsTests(SandboxCluster cluster)
     {
         var host = SandboxCluster.AddressOf(node);
         var series = Series().Match(AlertRules.All.Single(rule => rule is { Name: "MysqlhaWritesWait", Severity: "critical" }).Expression);
-        using var http = new HttpClient();
         await Eventually.HoldsAsync($"the rule's condition is {alarm} on {host}", async () =>
         {
-            var metrics = await http.GetStringAsync(new Uri($"http://{host}:9631/metrics"));
+            var metrics = await SandboxCluster.Node(node).MetricsAsync();
             return metrics.Split('\n').Contains($"{series.Value} 1") == alarm;
         });
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Page;
@@ -29,7 +28,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         var epoch = await cluster[viewed].EpochAsync();
         await using var tab = await _browser.OpenAsync();
         await tab.SizeAsync(1280, 1000);
-        await tab.GoAsync(address);
+        await tab.GoAsync(address, await ReadTokenAsync());
         await tab.ShowsAsync("#verdict-text", $"node{leader} leads and takes writes", within: 20);
         await tab.UntilAsync("both followers receive", "document.querySelectorAll('#topology .link.flows').length === 2", within: 20);
         await tab.ShowsAsync("#connect", $"mysql://app:PASSWORD@{address.Host}:6450/?ssl-mode=VERIFY_IDENTITY");
@@ -38,7 +37,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         await PageMeasures.AssertReadableAsync(tab, "a real cluster");
         await tab.ShootAsync("real-before");
 
-        await SandboxProgram.RunAsync("kill", leader.ToString(System.Globalization.CultureInfo.InvariantCulture), "--mysqld");
+        await SandboxProgram.RunAsync("kill-node", leader.ToString(System.Globalization.CultureInfo.InvariantCulture), "--mysqld");
         await tab.UntilAsync(
             "another leads, as the page says",
             $"/^node[0-9] leads and takes writes/.test(document.querySelector('#verdict-text').innerText) "
@@ -70,15 +69,16 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         var address = new Uri($"http://{SandboxCluster.AddressOf(viewed)}:9631");
         await using var tab = await _browser.OpenAsync();
         await tab.SizeAsync(1280, 1000);
-        await tab.GoAsync(address);
+        await tab.GoAsync(address, await ReadTokenAsync());
         await tab.ShowsAsync("#verdict.ok", $"node{leader} leads and takes writes", within: 30);
 
         await tab.ClickAsync($"#members tr:nth-child({next}) .actions button");
         await tab.ShowsAsync("#dialog-answer", "The action is possible now", within: 20);
         var (from, to) = (SandboxCluster.AddressOf(leader), SandboxCluster.AddressOf(next));
         await tab.ShowsAsync("#dialog", $"node{next} ({to}) will lead; node{leader} ({from}) becomes its follower.");
-        await tab.ClickAsync("#token");
-        await tab.TypeAsync(RingKey.Load(SandboxPlace.At(SandboxCluster.BaseIp, SandboxCluster.Home).RingKeyFile).ApiToken);
+        await tab.ClickAsync("#dialog-do");
+        await tab.ShowsAsync("#dialog-answer", "An operator token is required");
+        await tab.TypeAsync(RingKey.Load(cluster[viewed].KeyFile).ApiToken);
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#dialog-answer", "Done", within: 40);
         output.WriteLine(await tab.TextAsync("#dialog-answer"));
@@ -92,4 +92,10 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         PageMeasures.AssertClean(tab, address);
     }
 
+    /// <summary>The token of the link that <c>up</c> prints.</summary>
+    private static async Task<string> ReadTokenAsync()
+    {
+        var link = (await SandboxProgram.RunAsync("up")).Split('\n').Single(line => line.StartsWith("page:", StringComparison.Ordinal));
+        return link.Split(":9631/#token=")[1];
+    }
 }

@@ -20,8 +20,11 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
     public async Task Alerts_fire_when_nodes_are_lost_and_end_when_they_are_back_and_each_expression_finds_its_series()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        var token = await MysqlhaProgram.RunAsync("token", "read", "--ring-key", cluster[1].KeyFile);
+        var authority = await MysqlhaProgram.RunAsync("ring", "ca", "--ring-key", cluster[1].KeyFile);
         await using var prometheus = await RunningPrometheus.StartAsync(
-            $"{SandboxCluster.AddressOf(8)}:9090", SandboxCluster.Numbers.Select(SandboxCluster.AddressOf), TimeSpan.FromSeconds(60));
+            $"{SandboxCluster.AddressOf(8)}:9090", SandboxCluster.Numbers.Select(SandboxCluster.AddressOf),
+            token.Output, authority.Output, TimeSpan.FromSeconds(60));
         await FiringAsync(prometheus, "all is well", within: 60, all: []);
 
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("pause")).Exit);

@@ -49,12 +49,14 @@ internal sealed class Tab : IAsyncDisposable
         ]);
     }
 
-    public Task NavigateAsync(Uri address) => _page.GoToAsync(new Uri(address, "/census").ToString(), timeout: 120_000);
+    /// <param name="token">Comes with the link, as in the one that <c>./sandbox up</c> prints.</param>
+    public Task NavigateAsync(Uri address, string? token = null) =>
+        _page.GoToAsync(new Uri(address, token is null ? "/census" : $"/#token={token}").ToString(), timeout: 120_000);
 
     /// <summary>Opens the page and waits until it shows a picture of the cluster.</summary>
-    public async Task GoAsync(Uri address)
+    public async Task GoAsync(Uri address, string? token = null)
     {
-        await NavigateAsync(address);
+        await NavigateAsync(address, token);
         await UntilAsync("a picture", "document.readyState === 'complete' && document.querySelector('#topology svg') !== null");
         await UntilAsync("the parts that load later and move the rest", "trends !== null && connectInfo !== null");
     }

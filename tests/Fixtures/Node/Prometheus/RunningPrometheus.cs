@@ -13,8 +13,10 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
     private readonly HttpClient _http;
     private readonly Process _process;
 
-    private RunningPrometheus(string address, IEnumerable<string> hosts)
+    private RunningPrometheus(string address, IEnumerable<string> hosts, string token, string authority)
     {
+        File.WriteAllText(Path.Combine(_folder.FullName, "mysqlha.token"), token);
+        File.WriteAllText(Path.Combine(_folder.FullName, "mysqlha-ca.pem"), authority);
         _http = new HttpClient(new SocketsHttpHandler { UseProxy = false })
         {
             BaseAddress = new Uri($"http://{address}"),
@@ -37,9 +39,10 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
         _ = _process.StandardError.ReadToEndAsync();
     }
 
-    public static async Task<RunningPrometheus> StartAsync(string address, IEnumerable<string> hosts, TimeSpan within)
+    public static async Task<RunningPrometheus> StartAsync(
+        string address, IEnumerable<string> hosts, string token, string authority, TimeSpan within)
     {
-        var one = new RunningPrometheus(address, hosts);
+        var one = new RunningPrometheus(address, hosts, token, authority);
         try
         {
             await Eventually.HoldsAsync(

@@ -20,8 +20,8 @@ public sealed class ServiceTests
         await using var scope = host.Services.CreateAsyncScope();
         var services = scope.ServiceProvider;
         Assert.Same(services.GetRequiredService<MySqlHaDataSource>(), services.GetRequiredService<DbDataSource>());
-        Assert.Equal(6446u, PortOf(services.GetRequiredService<MySqlConnection>()));
-        Assert.Equal(6446u, PortOf(services.GetRequiredService<DbConnection>()));
+        Assert.Equal(6450u, PortOf(services.GetRequiredService<MySqlConnection>()));
+        Assert.Equal(6450u, PortOf(services.GetRequiredService<DbConnection>()));
         Assert.Equal(16447u, PortOf(services.GetRequiredKeyedService<MySqlConnection>(MySqlHaDataSource.ReadOnly)));
         Assert.Equal(16447u, PortOf(services.GetRequiredKeyedService<DbConnection>(MySqlHaDataSource.ReadOnly)));
     }

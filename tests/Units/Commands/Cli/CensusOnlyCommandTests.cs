@@ -30,4 +30,25 @@ public sealed class CensusOnlyCommandTests
         (await CommandLineRun.OfAsync(["status", "--address", api.Address.Authority, "--ring-key", found!])).Expect(0);
         (await CommandLineRun.OfAsync(["status", "--address", api.Address.Authority, "--plain"])).Expect(1);
     }
+
+    [Fact]
+    public async Task The_rings_read_token_is_always_the_same_and_shows_everything_but_changes_nothing()
+    {
+        using var folder = new TemporaryDirectory();
+        var key = RingKey.Create("cli");
+        key.Save(folder.File("ring.key"));
+        await using var api = await RunningApi.StartAsync(
+            SampleCluster.SeenByLeader, new AccessOptions { RingTokens = [key.ApiToken], CensusOnly = true });
+        string[] read = ["token", "read", "--ring-key", folder.File("ring.key")];
+        string[] reader = ["--address", api.Address.Authority, "--token-file", folder.File("token")];
+
+        var printed = await CommandLineRun.OfAsync(read);
+        await File.WriteAllTextAsync(folder.File("token"), printed.Output);
+
+        Assert.Contains(printed.Output.Trim(), (await CommandLineRun.OfAsync([.. read, "--json"])).Output, StringComparison.Ordinal);
+        (await CommandLineRun.OfAsync(["status", .. reader])).Expect(0);
+        Assert.Contains("has the role read", (await CommandLineRun.OfAsync(["pause", .. reader])).Error, StringComparison.Ordinal);
+        Assert.Empty(api.Asked);
+        (await CommandLineRun.OfAsync("token", "read", "--ring-key", folder.File("missing"))).Expect(1);
+    }
 }

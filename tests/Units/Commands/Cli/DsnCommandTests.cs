@@ -13,36 +13,36 @@ public sealed class DsnCommandTests
     [Theory]
     [InlineData(
         "mysqlconnector",
-        "Server=127.0.61.1,127.0.61.2,127.0.61.3;Port=6446;Load Balance=FailOver;User ID=shop;Password=PASSWORD;Database=orders;"
+        "Server=127.0.61.1,127.0.61.2,127.0.61.3;Port=6450;Load Balance=FailOver;User ID=shop;Password=PASSWORD;Database=orders;"
         + "SSL Mode=Required")]
     [InlineData(
         "jdbc",
-        "jdbc:mysql://127.0.61.1:6446,127.0.61.2:6446,127.0.61.3:6446/orders?user=shop&password=PASSWORD&sslMode=REQUIRED"
+        "jdbc:mysql://127.0.61.1:6450,127.0.61.2:6450,127.0.61.3:6450/orders?user=shop&password=PASSWORD&sslMode=REQUIRED"
         + "&failOverReadOnly=false")]
-    [InlineData("go", "shop:PASSWORD@tcp(127.0.61.1:6446)/orders?tls=skip-verify&timeout=3s")]
+    [InlineData("go", "shop:PASSWORD@tcp(127.0.61.1:6450)/orders?tls=skip-verify&timeout=3s")]
     [InlineData(
         "PHP",
-        "mysqli_real_connect($db = mysqli_init(), \"127.0.61.1\", \"shop\", \"PASSWORD\", \"orders\", 6446, null, "
+        "mysqli_real_connect($db = mysqli_init(), \"127.0.61.1\", \"shop\", \"PASSWORD\", \"orders\", 6450, null, "
         + "MYSQLI_CLIENT_SSL | MYSQLI_CLIENT_SSL_DONT_VERIFY_SERVER_CERT)")]
     [InlineData(
         "pdo",
-        "new PDO(\"mysql:host=127.0.61.1;port=6446;dbname=orders\", \"shop\", \"PASSWORD\", "
+        "new PDO(\"mysql:host=127.0.61.1;port=6450;dbname=orders\", \"shop\", \"PASSWORD\", "
         + "[PDO::MYSQL_ATTR_SSL_CA => \"\", PDO::MYSQL_ATTR_SSL_VERIFY_SERVER_CERT => false])")]
     [InlineData(
         "mysqlclient",
-        "MySQLdb.connect(host=\"127.0.61.1\", port=6446, user=\"shop\", password=\"PASSWORD\", database=\"orders\", ssl={\"ssl\": True})")]
+        "MySQLdb.connect(host=\"127.0.61.1\", port=6450, user=\"shop\", password=\"PASSWORD\", database=\"orders\", ssl={\"ssl\": True})")]
     [InlineData(
         "ruby",
-        "Mysql2::Client.new(host: \"127.0.61.1\", port: 6446, username: \"shop\", password: \"PASSWORD\", database: \"orders\", "
+        "Mysql2::Client.new(host: \"127.0.61.1\", port: 6450, username: \"shop\", password: \"PASSWORD\", database: \"orders\", "
         + "ssl_mode: :required)")]
     [InlineData(
         "Node",
-        "mysql2.createPool({ host: \"127.0.61.1\", port: 6446, user: \"shop\", password: \"PASSWORD\", database: \"orders\", "
+        "mysql2.createPool({ host: \"127.0.61.1\", port: 6450, user: \"shop\", password: \"PASSWORD\", database: \"orders\", "
         + "ssl: { rejectUnauthorized: false } })")]
-    [InlineData("mysql", "mysql --host=127.0.61.1 --port=6446 --user=shop --password --ssl-mode=REQUIRED orders")]
+    [InlineData("mysql", "mysql --host=127.0.61.1 --port=6450 --user=shop --password --ssl-mode=REQUIRED orders")]
     public async Task With_a_driver_only_its_connection_string_is_printed(string driver, string expected)
     {
-        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
+        await using var api = await RunningApi.StartAsync(SampleCluster.WithSessions(SampleCluster.SeenByLeader));
         var run = await CommandLineRun.AgainstAsync(api, "dsn", "--driver", driver, "--user", "shop", "--database", "orders");
         run.Expect(0);
         Assert.Equal(expected, run.Output.TrimEnd('\n'));
@@ -98,7 +98,7 @@ public sealed class DsnCommandTests
         Assert.Contains("SSL Mode=VerifyFull;SSL CA=mysqlha-ca.pem", run.Output, StringComparison.Ordinal);
         Assert.Contains("'mysqlha dsn --write-ca mysqlha-ca.pem' writes it", run.Error, StringComparison.Ordinal);
 
-        // Existing scripts have no CA file.
+        // A script has no CA file.
         run = await CommandLineRun.AgainstAsync(api, "dsn", "--driver", "mysqlconnector");
         Assert.Contains("SSL Mode=Required", run.Output, StringComparison.Ordinal);
     }
@@ -177,14 +177,28 @@ public sealed class DsnCommandTests
     }
 
     [Fact]
-    public async Task Only_the_option_sessions_changes_the_port_to_that_of_the_session_proxy()
+    public async Task The_port_is_that_of_the_session_proxy_unless_an_option_chooses_another()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.WithSessions(SampleCluster.SeenByLeader));
         var usual = await CommandLineRun.AgainstAsync(api, "dsn");
-        var sessions = await CommandLineRun.AgainstAsync(api, "dsn", "--sessions");
-        sessions.Expect(0);
-        Assert.Contains("Port=6446", usual.Output, StringComparison.Ordinal);
-        Assert.Equal(usual.Output.Replace("6446", "6450", StringComparison.Ordinal), sessions.Output);
+        Assert.Contains("Port=6450", usual.Output, StringComparison.Ordinal);
+        Assert.Equal(usual.Output, (await CommandLineRun.AgainstAsync(api, "dsn", "--sessions")).Output);
+        Assert.Equal(
+            usual.Output.Replace("6450", "6446", StringComparison.Ordinal),
+            (await CommandLineRun.AgainstAsync(api, "dsn", "--read-write")).Output);
+
+        var both = await CommandLineRun.AgainstAsync(api, "dsn", "--read-write", "--sessions");
+        both.Expect(2);
+        Assert.Contains("--sessions and --read-write each choose a port", both.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Without_a_session_proxy_the_port_is_6446_and_the_reason_is_named()
+    {
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
+        var run = await CommandLineRun.AgainstAsync(api, "dsn", "--driver", "mysqlconnector");
+        Assert.Contains("Port=6446", run.Output, StringComparison.Ordinal);
+        Assert.Contains("db1 runs no session proxy, so this is port 6446", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -204,6 +218,6 @@ public sealed class DsnCommandTests
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader with { Proxy = null });
         var run = await CommandLineRun.AgainstAsync(api, "dsn");
         run.Expect(1);
-        Assert.Contains("db1 runs no proxy: remove 'proxy: false', or upgrade its agent", run.Error, StringComparison.Ordinal);
+        Assert.Contains("db1 runs no proxy: remove 'proxy: false'", run.Error, StringComparison.Ordinal);
     }
 }

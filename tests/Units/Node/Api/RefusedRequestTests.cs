@@ -17,6 +17,9 @@ public sealed class RefusedRequestTests
     [InlineData("""{"verb":"keep-backup-key","answer":"4711"}""", "answer: a text (not shown) is not allowed")]
     [InlineData("""[{"password":"4711"}]""", "it is a list; allowed: an object")]
     [InlineData(""" "{\"password\":\"4711\"}" """, "it is a text; allowed: an object")]
+    [InlineData("""{"password":"4711","password":"4711"}""", "a property appears twice")]
+    [InlineData("""{"password":"4711" "4711"}""", "the JSON is invalid")]
+    [InlineData("""{"verb":"4711\ud800"}""", "a string is not valid Unicode")]
     public void A_value_that_may_be_secret_is_not_quoted(string body, string expected)
     {
         var refusal = RefusalOf(body);
@@ -26,7 +29,7 @@ public sealed class RefusedRequestTests
     }
 
     [Theory]
-    [InlineData("""{"verb":"\ud800"}""", "a string is not valid Unicode at byte 8")]
+    [InlineData("""{"verb":step-down}""", "the JSON is invalid or nested too deeply at byte 8 of line 1")]
     [InlineData("""{"verb":"standby","seenEpoch":7,"action":"rejoin","force":true}""", "apply only to promote, not to rejoin")]
     public void The_place_of_a_mistake_is_named(string body, string expected) =>
         Assert.Contains(expected, RefusalOf(body), StringComparison.Ordinal);

@@ -52,6 +52,14 @@ public sealed class AgentOptionsFileTests
         Assert.Empty(options.Peers);
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("api: {tls: required}", true)]
+    [InlineData("api: {without-token: census}", true)]
+    [InlineData("api: {without-token: all}", false)]
+    public void Only_an_explicit_key_shows_more_than_the_census_without_a_token(string line, bool isCensusOnly) =>
+        Assert.Equal(isCensusOnly, AgentOptionsFile.Read($"{Minimal}\n{line}", "/e/agent.yaml", NoFlags).Api.CensusOnly);
+
     [Fact]
     public void Every_key_is_read()
     {

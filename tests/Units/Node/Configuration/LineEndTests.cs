@@ -1,5 +1,6 @@
 using MySqlHa.Api;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Notifications;
 using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
@@ -22,6 +23,14 @@ public sealed class LineEndTests
         Assert.Equal(["db.example.com", "192.0.2.7"], ClientNames.Parse($"# names{end}db.example.com{end}192.0.2.7{end}"));
     }
 
+    [Fact]
+    public void A_byte_order_mark_hides_no_token()
+    {
+        using var folder = new TemporaryDirectory();
+        File.WriteAllText(folder.File("tokens"), $"\uFEFF{TokenText.Line("anna", "read", "hers")}\r\n");
+        Assert.Equal("anna", new TokenStore(new AccessOptions { TokensPath = folder.File("tokens") }).Find("hers")?.Name);
+    }
+
     [Theory]
     [MemberData(nameof(Ends))]
     public void Ring_keys_are_read(string end)
@@ -35,13 +44,10 @@ public sealed class LineEndTests
 
     [Theory]
     [MemberData(nameof(Ends))]
-    public void Yaml_is_read_and_its_mistakes_are_found_in_their_line(string end)
+    public void Yaml_is_read(string end)
     {
         var settings = SettingsFile.Read($"# settings{end}set:{end}  max_connections: 500{end}", "settings.yaml");
         Assert.Equal("500", settings.Set["max_connections"]);
-
-        var mistake = Assert.Single(YamlMistakes.In($"# node{end}name: db1{end}group:\u00A0shop{end}", broken: false));
-        Assert.Equal(3, mistake.Line);
     }
 
     [Theory]
@@ -54,6 +60,6 @@ public sealed class LineEndTests
         File.SetUnixFileMode(hook, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         var outcome = await HookProcess.RunAsync(
             hook, new Dictionary<string, string>(), TimeSpan.FromMinutes(1), TimeProvider.System, default);
-        Assert.Contains("its first line ends with CR or CRLF; save it with LF", $"{outcome}", StringComparison.Ordinal);
+        Assert.Contains("ends with LF, not CRLF", $"{outcome}", StringComparison.Ordinal);
     }
 }

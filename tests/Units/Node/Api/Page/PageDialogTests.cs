@@ -1,4 +1,3 @@
-using MySqlHa.Api;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Page;
@@ -237,28 +236,6 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.ShowsAsync("#dialog-answer", "Epoch 7 is now 8");
 
         Assert.True(await tab.HoldsAsync("document.querySelector('#dialog-do').disabled"));
-    }
-
-    [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
-    public async Task The_page_prompts_for_a_token_if_reading_needs_one()
-    {
-        var censusOnly = new AccessOptions { RingTokens = [RunningApi.Token], CensusOnly = true };
-        await using var api = await RunningApi.StartAsync(PageViews.Of(3, 3), censusOnly);
-        await using var tab = await browser.OpenAsync();
-        await tab.NavigateAsync(api.Address);
-
-        await tab.ShowsAsync("#verdict", "This node requires a token");
-        await tab.ClickAsync("#actions button");
-        await tab.TypeAsync(RunningApi.Token);
-        await tab.PressAsync("Enter");
-        await tab.ShowsAsync("#verdict", "database-1 leads and takes writes");
-        await tab.ShowsAsync("#events-state", "as they happen");
-        await tab.ShowsAsync("#trends-state", "No measurements yet");
-
-        await tab.PressAsync("Escape");
-        await tab.ReloadsAfterAsync(() => tab.ClickAsync("#forget"));
-        await tab.ShowsAsync("#verdict", "This node requires a token");
-        Assert.DoesNotContain("database-1", await tab.TextAsync("main"), StringComparison.Ordinal);
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]

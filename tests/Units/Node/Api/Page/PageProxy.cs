@@ -22,11 +22,8 @@ internal enum EventDelivery
 {
     Stream,
 
-    /// <summary>JSON only, so the page has to poll.</summary>
+    /// <summary>The node has no room for another stream, so the page has to poll.</summary>
     List,
-
-    /// <summary>No events endpoint, as in an older agent.</summary>
-    None,
 }
 
 /// <summary>
@@ -117,11 +114,7 @@ internal sealed class PageProxy : IAsyncDisposable
         }
 
         var path = context.Request.Path.Value!;
-        if (path == "/v1/events" && Events == EventDelivery.None)
-        {
-            await ProblemAsync(context, 404, "no-such-resource", "there is no /v1/events here");
-        }
-        else if (path == "/v1/events")
+        if (path == "/v1/events")
         {
             await SendEventsAsync(context);
         }
@@ -171,7 +164,13 @@ internal sealed class PageProxy : IAsyncDisposable
     private async Task SendEventsAsync(HttpContext context)
     {
         var streams = context.Request.Headers.Accept == "text/event-stream";
-        if (!streams || Events == EventDelivery.List)
+        if (streams && Events == EventDelivery.List)
+        {
+            context.Response.StatusCode = 503;
+            return;
+        }
+
+        if (!streams)
         {
             var kept = Api.Events.After(Number(context.Request.Query["after"])).Select(ToJson);
             await WriteAsync(context, 200, "application/json", $"[{string.Join(',', kept)}]");

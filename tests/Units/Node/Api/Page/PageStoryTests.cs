@@ -172,7 +172,7 @@ public sealed class PageStoryTests(Chromium browser)
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task The_page_polls_without_an_event_stream_and_shows_a_note_without_an_events_endpoint()
+    public async Task The_page_polls_if_it_gets_no_event_stream()
     {
         await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         door.Events = EventDelivery.List;
@@ -182,10 +182,6 @@ public sealed class PageStoryTests(Chromium browser)
         door.Publish(Event(2));
         await tab.ShowsAsync("#events li:first-child", "event number 2");
         await tab.ShowsAsync("#events-state", "every two seconds");
-
-        door.Events = EventDelivery.None;
-        await tab.GoAsync(door.Address);
-        await tab.ShowsAsync("#events-state", "this agent is too old for events");
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]

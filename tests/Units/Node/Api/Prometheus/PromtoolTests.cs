@@ -3,6 +3,7 @@ using MySqlHa.Api;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Prometheus;
 using MySqlHa.Tests.Support;
+using MySqlHa.Transport;
 using Xunit;
 
 namespace MySqlHa.Tests.Units.Api.Prometheus;
@@ -26,7 +27,15 @@ public sealed partial class PromtoolTests
     [Trait(Tier.Name, Tier.Full)]
     public async Task The_alert_rules_pass_their_tests_and_the_example_configuration_is_valid()
     {
-        var (exit, said) = await RunAsync(["check", "config", "prometheus.yml"]);
+        using var folder = new TemporaryDirectory();
+        foreach (var name in (string[])["prometheus.yml", "mysqlha-alerts.yml"])
+        {
+            File.Copy(Path.Combine(AlertRules.Folder, name), folder.File(name));
+        }
+
+        await File.WriteAllTextAsync(folder.File("mysqlha.token"), RunningApi.Token);
+        await File.WriteAllTextAsync(folder.File("mysqlha-ca.pem"), RingKey.Create("test").AuthorityPem);
+        var (exit, said) = await RunAsync(["check", "config", "prometheus.yml"], within: folder.Path);
         Assert.True(exit == 0, said);
         (exit, said) = await RunAsync(["test", "rules", "mysqlha-alerts.test.yml"]);
         Assert.True(exit == 0, said);
