@@ -97,13 +97,14 @@ internal sealed class AgentCluster(
     public override Task SwitchoverAsync(int from, int to) =>
         CommandAsync(from, "switchover", "--to", to.ToString(CultureInfo.InvariantCulture));
 
-    public Task RestartAllAsync(int node) => CommandAsync(node, "restart", "--rolling", "--all");
+    public Task RestartAllAsync(int node) => CommandAsync(node, "restart-mysqld", "--rolling", "--all");
 
     /// <summary>Begins a base copy of a node.</summary>
     public Task BackUpAsync(int node) =>
         CommandAsync(node, "backup", "now", "--queue", "--no-wait", "--node", BenchmarkNetwork.Host(node));
 
-    public Task ProveAsync(int node) => CommandAsync(node, "backup", "verify", "--queue", "--node", BenchmarkNetwork.Host(node));
+    public Task ProveAsync(int node) =>
+        CommandAsync(node, "backup", "verify", "--queue", "--node", BenchmarkNetwork.Host(node), "--no-wait");
 
     /// <summary>Clones a node's data with the accounts of its agent.</summary>
     public async Task<DataCopying> CopyingOfAsync(int node)

@@ -16,9 +16,10 @@ internal static class YamlText
     {
         var name = Path.GetFileName(path);
         var stream = new YamlStream();
+        var scanner = new Scanner(new StringReader(text));
         try
         {
-            if (Unwanted(text) is var (line, why, allowed))
+            if (Unwanted(new Parser(scanner)) is var (line, why, allowed))
             {
                 problems.Add(new ConfigurationProblem(path, "", why, allowed, $"{name} line {line}"));
                 return null;
@@ -29,7 +30,8 @@ internal static class YamlText
         catch (YamlException e)
         {
             var why = (e.InnerException ?? e).Message;
-            var where = $"{name} line {e.Start.Line}";
+            var first = e.Start == Mark.Empty ? scanner.CurrentPosition.Line : e.Start.Line; // the error about a tab has no place
+            var where = $"{name} line {first}{(e.End.Line > first ? $" to {e.End.Line}" : "")}";
             problems.Add(new ConfigurationProblem(path, "", $"is not YAML: {why}", "one mapping of keys to values", where));
             return null;
         }
@@ -59,9 +61,8 @@ internal static class YamlText
     /// contains it, and a few lines of aliases can expand to more than the memory can hold. Also finds what editors and web pages put in place
     /// of quotes and spaces, which would silently become part of a path or a setting.
     /// </summary>
-    private static (long Line, string Why, string Allowed)? Unwanted(string text)
+    private static (long Line, string Why, string Allowed)? Unwanted(Parser parser)
     {
-        var parser = new Parser(new StringReader(text));
         for (var depth = 0; parser.MoveNext();)
         {
             switch (parser.Current)

@@ -69,7 +69,7 @@ public sealed class DeadlyStatementTests(SandboxCluster cluster) : SessionStory(
         Assert.Equal(epoch + 1, await Cluster[1].EpochAsync());
     }
 
-    /// <summary>Waits for an event. A request without a token gets no quoted parts, so those are looked up in the agent's log.</summary>
+    /// <summary>Waits for an event, which is also in the agent's log.</summary>
     /// <param name="statement">Its beginning, without values.</param>
     private async Task UntilSuspectedAsync(string reason, string statement)
     {
@@ -79,8 +79,7 @@ public sealed class DeadlyStatementTests(SandboxCluster cluster) : SessionStory(
             foreach (var node in SandboxCluster.Numbers)
             {
                 var events = await Cluster[node].EventsAsync("statement-suspected");
-                var hasEvent = events.Any(text => text.EndsWith($"{reason}: ‹…›", StringComparison.Ordinal));
-                if (hasEvent && named.IsMatch(await File.ReadAllTextAsync(Cluster[node].LogFile)))
+                if (events.Any(named.IsMatch) && named.IsMatch(await File.ReadAllTextAsync(Cluster[node].LogFile)))
                 {
                     return true;
                 }

@@ -39,7 +39,7 @@ public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFix
             var (_, status, _) = await Shell.RunAsync("podman", ["exec", container.Name, "mysqlha", "sandbox", "status", "--json"]);
             using var cluster = JsonDocument.Parse(status);
             var dead = cluster.RootElement.GetProperty("nodes").EnumerateArray().Single(n => n.GetProperty("agentPid").GetInt32() == 0);
-            _ = await container.RunAsync("mysqlha", "sandbox", "start", dead.GetProperty("address").GetString()!);
+            _ = await container.RunAsync("mysqlha", "sandbox", "start", dead.GetProperty("address").GetString()!, "--no-wait");
         }
 
         Assert.Equal(["1", "2"], await Container.ReadAsync(port, user, password, "SELECT id FROM t.kept ORDER BY id"));

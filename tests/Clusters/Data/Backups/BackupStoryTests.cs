@@ -54,7 +54,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         var moments = new List<(DateTimeOffset At, int Rows)> { await WriteAsync(1, 200) };
         var before = await WriteAsync(201, 300);
         moments.Add(before);
-        _ = await RunAsync(Source, "kill", "leader", "--machine");
+        _ = await RunAsync(Source, "kill-node", "leader", "--machine");
         moments.Add(await WriteAsync(301, 500));
         _ = await WriteAsync(501, 510);
         _ = await UntilAsync("all is archived", backups => backups.Until > moments[^1].At);
@@ -76,8 +76,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         await BeginAsync();
         var faults = new Queue<(double At, string[][] Commands)>(
         [
-            (0.2, [["kill", "leader", "--machine"]]), (0.4, [["up"], ["backup", "now", "--no-wait"]]), (0.6, [["switchover"]]),
-            (0.8, [["kill", "leader", "--mysqld"]]),
+            (0.2, [["kill-node", "leader", "--machine"]]), (0.4, [["up"], ["backup", "now", "--no-wait"]]), (0.6, [["switchover"]]),
+            (0.8, [["kill-node", "leader", "--mysqld"]]),
         ]);
         var (clock, moments, rows, injecting) = (Stopwatch.StartNew(), new List<(DateTimeOffset At, int Rows)>(), 0, Task.CompletedTask);
         while (clock.Elapsed.TotalMinutes < minutes || faults.Count > 0 || !injecting.IsCompleted)
@@ -125,7 +125,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         Directory.Move(_backups, away);
         _ = await WriteAsync(51, 150);
         var next = (await StatusAsync(Source)).Nodes.First(n => n.Role == "follower").Address;
-        _ = await RunAsync(Source, "reinit", next);
+        _ = await RunAsync(Source, "reinit", next, "--yes", "--no-wait");
         await Eventually.HoldsAsync("the cloned node follows", async () => (await StatusAsync(Source)).Whole, seconds: 120);
         _ = await RunAsync(Source, "switchover", next);
         var last = await WriteAsync(151, 200);
@@ -165,7 +165,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
                 _ = await RunAsync(Source, "switchover", nodes.First(n => n.Role == "follower").Address);
             }
 
-            _ = await RunAsync(Source, "reinit", node.Address);
+            _ = await RunAsync(Source, "reinit", node.Address, "--yes", "--no-wait");
             await Eventually.HoldsAsync("the cloned node follows", async () => (await StatusAsync(Source)).Whole, seconds: 120);
         }
 

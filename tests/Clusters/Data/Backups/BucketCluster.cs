@@ -158,7 +158,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : O
         var (exit, printed, errors) = await MysqlhaProgram.RunAsync(
             TimeSpan.FromMinutes(15),
             [
-                "restore", "--from", _to, "--key", Key, "--endpoint", $"{proxy.Address}", "--credentials", Credentials,
+                "restore", "--backups", _to, "--key", Key, "--endpoint", $"{proxy.Address}", "--credentials", Credentials,
                 "--mysqld", MysqldOnThisMachine.Mysqld, "--json", "--to", to, .. words,
             ]);
         Assert.True(exit == 0, printed + errors);

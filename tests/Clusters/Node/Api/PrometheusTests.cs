@@ -32,7 +32,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("resume")).Exit);
 
         var before = await FailoversAsync(prometheus);
-        await SandboxProgram.RunAsync("kill", Text(leader));
+        await SandboxProgram.RunAsync("kill-node", Text(leader));
         await FiringAsync(
             prometheus, "the leader is killed", within: 60, "MysqlhaAgentDown", "MysqlhaMemberGone", "MysqlhaFailover");
         var next = (await cluster.OtherLeaderAsync(leader, within: 10)).LeaderNumber;
@@ -42,7 +42,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         Assert.Equal(2, after.Count);
         Assert.All(after, now => Assert.Equal(before.GetValueOrDefault(now.Key) + 1, now.Value));
 
-        await SandboxProgram.RunAsync("kill", Text(SandboxCluster.Numbers.Single(n => n != leader && n != next)));
+        await SandboxProgram.RunAsync("kill-node", Text(SandboxCluster.Numbers.Single(n => n != leader && n != next)));
         await FiringAsync(
             prometheus, "the other follower too", within: 60, "MysqlhaNoLeader", "MysqlhaNoQuorum", "MysqlhaFailoverImpossible");
 

@@ -16,7 +16,8 @@ public sealed class JsonOutputTests
     [InlineData("role", "role", "follower")]
     [InlineData("top", "epoch", "7")]
     [InlineData("wait --self", "ready", "true")]
-    [InlineData("dsn", "port", "6446")]
+    [InlineData("dsn", "port", "6450")]
+    [InlineData("dsn --read-write", "port", "6446")]
     [InlineData("dsn --sessions --driver go", "port", "6450")]
     [InlineData("reboot --rolling --dry-run", "outcome", "done")]
     public async Task A_command_prints_its_result_as_json(string command, string property, string value)

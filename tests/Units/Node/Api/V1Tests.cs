@@ -16,14 +16,13 @@ public sealed class V1Tests
     // Commands that act on the local machine or only process data that they read.
     private static readonly string[] CliOnly =
     [
-        "install", "agent", "guard", "proxy", "list", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
+        "install", "agent", "guard", "proxy", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
         "restore", "restore-schema", "adopt-check", // used before an agent runs
         "stack", // several requests for each step of the cloud stack
         "import", // reads a local file, and writes through SQL
         "undo", // reads the bucket, and writes through SQL
         "promote", // repeats an action of the operation for standbys
         "explain-code", // needs no cluster
-        "kill", "restart", // older names of kill-session and restart-mysqld
         "aws-watch", // works on its own machine
         "election", // queries MySQL: its API is SQL
     ];

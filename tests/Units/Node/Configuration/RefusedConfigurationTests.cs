@@ -150,7 +150,8 @@ public sealed partial class RefusedConfigurationTests
 
     // The pasted or typed text follows two valid lines.
     [Theory]
-    [InlineData("ports:\n\thttp: 9631", 4, "tab")]
+    [InlineData("ports:\n\thttp: 9631", 4, "invalid tab")]
+    [InlineData("ports:\n  http: 9631\n \t mysql: 3306", 5, "a tab character")]
     [InlineData("ports:\n\u00A0\u00A0http: 9631", 4, "has a no-break space (U+00A0)")]
     [InlineData("client-names: \u00A0/etc/names", 3, "has a no-break space (U+00A0)")]
     [InlineData("\u200Bvoters: 3", 3, "did you mean 'voters'")]
@@ -161,8 +162,8 @@ public sealed partial class RefusedConfigurationTests
     {
         var problem = Refused($"listen: 127.0.61.1\npeers: [db2]\n{pasted}\ndata: /d\nring-key: /k")[0].ToString();
 
-        Assert.True(problem.Contains(cause, StringComparison.Ordinal), problem);
-        Assert.True(problem.Contains($"(agent.yaml line {line}); allowed: ", StringComparison.Ordinal), problem);
+        Assert.Contains(cause, problem, StringComparison.Ordinal);
+        Assert.Matches($@"\(agent.yaml line (\d to )?{line}\); allowed: ", problem);
     }
 
     [Theory]
