@@ -19,7 +19,7 @@ public sealed class FullDiskTests : OwnCluster
     private static readonly int[] Lasts = [66, 67, 68];
     private readonly List<SmallDisk> _disks = [];
 
-    private StackAlarms Alarms => new(Nodes.Select(node => node.Host));
+    private StackAlarms Alarms => new(Nodes);
 
     [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task A_start_on_a_full_disk_is_refused()
