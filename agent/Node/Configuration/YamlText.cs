@@ -58,8 +58,8 @@ internal static class YamlText
 
     /// <summary>
     /// Finds aliases, anchors and deep nesting. No configuration needs them, and they can crash a reader: an alias may refer to a node that
-    /// contains it, and a few lines of aliases can expand to more than the memory can hold. Also finds what editors and web pages put in place
-    /// of quotes and spaces, which would silently become part of a path or a setting.
+    /// contains it, and a few lines of aliases can expand to more than the memory can hold. Also finds what editors and web pages put in
+    /// place of quotes and spaces, which would silently become part of a path or a setting.
     /// </summary>
     private static (long Line, string Why, string Allowed)? Unwanted(Parser parser)
     {

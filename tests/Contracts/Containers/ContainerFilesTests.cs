@@ -128,7 +128,8 @@ public sealed partial class ContainerFilesTests : IDisposable
         var file = Path.Combine(_folder.FullName, "data", "secrets");
         Assert.Matches($@"docker exec \S+ cat {Regex.Escape(file)} ", output);
         Assert.Matches(
-            @"^password +hidden-password\nweb page +http://127.0.0.1:9631/#token=hidden-read\ntoken +hidden-admin ", File.ReadAllText(file));
+            @"^password +hidden-password\nweb page +http://127.0.0.1:9631/#token=hidden-read\ntoken +hidden-admin ",
+            File.ReadAllText(file));
     }
 
     [Fact]
@@ -158,7 +159,7 @@ public sealed partial class ContainerFilesTests : IDisposable
         WriteStub(programs, "haproxy", "");
         WriteStub(programs, "mysql", $"cat >'{_folder.FullName}/sql'");
         File.WriteAllText(Path.Combine(_folder.FullName, "key"), "key");
-        var call = new ProgramCall("sh", script, mode);
+        var call = new ProgramCall(mode == "sandbox" ? "bash" : "sh", script, mode); // the image's shell has pipefail, but not every dash
         call.Variables["PATH"] = $"{programs}:{Environment.GetEnvironmentVariable("PATH")}";
         call.Variables["MYSQLHA_RING_KEY_FILE"] = Path.Combine(_folder.FullName, "key");
         foreach (var (name, value) in variables)

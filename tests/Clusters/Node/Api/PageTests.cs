@@ -89,7 +89,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         await tab.ShowsAsync("#phases", "from when the change was requested until a commit was acknowledged", within: 20);
         output.WriteLine(await tab.TextAsync("#phases"));
         _ = await cluster.OtherLeaderAsync(leader, within: 40);
-        PageMeasures.AssertClean(tab, address);
+        Assert.Matches("status of 403 .*/v1/switchover$", Assert.Single(tab.Complaints)); // the attempt with the reader's token
     }
 
     /// <summary>The token of the link that <c>up</c> prints.</summary>
