@@ -97,13 +97,14 @@ internal sealed class AgentCluster(
     public override Task SwitchoverAsync(int from, int to) =>
         CommandAsync(from, "switchover", "--to", to.ToString(CultureInfo.InvariantCulture));
 
-    public Task RestartAllAsync(int node) => CommandAsync(node, "restart", "--rolling", "--all");
+    public Task RestartAllAsync(int node) => CommandAsync(node, "restart-mysqld", "--rolling", "--all");
 
     /// <summary>Begins a base copy of a node.</summary>
     public Task BackUpAsync(int node) =>
         CommandAsync(node, "backup", "now", "--queue", "--no-wait", "--node", BenchmarkNetwork.Host(node));
 
-    public Task ProveAsync(int node) => CommandAsync(node, "backup", "verify", "--queue", "--node", BenchmarkNetwork.Host(node));
+    public Task ProveAsync(int node) =>
+        CommandAsync(node, "backup", "verify", "--queue", "--node", BenchmarkNetwork.Host(node), "--no-wait");
 
     /// <summary>Clones a node's data with the accounts of its agent.</summary>
     public async Task<DataCopying> CopyingOfAsync(int node)
@@ -151,7 +152,7 @@ internal sealed class AgentCluster(
 
     public string ConfigFolder(int node) => Path.GetDirectoryName(Node(node).ConfigFile)!;
 
-    public static Task<ClusterView> ViewAsync(int node) => ClusterNode.ClusterViewAtAsync(BenchmarkNetwork.Address(node), within: 1);
+    public Task<ClusterView> ViewAsync(int node) => Node(node).ClusterViewAsync(within: 1);
 
     /// <summary>
     /// A new cluster loads the named time zones in one large transaction, which must not overlap a measurement. A timeout is no failure,

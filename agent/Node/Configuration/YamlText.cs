@@ -15,16 +15,11 @@ internal static class YamlText
     public static RawMap? Read(string text, string path, List<ConfigurationProblem> problems)
     {
         var name = Path.GetFileName(path);
-        if (Mistakes(text, path, name, broken: false) is { Count: > 0 } slips)
-        {
-            problems.AddRange(slips);
-            return null;
-        }
-
         var stream = new YamlStream();
+        var scanner = new Scanner(new StringReader(text));
         try
         {
-            if (Unwanted(text) is var (line, why, allowed))
+            if (Unwanted(new Parser(scanner)) is var (line, why, allowed))
             {
                 problems.Add(new ConfigurationProblem(path, "", why, allowed, $"{name} line {line}"));
                 return null;
@@ -32,16 +27,11 @@ internal static class YamlText
 
             stream.Load(new StringReader(text));
         }
-        catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException
-            && Mistakes(text, path, name, broken: true) is { Count: > 0 } causes)
-        {
-            problems.AddRange(causes);
-            return null;
-        }
         catch (YamlException e)
         {
             var why = (e.InnerException ?? e).Message;
-            var where = $"{name} line {e.Start.Line}";
+            var first = e.Start == Mark.Empty ? scanner.CurrentPosition.Line : e.Start.Line; // the error about a tab has no place
+            var where = $"{name} line {first}{(e.End.Line > first ? $" to {e.End.Line}" : "")}";
             problems.Add(new ConfigurationProblem(path, "", $"is not YAML: {why}", "one mapping of keys to values", where));
             return null;
         }
@@ -62,21 +52,17 @@ internal static class YamlText
             return (RawMap)Raw(root, name, Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
 
-        var glued = Mistakes(text, path, name, broken: true);
-        problems.AddRange(glued.Count > 0 ? glued : [new(path, "", "is not one mapping", "one mapping of keys to values", name)]);
+        problems.Add(new ConfigurationProblem(path, "", "is not one mapping", "one mapping of keys to values", name));
         return null;
     }
 
-    private static List<ConfigurationProblem> Mistakes(string text, string path, string name, bool broken) =>
-        [.. YamlMistakes.In(text, broken).Select(s => new ConfigurationProblem(path, "", s.Why, s.Allowed, $"{name} line {s.Line}"))];
-
     /// <summary>
     /// Finds aliases, anchors and deep nesting. No configuration needs them, and they can crash a reader: an alias may refer to a node that
-    /// contains it, and a few lines of aliases can expand to more than the memory can hold.
+    /// contains it, and a few lines of aliases can expand to more than the memory can hold. Also finds what editors and web pages put in
+    /// place of quotes and spaces, which would silently become part of a path or a setting.
     /// </summary>
-    private static (long Line, string Why, string Allowed)? Unwanted(string text)
+    private static (long Line, string Why, string Allowed)? Unwanted(Parser parser)
     {
-        var parser = new Parser(new StringReader(text));
         for (var depth = 0; parser.MoveNext();)
         {
             switch (parser.Current)
@@ -85,6 +71,10 @@ internal static class YamlText
                     return (line, "has an alias (*name)", "the value itself");
                 case NodeEvent { Anchor.IsEmpty: false, Start.Line: var line }:
                     return (line, "has an anchor (&name)", "values without one");
+                case Scalar { Style: ScalarStyle.Plain, Value: ['“' or '”' or '„' or '‘' or '’' or '«', ..], Start.Line: var line }:
+                    return (line, "has typographic quotation marks", "\" or '");
+                case Scalar { Style: ScalarStyle.Plain, Start.Line: var line } plain when plain.Value.Contains('\u00A0'):
+                    return (line, "has a no-break space (U+00A0)", "an ordinary space");
             }
 
             depth += parser.Current!.NestingIncrease;

@@ -87,7 +87,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : O
         var since = Stopwatch.StartNew();
         var moment = await WriteUntilAsync($"'{words}' is reported", () => ReportsAsync(words), within: 120);
         output.WriteLine($"'{words}' is reported after {since.Elapsed.TotalSeconds:0} s");
-        await new StackAlarms(Nodes.Select(n => n.Host)).RaisesAsync("backups");
+        await new StackAlarms(Nodes).RaisesAsync("backups");
         return moment;
     }
 
@@ -158,7 +158,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : O
         var (exit, printed, errors) = await MysqlhaProgram.RunAsync(
             TimeSpan.FromMinutes(15),
             [
-                "restore", "--from", _to, "--key", Key, "--endpoint", $"{proxy.Address}", "--credentials", Credentials,
+                "restore", "--backups", _to, "--key", Key, "--endpoint", $"{proxy.Address}", "--credentials", Credentials,
                 "--mysqld", MysqldOnThisMachine.Mysqld, "--json", "--to", to, .. words,
             ]);
         Assert.True(exit == 0, printed + errors);

@@ -20,8 +20,11 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
     public async Task Alerts_fire_when_nodes_are_lost_and_end_when_they_are_back_and_each_expression_finds_its_series()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        var token = await MysqlhaProgram.RunAsync("token", "read", "--ring-key", cluster[1].KeyFile);
+        var authority = await MysqlhaProgram.RunAsync("ring", "ca", "--ring-key", cluster[1].KeyFile);
         await using var prometheus = await RunningPrometheus.StartAsync(
-            $"{SandboxCluster.AddressOf(8)}:9090", SandboxCluster.Numbers.Select(SandboxCluster.AddressOf), TimeSpan.FromSeconds(60));
+            $"{SandboxCluster.AddressOf(8)}:9090", SandboxCluster.Numbers.Select(SandboxCluster.AddressOf),
+            token.Output, authority.Output, TimeSpan.FromSeconds(60));
         await FiringAsync(prometheus, "all is well", within: 60, all: []);
 
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("pause")).Exit);
@@ -29,7 +32,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("resume")).Exit);
 
         var before = await FailoversAsync(prometheus);
-        await SandboxProgram.RunAsync("kill", Text(leader));
+        await SandboxProgram.RunAsync("kill-node", Text(leader));
         await FiringAsync(
             prometheus, "the leader is killed", within: 60, "MysqlhaAgentDown", "MysqlhaMemberGone", "MysqlhaFailover");
         var next = (await cluster.OtherLeaderAsync(leader, within: 10)).LeaderNumber;
@@ -39,7 +42,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         Assert.Equal(2, after.Count);
         Assert.All(after, now => Assert.Equal(before.GetValueOrDefault(now.Key) + 1, now.Value));
 
-        await SandboxProgram.RunAsync("kill", Text(SandboxCluster.Numbers.Single(n => n != leader && n != next)));
+        await SandboxProgram.RunAsync("kill-node", Text(SandboxCluster.Numbers.Single(n => n != leader && n != next)));
         await FiringAsync(
             prometheus, "the other follower too", within: 60, "MysqlhaNoLeader", "MysqlhaNoQuorum", "MysqlhaFailoverImpossible");
 
