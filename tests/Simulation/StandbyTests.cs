@@ -36,26 +36,6 @@ public sealed class StandbyTests(ITestOutputHelper output)
         KillAt(points.Where(point => point.StartsWith('B')), nodes);
     }
 
-    /// <summary>Such an agent would let clients write once it leads.</summary>
-    [Theory]
-    [InlineData("0.4.0", false)]
-    [InlineData("0.5.0", true)]
-    public void A_standby_admits_no_agent_from_before_standbys(string version, bool isAdmitted)
-    {
-        var scenario = StandbyScript.WithStandby("an agent joins a standby", 1, 3, (s, _, standby) =>
-        {
-            var node = standby.World.AddNode();
-            node.AgentVersion = version;
-            node.StartAgent();
-            var follows = s.Within("it follows", () => standby.Leader is { } leader && Script.Follows(node, leader), 30);
-            Assert.Equal(isAdmitted, follows);
-            Assert.Equal(isAdmitted, node.Core!.View(node.LocalNow).Reasons.All(reason => reason.Code != "older-agent"));
-            node.AgentVersion = "0.6.0";
-            s.RestartAgent(node);
-        });
-        Assert.Null(scenario.Play(1).Checkers.Violation);
-    }
-
     /// <summary>Creates a standby, and moves the writes there and back.</summary>
     private static Scenario Move(int nodes, Action<SimBucket> prepare) => new("there and back", nodes, s =>
     {

@@ -74,8 +74,6 @@ internal sealed class SimNode
     /// <summary>The settings in the node's own configuration file. Takes effect at the agent's next start.</summary>
     public System.Collections.Immutable.ImmutableSortedSet<string> OwnSettings { get; set; } = [];
 
-    public string AgentVersion { get; set; } = "";
-
     /// <summary>Null: the agent reports nothing about its machine. Takes effect at the agent's next start.</summary>
     public SimMachine? Machine { get; set; }
 
@@ -138,7 +136,6 @@ internal sealed class SimNode
             SnapshotEvery = SnapshotEvery,
             Adopts = Mysqld.RowToAdopt != 0,
             Tags = Tags,
-            AgentVersion = AgentVersion,
             CloseLag = CloseLag,
             OwnSettings = OwnSettings,
             ReaderPatience = TimeSpan.FromSeconds(8),

@@ -41,8 +41,9 @@ public sealed class ClientProxy : IDisposable
 
     public int? BinlogPort => (_options.BinlogListener?.LocalEndPoint as IPEndPoint)?.Port;
 
-    /// <summary>The sockets that outlast a restart of the agent. Agents of earlier releases expect exactly these two.</summary>
-    public IReadOnlyList<Socket> Listeners => [_readWrite, _readOnly];
+    /// <summary>The sockets that outlast a restart of the agent, in the order of <see cref="ClientPort"/>.</summary>
+    public IReadOnlyList<Socket> Listeners =>
+        _options.BinlogListener is { } binlog ? [_readWrite, _readOnly, binlog] : [_readWrite, _readOnly];
 
     internal ProxyCounters Counters { get; } = new();
 
@@ -51,7 +52,7 @@ public sealed class ClientProxy : IDisposable
     /// <summary>
     /// Starts to listen. Clients wait until <see cref="Follow"/> is first called. Throws <see cref="ProxyListenException"/>.
     /// </summary>
-    /// <param name="kept">The <see cref="Listeners"/> of an earlier proxy with the same addresses.</param>
+    /// <param name="kept">The <see cref="Listeners"/> of an earlier proxy. Those with the right address are used.</param>
     public static ClientProxy Start(ProxyOptions options, ILogger logger, IReadOnlyList<Socket>? kept = null)
     {
         var room = Math.Max(1, (options.MostFiles - Math.Min(FilesForOthers, options.MostFiles / 2)) / 2);
@@ -68,10 +69,10 @@ public sealed class ClientProxy : IDisposable
             };
         }
 
-        var readWrite = kept is [var first, _] ? first : Listen(options.Host, options.ReadWritePort, "proxy.read-write");
+        var readWrite = Listen(options.Host, options.ReadWritePort, "proxy.read-write", kept);
         try
         {
-            var readOnly = kept is [_, var second] ? second : Listen(options.Host, options.ReadOnlyPort, "proxy.read-only");
+            var readOnly = Listen(options.Host, options.ReadOnlyPort, "proxy.read-only", kept);
             var proxy = new ClientProxy(options, readWrite, readOnly, logger);
             foreach (var thread in proxy._threads)
             {
@@ -92,11 +93,11 @@ public sealed class ClientProxy : IDisposable
     /// Opens the port for readers of the binary log. Null: that failed, and the log says why. The agent starts all the same, because an
     /// upgrade adds this port to machines on which another program may have it.
     /// </summary>
-    public static Socket? ListenForBinlog(string host, int port, ILogger logger)
+    public static Socket? ListenForBinlog(string host, int port, ILogger logger, IReadOnlyList<Socket>? kept = null)
     {
         try
         {
-            return Listen(host, port, "proxy.binlog");
+            return Listen(host, port, "proxy.binlog", kept);
         }
         catch (ProxyListenException e)
         {
@@ -143,8 +144,7 @@ public sealed class ClientProxy : IDisposable
     /// <summary>Runs one proxy thread. Thread 0 also accepts clients.</summary>
     private void Run(int number)
     {
-        Socket?[] sockets = [_readWrite, _readOnly, _options.BinlogListener];
-        var listeners = number == 0 ? new ProxyListeners([.. sockets.OfType<Socket>().Select(Descriptor)]) : null;
+        var listeners = number == 0 ? new ProxyListeners([.. Listeners.Select(Descriptor)]) : null;
         while (true)
         {
             using var poller = new Poller();
@@ -173,9 +173,14 @@ public sealed class ClientProxy : IDisposable
 
     private static int Descriptor(Socket listener) => (int)listener.SafeHandle.DangerousGetHandle();
 
-    private static Socket Listen(string host, int port, string key)
+    private static Socket Listen(string host, int port, string key, IReadOnlyList<Socket>? kept)
     {
         var address = IPAddress.Parse(host);
+        if (kept?.FirstOrDefault(socket => new IPEndPoint(address, port).Equals(socket.LocalEndPoint)) is { } open)
+        {
+            return open;
+        }
+
         var listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
         try
         {

@@ -11,9 +11,6 @@ namespace MySqlHa.Verification;
 /// <param name="catchUp">Waits until the follower has what the leader has now.</param>
 public sealed class StopWordComparison(TableReader local, Func<TableName, Task<OperatorAnswer>> askLeader, Func<Task> catchUp)
 {
-    /// <summary>An older agent ignores what is asked, and refuses to compare the leader with itself.</summary>
-    private const string OlderAgent = "leads";
-
     public static async Task<OperatorAnswer> AnswerAsync(TableReader leader, TableName table) =>
         new(OperatorOutcome.Done, new Reason("compared", "the stop words were read"))
         {
@@ -25,11 +22,6 @@ public sealed class StopWordComparison(TableReader local, Func<TableName, Task<O
     {
         var table = verdict.Object.FullName();
         var answer = await askLeader(table);
-        if (answer.Reason.Code == OlderAgent)
-        {
-            return verdict;
-        }
-
         await catchUp();
         var theirs = answer.StopWords;
         var ours = await StopWords.OfAsync(local, table);

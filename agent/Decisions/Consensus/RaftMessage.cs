@@ -14,7 +14,7 @@ namespace MySqlHa.Consensus;
 [JsonDerivedType(typeof(AppendResponse), "A")]
 [JsonDerivedType(typeof(SnapshotRequest), "s")]
 [JsonDerivedType(typeof(TimeoutNow), "n")]
-public abstract record RaftMessage(long Term);
+public closed record RaftMessage(long Term);
 
 /// <summary>
 /// Asks for a vote. With <paramref name="Pre"/> it only asks whether a vote would be given (Term is the term it would be).

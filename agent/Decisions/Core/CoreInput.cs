@@ -6,7 +6,7 @@ using MySqlHa.Gossip;
 namespace MySqlHa.Core;
 
 /// <summary>An input of <see cref="NodeCore.Step"/>: something that happened to the node.</summary>
-public abstract record CoreInput;
+public closed record CoreInput;
 
 /// <summary>Time passed: <see cref="NodeCore.NextDeadline"/> is due.</summary>
 public sealed record Tick : CoreInput

@@ -12,7 +12,7 @@ namespace MySqlHa.Core;
 /// <see cref="ProbeClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, <see cref="FindRoomUsers"/>,
 /// <see cref="EndClients"/>, <see cref="ReadRelayLog"/>, and those about errant transactions.
 /// </summary>
-public abstract record Effect(long Id);
+public closed record Effect(long Id);
 
 /// <summary>Create the data directory, with the cluster's accounts in it.</summary>
 /// <param name="Adopt">Use the node's existing data instead of new data: add the accounts, and mark the directory as the agent's.</param>

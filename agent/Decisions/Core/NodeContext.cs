@@ -47,6 +47,7 @@ internal sealed class NodeContext
         Join = new ClusterJoin(this);
         Greeter = new MemberGreeter(this);
         Removal = new MemberRemoval(this);
+        Older = new OlderAgents(this);
         Switchover = new SwitchoverProgress(this);
         Probe = new MysqldProbe(this);
         Mysql = new MysqldReconciler(this);
@@ -126,6 +127,8 @@ internal sealed class NodeContext
     public ClusterJoin Join { get; }
     public MemberGreeter Greeter { get; }
     public MemberRemoval Removal { get; }
+
+    public OlderAgents Older { get; }
     public SwitchoverProgress Switchover { get; }
     public MysqldProbe Probe { get; }
     public MysqldReconciler Mysql { get; }
@@ -181,7 +184,7 @@ internal sealed class NodeContext
         {
             _receive(to, message);
         }
-        else if (AddressOf(to) is { } address)
+        else if (AddressOf(to) is { } address && (message is ExchangeFrame or RemovedNotice || !Older.Has(to)))
         {
             Out.Frame(to, address, message, Reports.AcceptsDatagrams(to) && Urgency.Of(message));
         }

@@ -237,7 +237,8 @@ public sealed class NodeCore
             return;
         }
 
-        if (_node.Removal.NotifyIfRemoved(from) || _node.Ring.IsForeign(from, message) || _node.Removal.Ignores(from, message))
+        if (_node.Removal.NotifyIfRemoved(from) || _node.Ring.IsForeign(from, message) || _node.Removal.Ignores(from, message)
+            || _node.Older.Ignores(from, message))
         {
             return;
         }

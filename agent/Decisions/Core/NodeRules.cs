@@ -90,6 +90,9 @@ public sealed record NodeRules
     /// <summary>R1: a node whose disk went back to an older copy does not count.</summary>
     public bool RefuseOldDisks { get; internal init; } = true;
 
+    /// <summary>Nothing but gossip is exchanged with a member whose agent is too old.</summary>
+    public bool ShunOlderAgents { get; internal init; } = true;
+
     /// <summary>Urgent messages go as datagrams too.</summary>
     public bool UseDatagrams { get; internal init; } = true;
 

@@ -15,7 +15,7 @@ namespace MySqlHa.Gossip;
 [JsonDerivedType(typeof(PingRequest), "r")]
 [JsonDerivedType(typeof(Nack), "n")]
 [JsonDerivedType(typeof(News), "u")]
-public abstract record GossipMessage(NodeId Sender, long Sequence, ImmutableArray<MemberUpdate> Updates);
+public closed record GossipMessage(NodeId Sender, long Sequence, ImmutableArray<MemberUpdate> Updates);
 
 /// <summary>Requests an <see cref="Ack"/>. It carries the sender's record, and the receiver's if that is not alive.</summary>
 /// <param name="Target">The intended receiver; null: any node at that address (a seed).</param>

@@ -41,7 +41,7 @@ internal sealed class LocalMember(MemberRecord record, BroadcastQueue rumours, L
             return true;
         }
 
-        if (said.Incarnation == Record.Incarnation && said != Record && !Record.Facts.IsFullerThan(said.Facts))
+        if (said.Incarnation == Record.Incarnation && said != Record)
         {
             Raise(said.Incarnation, ReasonToRaise(heard));
         }

@@ -14,8 +14,4 @@ namespace MySqlHa.Gossip;
 /// The epoch in which the member is the writable leader; 0: none. At most 2^50. Only for display and for other groups: within a group, the
 /// Raft log determines the leader.
 /// </param>
-public sealed record MemberFacts(string Group, string Name, string ClusterId, string AgentVersion, bool Adopts = false, long Leads = 0)
-{
-    /// <summary>Whether the other facts are equal except that they lack <see cref="Leads"/>, which older agents do not forward.</summary>
-    internal bool IsFullerThan(MemberFacts other) => other.Leads == 0 && Leads > 0 && this == other with { Leads = Leads };
-}
+public sealed record MemberFacts(string Group, string Name, string ClusterId, string AgentVersion, bool Adopts = false, long Leads = 0);

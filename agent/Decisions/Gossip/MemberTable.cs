@@ -63,11 +63,6 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         {
             ApplyAccusation(now, held, heard);
         }
-        else if (record.Incarnation == held.Record.Incarnation && record.Facts.IsFullerThan(held.Record.Facts))
-        {
-            // An older agent passed it on, and left out what it does not know.
-            Put(now, held.Record, heard with { Record = held.Record with { Facts = record.Facts } }, "updated its gossip metadata");
-        }
     }
 
     /// <summary>This node's own probe failed.</summary>

@@ -74,8 +74,6 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
         }
     }
 
-    public void Answer(NodeId to) => _exchanges.Add((to, new StateExchange(ExchangeKind.Answer, table.All)));
-
     public SwimOutput Take(List<MemberChange> changes)
     {
         if (_datagrams.Count == 0 && _exchanges.Count == 0 && changes.Count == 0)

@@ -211,9 +211,6 @@ public sealed class Swim
         var differs = _table.Version != held || message.Kind == ExchangeKind.Difference;
         switch (message.Kind)
         {
-            case ExchangeKind.Offer:
-                _outbox.Answer(from);
-                break;
             case ExchangeKind.Compare:
                 differs |= _outbox.Difference(from, message.Sums);
                 break;

@@ -43,7 +43,7 @@ public enum RefusalReason
 public sealed record ServerRefusal(RefusalReason Reason, string Sentence);
 
 /// <summary>The result of an operation on the server: one of the four below.</summary>
-public abstract record Outcome<T>
+public closed record Outcome<T>
 {
     /// <summary>The operation succeeded.</summary>
     public sealed record Done(T Value) : Outcome<T>;
@@ -64,7 +64,6 @@ public abstract record Outcome<T>
         Refused refused => throw new InvalidOperationException(refused.Refusal.Sentence),
         Failed failed => throw new InvalidOperationException(failed.Sentence),
         Unknown unknown => throw new InvalidOperationException(unknown.Sentence),
-        _ => throw new InvalidOperationException(GetType().Name),
     };
 }
 

@@ -10,7 +10,7 @@ public static class ServerCalls
         Outcome<T>.Refused refused => refused.Refusal.Sentence,
         Outcome<T>.Failed failed => SentenceOf(failed.ErrorNumber, failed.Sentence),
         Outcome<T>.Unknown unknown => unknown.Sentence,
-        _ => "done",
+        Outcome<T>.Done => "done",
     };
 
     /// <summary>A token that is cancelled when the server ends or the time is over.</summary>

@@ -5,7 +5,7 @@ namespace MySqlHa.Guard;
 
 /// <summary>
 /// The guard's contact with its agent. While the agent is connected, the guard touches no file, so a busy disk cannot delay a kill. The
-/// files serve until then, and for agents up to 0.5.0.
+/// files serve until then.
 /// </summary>
 internal sealed class AgentChannel : IDisposable
 {

@@ -23,7 +23,7 @@ public sealed class GuardLink : IDisposable
 
     internal int Descriptor => (int)_socket.Handle;
 
-    /// <summary>The agent's side. Null: no guard listens, as those up to 0.5.0 never do.</summary>
+    /// <summary>The agent's side. Null: no guard listens.</summary>
     public static GuardLink? TryConnect(string runDirectory)
     {
         var socket = NewSocket();

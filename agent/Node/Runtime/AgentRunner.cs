@@ -117,7 +117,7 @@ public static class AgentRunner
         var certificate = new CertificateKeeper(options, keys, late.MembersNames);
         await using var effects = new EffectRunner(options, self, late, () => late.Local(local), guard, certificate, logger);
         var (state, pid) = effects.Find(local.ClusterId);
-        await StartPorts.RequireFreeAsync(options, mysqldRuns: state == MysqldState.Running, hasProxyPorts: kept.Count > 0, stopping);
+        await StartPorts.RequireFreeAsync(options, mysqldRuns: state == MysqldState.Running, kept, stopping);
         if (state == MysqldState.Absent)
         {
             DiskWatch.RequireRoom(options.Data); // a node with data can make room by itself
@@ -133,7 +133,9 @@ public static class AgentRunner
         var followed = await FollowedPrimary.FindAsync(options, local.ClusterId.Length == 0 ? binary : null, stopping);
         var server = binary?.VersionText ?? $"pid {pid}, taken over";
         var restored = new CoreRestored(log.Kept, local, state, lease.Read(BootClock.Now + options.Timing.Rest), pid, announced.Index);
-        using var binlog = options.Proxy is { Binlog: { } port } ? ClientProxy.ListenForBinlog(options.Proxy.Listen, port, logger) : null;
+        using var binlog = options.Proxy is { Binlog: { } port }
+            ? ClientProxy.ListenForBinlog(options.Proxy.Listen, port, logger, kept)
+            : null;
         var coreOptions = CoreOptionsOf(options, self) with
         {
             Adopts = effects.Adopts,
@@ -226,15 +228,12 @@ public static class AgentRunner
     /// <summary>The listening sockets that the agent's last run left with the session proxy, if their addresses are still right.</summary>
     private static List<Socket> KeptListeners(AgentOptions options)
     {
-        var kept = NodeProxy.ControlOf(options.Data).Withdraw();
-        if (options.Proxy is { } proxy && IPAddress.Parse(proxy.Listen) is var ip
-            && kept.Select(s => s.LocalEndPoint).SequenceEqual([new IPEndPoint(ip, proxy.ReadWrite), new IPEndPoint(ip, proxy.ReadOnly)]))
-        {
-            return kept;
-        }
-
-        kept.ForEach(socket => socket.Dispose());
-        return [];
+        var left = NodeProxy.ControlOf(options.Data).Withdraw();
+        var kept = left.FindAll(socket => options.Proxy is { } proxy && socket.LocalEndPoint is IPEndPoint at
+            && at.Address.Equals(IPAddress.Parse(proxy.Listen))
+            && (at.Port == proxy.ReadWrite || at.Port == proxy.ReadOnly || at.Port == proxy.Binlog));
+        left.Except(kept).ToList().ForEach(socket => socket.Dispose());
+        return kept;
     }
 
     /// <summary>Null: it does not listen on the address at which the other nodes know this one.</summary>

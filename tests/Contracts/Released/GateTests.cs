@@ -51,24 +51,6 @@ public sealed class GateTests
         Assert.True(commands >= 12, $"{commands} commands were sent; not {string.Join(", ", known.Except(sent))}");
     }
 
-    /// <summary>Uses rolling restarts as an example of a newer command, which is withheld until all members support it.</summary>
-    [Theory]
-    [InlineData(MemberReport.Rollings, true)]
-    [InlineData(MemberReport.Rollings - 1, false)]
-    public void A_command_that_members_do_not_know_yet_is_not_sent(int level, bool sent) =>
-        Assert.Equal(sent, Sent(level, _ => [new RollingRequest(0, All: true, DryRun: false)]).Contains("command \"rolling\""));
-
-    [Theory]
-    [InlineData(MemberReport.Standbys, true)]
-    [InlineData(MemberReport.Standbys - 1, false)]
-    public void A_request_about_standbys_is_forwarded_only_to_an_agent_that_knows_them(int level, bool forwarded)
-    {
-        var sent = Sent(level, _ => [new StandbyRequest(0, StandbyAction.Promote)], asksFollower: true);
-
-        Assert.Equal(forwarded, sent.Any(kind => kind.EndsWith(": \"standby\"", StringComparison.Ordinal)));
-        Assert.DoesNotContain("command \"standby\"", sent.ToList());
-    }
-
     private static IEnumerable<OperatorRequest> Everything(NodeId about)
     {
         var others = Specimen.Every(typeof(OperatorRequest), full: true, about: about).Select(r => (OperatorRequest)r.Value)
@@ -77,7 +59,7 @@ public sealed class GateTests
     }
 
     /// <summary>Returns all message kinds that three members send if they report the given protocol level.</summary>
-    private static SortedSet<string> Sent(int level, Func<NodeId, IEnumerable<OperatorRequest>> asked, bool asksFollower = false)
+    private static SortedSet<string> Sent(int level, Func<NodeId, IEnumerable<OperatorRequest>> asked)
     {
         var sent = new SortedSet<string>(StringComparer.Ordinal);
         var script = new Script(3, seed: 1, mutation: null, verbose: false);
@@ -93,7 +75,7 @@ public sealed class GateTests
         foreach (var request in asked(follower.Id))
         {
             _ = script.Within("all is well", () => script.World.Checkers.WhyNotConverged() is null, seconds: 10);
-            script.Ask(asksFollower ? follower : script.Controller ?? follower, request);
+            script.Ask(script.Controller ?? follower, request);
             script.For(0.5);
         }
 

@@ -31,7 +31,7 @@ public sealed class DrillPolicyTests
             ["switchover-under-way"], Codes(Healthy() with { State = State() with { Switchover = new Switchover(1, null, "x") } }));
         Assert.Equal(["not-established"], Codes(Healthy() with { State = Founded.Apply(new OpenEpoch(Epoch(1, A))) }));
         Assert.Equal(["no-leader"], Codes(Healthy() with { State = Founded }));
-        Assert.Equal(["leader-not-ready"], Codes(With(Reports()[A] with { Understands = 0 })));
+        Assert.Equal(["leader-not-ready"], Codes(With(Reports()[A] with { Leading = false })));
     }
 
     /// <summary>One follower could lead, but nobody would acknowledge its commits until the old leader is back.</summary>

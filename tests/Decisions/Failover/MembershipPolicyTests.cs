@@ -91,16 +91,17 @@ public sealed class MembershipPolicyTests
     [Theory]
     [InlineData("0.4.0", false)]
     [InlineData("0.3.9+4c1813f", false)]
-    [InlineData("0.5.0", true)]
+    [InlineData("0.5.0", false)]
+    [InlineData("0.6.0-g53ec4660", true)]
     [InlineData("0.10.0-rc1", true)]
-    public void An_agent_from_before_standbys_joins_only_a_cluster_that_has_nothing_to_do_with_one(string version, bool joinsStandby)
+    public void An_agent_that_is_older_than_0_6_0_may_not_join(string version, bool joins)
     {
         var input = Input([1, 2, 3]) with { Newcomers = [new Newcomer(Member(4), false) { AgentVersion = version }] };
-        var standby = ControllerPolicy.Decide(input with { State = input.State with { Standby = StandbyRecord.OfNewStandby("root") } });
 
-        Assert.Equal(new AdmitMember(Member(4)), ControllerPolicy.Decide(input).Proposal);
-        Assert.Equal(joinsStandby, standby.Proposal is AdmitMember);
-        Assert.Equal(joinsStandby ? [] : ["older-agent"], standby.Reasons.Select(reason => reason.Code));
+        var decision = ControllerPolicy.Decide(input);
+
+        Assert.Equal(joins, decision.Proposal is AdmitMember);
+        Assert.Equal(joins ? [] : ["older-agent"], decision.Reasons.Select(reason => reason.Code));
     }
 
     [Fact]

@@ -62,14 +62,12 @@ public sealed class OperatorPreferencesTests
     }
 
     [Fact]
-    public void An_entry_is_not_written_if_an_older_agent_could_not_read_it()
+    public void Changed_tags_are_written_to_the_log()
     {
-        var older = Input() with { Reports = Input().Reports.SetItem(C, Follower(C) with { Understands = MemberReport.HandOvers }) };
+        var tagged = Input().Reports.SetItem(B, Follower(B) with { Tags = new NodeTags(NoSync: true) });
 
-        Assert.Equal(["older-agent"], OperatorPreferences.Refusals(older, B, 60_000).Select(r => r.Code));
-        var tagged = older.Reports.SetItem(B, Follower(B) with { Tags = new NodeTags(NoSync: true) });
-        Assert.Null(OperatorPreferences.Retagged(older with { Reports = tagged }));
-        Assert.NotNull(OperatorPreferences.Retagged(Input() with { Reports = Input().Reports.SetItem(B, tagged[B]) }));
+        Assert.Null(OperatorPreferences.Retagged(Input()));
+        Assert.Equal(new NodeTags(NoSync: true), OperatorPreferences.Retagged(Input() with { Reports = tagged })?.Member.Tags);
     }
 
     [Fact]

@@ -33,7 +33,7 @@ public sealed class GossipCodecTests
             Assert.Equal(GossipCodec.Encode(message), GossipCodec.Encode(again));
         }
 
-        var exchange = new StateExchange(ExchangeKind.Offer, [Record, Record with { Id = B }]);
+        var exchange = new StateExchange(ExchangeKind.Answer, [Record, Record with { Id = B }]);
         Assert.Equal(exchange.Members.AsEnumerable(), GossipCodec.DecodeExchange(GossipCodec.Encode(exchange)).Members);
     }
 
@@ -108,7 +108,7 @@ public sealed class GossipCodecTests
     {
         var random = new Random(1);
         var swim = new Swim(Record with { Id = B, Status = MemberStatus.Alive }, GossipRuns.Lan, random, Instant.Zero);
-        var exchange = new StateExchange(ExchangeKind.Offer, [Record, Record with { Id = B }]);
+        var exchange = new StateExchange(ExchangeKind.Answer, [Record, Record with { Id = B }]);
         var (now, decoded, exchanged) = (Instant.Zero, 0, 0);
         for (var run = 0; run < 8000; run++)
         {

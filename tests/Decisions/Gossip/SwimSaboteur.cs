@@ -123,7 +123,7 @@ internal sealed class SwimSaboteur(SwimFault fault, SwimOptions options)
 
     private StateExchange Said(Swim swim, StateExchange message) =>
         fault == SwimFault.ComparesNothing && message.Kind == ExchangeKind.Compare
-            ? new StateExchange(ExchangeKind.Offer, [.. swim.Members])
+            ? new StateExchange(ExchangeKind.Answer, [.. swim.Members])
             : message;
 
     private static void PingAllSuspects(Swim swim)

@@ -170,17 +170,6 @@ public sealed class SwimTests
     }
 
     [Fact]
-    public void A_table_offer_is_answered_with_the_local_table()
-    {
-        _swim.StepExchange(_now, A, new StateExchange(ExchangeKind.Offer, [Record(A, "10.0.0.1", 1), Record(B, "10.0.0.2", 1)]));
-        var (to, answer) = Assert.Single(_swim.TakeOutput().Exchanges);
-        Assert.Equal((A, ExchangeKind.Answer), (to, answer.Kind));
-        Assert.Equal([Me, A, B], answer.Members.Select(m => m.Id));
-        _swim.StepExchange(_now, A, answer with { Members = [] });
-        Assert.Empty(_swim.TakeOutput().Exchanges);
-    }
-
-    [Fact]
     public void Tables_are_compared_by_digest_and_only_differences_are_sent()
     {
         var other = new Swim(Record(A, "10.0.0.1", 1), Lan, new Random(2), _now);
@@ -206,21 +195,6 @@ public sealed class SwimTests
         Assert.Equal(other.Members, _swim.Members);
 
         void Compare() => _swim.StepExchange(_now, A, new StateExchange(ExchangeKind.Compare, [], TableDigest.Of([.. other.Members])));
-    }
-
-    [Fact]
-    public void Facts_that_an_older_agent_omits_are_kept_and_cause_no_refutation()
-    {
-        var leads = Record(A, "10.0.0.1", 1) with { Facts = Record(A, "10.0.0.1", 1).Facts with { Leads = 7 } };
-        Receive(Record(A, "10.0.0.1", 1), B);
-        Receive(leads);
-        Receive(Record(A, "10.0.0.1", 1), B);
-        Assert.Equal(7, _swim.Find(A)!.Facts.Leads);
-
-        _swim.SetFacts(_now, _swim.Self.Facts with { Leads = 8 });
-        var mine = _swim.Self.Incarnation;
-        Receive(_swim.Self with { Facts = _swim.Self.Facts with { Leads = 0 } }, B);
-        Assert.Equal(mine, _swim.Self.Incarnation);
     }
 
     [Fact]

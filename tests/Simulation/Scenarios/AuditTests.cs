@@ -72,19 +72,6 @@ public sealed class AuditTests
     }
 
     [Fact]
-    public void Nothing_is_audited_while_a_member_cannot_read_audit_entries()
-    {
-        var script = Founded();
-        script.World.Wire = frame => frame is ReportFrame report
-            ? new ReportFrame(report.Report with { Understands = MemberReport.OperatorPreferences })
-            : frame;
-        script.For(2);
-        script.Ask(script.Controller!, new PauseRequest(0, Paused: true));
-        script.Until("all are paused", () => All(script).All(n => n.Core!.State.Paused));
-        Assert.All(All(script), n => Assert.Empty(n.Core!.State.Audit));
-    }
-
-    [Fact]
     public void The_last_200_entries_are_kept_with_truncated_texts_and_continuous_numbers()
     {
         var state = ThreeNodes.Founded;

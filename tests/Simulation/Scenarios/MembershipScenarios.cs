@@ -1,3 +1,5 @@
+using MySqlHa.Core;
+using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
 
@@ -45,6 +47,34 @@ internal static class MembershipScenarios
         anew.StartAgent();
         s.Until("the new node votes, and n2 is removed",
             () => s[0].Core!.Voters.Contains(anew.Id) && !s[0].Core!.State.Members.ContainsKey(s[2].Id), seconds: 60);
+    });
+
+    /// <summary>
+    /// Somebody upgrades a cluster of an old release node by node, and the leader n0 is left. It gets no entry, which it might misread. The
+    /// others name it and replace it, and it follows them when it is upgraded too.
+    /// </summary>
+    public static readonly Scenario OlderAgent = new("a member with an older agent is named, and is given no orders", 3, s =>
+    {
+        _ = s.WriteReceivedBy(s[0], s[1]);
+        s.World.Wire = frame => frame is ReportFrame { Report: var report } && report.Node == s[0].Id
+            ? new ReportFrame(report with { Understands = MemberReport.Oldest - 1, AgentVersion = "0.5.0" })
+            : frame;
+        s.For(1);
+        _ = s.Write(s[0]);
+        s.For(5);
+        s.Ask(s[1], new VotersRequest(0, 5));
+        s.Until("n1 has applied it", () => s[1].Core!.State.VotersTarget == 5);
+        s.For(1);
+        s.Demand("Answered", s[0].Core!.State.VotersTarget != 5, "n0 has got an entry of the log from a newer agent");
+        s.DemandLeader(10, s[1], s[2]);
+        var alarms = s[1].Core!.View(s[1].LocalNow).Verdict.Alarms;
+        var isInVerdict = alarms.Any(a => a.Member == s[0].Id && a.Text.Contains("stop all agents", StringComparison.Ordinal));
+        s.Demand("Answered", isInVerdict && s.AllBut(0).All(n => Reports(n, "older-agent")), "n0 is not named, with the upgrade step");
+
+        s.Ask(s[1], new VotersRequest(0, 3));
+        s.Step("n0 is upgraded", s[0].StopAgent, () => s.World.Wire = frame => frame, s[0].StartAgent);
+        s.Until("n0 follows", () => s.AllBut(0).Any(n => Script.Follows(s[0], n)), seconds: 60);
+        s.Demand("Answered", !s.World.Nodes.Any(n => Reports(n, "older-agent")), "n0 is still named after its upgrade");
     });
 
     private static bool Reports(SimNode node, string code) => node.Core!.View(node.LocalNow).Reasons.Any(r => r.Code == code);

@@ -72,22 +72,6 @@ public sealed partial class RollingScenarioTests
         s.Until("the leader hands over", () => s[0].Core!.State.Switchover?.Clients == new ClientGrace(1000, true), seconds: 60);
     }
 
-    [Theory]
-    [InlineData("restart")]
-    [InlineData("reinit")]
-    [InlineData("rolling")]
-    public void With_an_older_agent_only_requests_that_wait_for_clients_are_refused(string verb)
-    {
-        var s = Waiting(3);
-        var older = s.World.Nodes.First(n => n != s.Controller).Id;
-        s.World.Wire = frame => frame is ReportFrame { Report: var report } && report.Node == older
-            ? new ReportFrame(report with { Understands = MemberReport.ClientWaits - 1 })
-            : frame;
-        s.For(2);
-        Assert.Equal("older-agent", Refused(s, Interrupting(s, verb, 5, force: false)));
-        Assert.Equal(OperatorOutcome.Done, Ask(s, Interrupting(s, verb, null, force: false)).Outcome);
-    }
-
     private static OperatorRequest Interrupting(Script s, string verb, int? seconds, bool force) => verb switch
     {
         "restart" => new RestartRequest(0, s[1].Id, false, seconds * 1000, force),

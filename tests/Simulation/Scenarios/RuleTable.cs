@@ -23,6 +23,8 @@ internal static partial class RuleTable
             new() { Core = new NodeRules { RefuseForgetfulVoters = false } }, "SameHistory"),
         new("R1", MembershipScenarios.DiskWentBack, "a disk that went back to an older copy counts as any",
             new() { Core = new NodeRules { RefuseOldDisks = false } }, "Answered"),
+        new("Versions", MembershipScenarios.OlderAgent, "a member with an older agent counts as any",
+            new() { Core = new NodeRules { ShunOlderAgents = false } }, "Answered"),
 
         new("R2", LeaderSelectionScenarios.EnoughPromises, "promises from one acker less than needed",
             new() { Faults = new CoreFaults { NeedsOnePromiseLess = true } }, "NothingLost"),

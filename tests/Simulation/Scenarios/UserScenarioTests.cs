@@ -40,17 +40,17 @@ public sealed class UserScenarioTests
         s.Until("the epoch is over, or nobody hears", () => Ask(s, s[2], Backup).Outcome != OperatorOutcome.Done);
     }
 
-    /// <summary>An older agent's server stores its replication password, which a backup account could read.</summary>
+    /// <summary>Its server may store its replication password, which a backup account could read.</summary>
     [Fact]
-    public void An_account_for_backups_waits_for_older_agents()
+    public void An_account_for_backups_waits_for_members_that_are_not_heard()
     {
         var s = Founded();
         s.World.Wire = frame => frame is ReportFrame { Report: var report } && report.Node == s[2].Id
-            ? new ReportFrame(report with { Understands = MemberReport.Users - 1 })
+            ? new ReportFrame(report with { Understands = MemberReport.Oldest - 1 })
             : frame;
-        s.For(2);
+        s.For(5);
         var refused = Ask(s, s[1], Backup);
-        Assert.Equal((OperatorOutcome.Refused, "older-agent"), (refused.Outcome, refused.Reason.Code));
+        Assert.Equal((OperatorOutcome.Refused, "not-heard"), (refused.Outcome, refused.Reason.Code));
         Assert.Equal(OperatorOutcome.Done, Ask(s, s[1], Backup with { For = UserRules.Exporter }).Outcome);
     }
 

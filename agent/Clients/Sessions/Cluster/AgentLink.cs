@@ -126,10 +126,9 @@ internal sealed class AgentLink(
     private static string? RefusalIn(Exception e, HttpStatusCode status) => status switch
     {
         HttpStatusCode.Unauthorized =>
-            "does not know the token; add its line to the api.tokens file, or upgrade the agent",
+            "does not know the token; add its line to the api.tokens file",
         HttpStatusCode.Forbidden =>
             "refuses the token's role; make a token with 'mysqlha token new --role proxy'",
-        HttpStatusCode.NotFound => "is too old for session proxies; upgrade it",
         _ => e.InnerException?.InnerException is AuthenticationException
             ? "shows a certificate that cannot be verified; pass the cluster's CA with --ca, and the node's own address with --address"
             : null,

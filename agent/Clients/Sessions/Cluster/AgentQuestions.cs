@@ -43,7 +43,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     public Task<AccountFacts?> VerifyAsync(AccountQuestion login) =>
         AskAnyAsync(new ProxyMessage { Account = login }, answer => answer.Account);
 
-    /// <summary>Lets one agent publish an event: the leader's, unless that is too old.</summary>
+    /// <summary>Lets one agent publish an event, the leader's if it answers.</summary>
     public Task ReportAsync(SuspectStatement suspect) =>
         AskAnyAsync(new ProxyMessage { Suspect = suspect }, answer => answer.IsNoted == true ? answer : null);
 

@@ -11,7 +11,7 @@ namespace MySqlHa.Sessions;
 /// <param name="name">Tells the proxies of one machine apart.</param>
 public sealed class ProxyControl(string name)
 {
-    /// <summary>An agent of an earlier release waits this long for a port that no process shows as its own.</summary>
+    /// <summary>A starting agent waits this long for a port that no process shows as its own.</summary>
     private static readonly TimeSpan KeepTime = TimeSpan.FromSeconds(5);
 
     /// <summary>

@@ -121,7 +121,7 @@ internal sealed class BaseCopier : IAsyncDisposable
             Parts = parts,
             PagesChecked = pages.Checked,
             NotChecked = [.. pages.NotChecked.Select(CopiedFiles.NameOf)],
-            Format = _order.Format,
+            Format = BaseCopy.WithZstandard,
             DataSettings = source.DataSettings,
             Configured = _order.Configured,
         };
@@ -229,7 +229,6 @@ internal sealed class BaseCopier : IAsyncDisposable
         var sender = new PartSender(_vault, copyId, _scratch.Data, files.Files, _order.PartLength)
         {
             Pace = Pace.Of(rate, _order.Strain),
-            Format = _order.Format,
             Inspect = (piece, bytes) =>
             {
                 var path = piece.File.Path;
@@ -279,7 +278,7 @@ internal sealed class BaseCopier : IAsyncDisposable
             Outcome<T>.Failed failed => failed.Sentence,
             Outcome<T>.Refused refused => refused.Refusal.Sentence,
             Outcome<T>.Unknown unknown => unknown.Sentence,
-            _ => throw new UnreachableException(),
+            Outcome<T>.Done => throw new UnreachableException(),
         };
         var sentence = $"no base copy was made of {_order.Node}; mysqld reported: {Quoted.Of(why)}";
         throw new CopyException(CopyProblem.Server, sentence);

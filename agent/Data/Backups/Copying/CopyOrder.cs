@@ -39,9 +39,6 @@ internal sealed record CopyOrder
     /// <summary>See <see cref="BaseCopy.Configured"/>.</summary>
     public ImmutableSortedDictionary<string, string>? Configured { get; init; }
 
-    /// <summary>See <see cref="BaseCopy.Format"/>.</summary>
-    public int Format { get; init; } = BaseCopy.WithZstandard;
-
     /// <summary>
     /// Returns what the leader of an established epoch reports as executed; null: unknown at the moment. The copy may contain only these
     /// transactions, because a follower may have applied others that are undone later.

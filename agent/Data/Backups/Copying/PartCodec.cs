@@ -5,27 +5,18 @@ using ZstdSharp;
 namespace MySqlHa.Backups;
 
 /// <summary>
-/// Compresses and decompresses parts as <see cref="BaseCopy.Format"/> says, and computes the SHA-256 of the uncompressed bytes. Zstandard
-/// decompresses at least twice as fast as Brotli, and that limits a restore.
+/// Compresses parts with Zstandard, decompresses them as <see cref="BaseCopy.Format"/> says, and computes the SHA-256 of the uncompressed
+/// bytes. Zstandard decompresses at least twice as fast as Brotli, and that limits a restore.
 /// </summary>
 internal static class PartCodec
 {
     private const int Level = 1;
-    private const int BrotliWindow = 22;
 
-    public static int MaxPacked(int length) =>
-        Math.Max(BrotliEncoder.GetMaxCompressedLength(length), Compressor.GetCompressBound(length));
+    public static int MaxPacked(int length) => Compressor.GetCompressBound(length);
 
     /// <summary>Compresses the bytes to <paramref name="into"/>, and returns the compressed length.</summary>
-    public static int Pack(int format, ReadOnlySpan<byte> plain, Span<byte> into)
+    public static int Pack(ReadOnlySpan<byte> plain, Span<byte> into)
     {
-        if (format == BaseCopy.WithBrotli)
-        {
-            return BrotliEncoder.TryCompress(plain, into, out var length, Level, BrotliWindow)
-                ? length
-                : throw new InvalidOperationException($"{plain.Length} bytes do not fit into {into.Length}");
-        }
-
         using var compressor = new Compressor(Level);
         return compressor.Wrap(plain, into);
     }

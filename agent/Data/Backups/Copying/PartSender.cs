@@ -23,9 +23,6 @@ internal sealed class PartSender(
 
     public Pace Pace { get; init; } = Pace.Of(0);
 
-    /// <summary>The manifest must name the same format.</summary>
-    public required int Format { get; init; }
-
     /// <summary>Sends all parts, and returns their hashes.</summary>
     public async Task<ImmutableArray<string>> SendAsync(
         IProgress<CopyProgress> progress, CancellationToken cancellation)
@@ -51,7 +48,7 @@ internal sealed class PartSender(
                 : (new byte[SealedObject.LengthOf(most)], new byte[most]);
             Read(number, plain);
             hashes[number] = PartCodec.Hash(plain.AsSpan(0, length));
-            var part = packed.AsMemory(0, PartCodec.Pack(Format, plain.AsSpan(0, length), packed));
+            var part = packed.AsMemory(0, PartCodec.Pack(plain.AsSpan(0, length), packed));
             await WriteAsync(ObjectNames.Part(copyId, number), part, plain, ending);
             buffers.Add((plain, packed));
             foreach (var piece in _layout.PiecesOf(number))

@@ -261,10 +261,6 @@ internal sealed class BaseCopying(
         return MysqlVersions.CompareSeries(version, view.Member(leader)?.MysqlVersion) == 0;
     }
 
-    /// <summary>Every member lists and proves base copies, so the newest format is used only while all run the same version.</summary>
-    internal static int FormatFor(IEnumerable<string> versions) =>
-        versions.Distinct().Count() == 1 ? BaseCopy.WithZstandard : BaseCopy.WithBrotli;
-
     private bool Take() => turn.Take(Describe(null), BackupWork.Copy);
 
     /// <summary>Runs after <see cref="Take"/>, and undoes it at the end.</summary>
@@ -363,7 +359,6 @@ internal sealed class BaseCopying(
         Cloning = node.Cloning,
         Scratch = Scratch,
         Configured = node.View?.Configuration?.Settings,
-        Format = FormatFor(node.View?.Members.Select(m => m.AgentVersion) ?? []),
         Acknowledged = _ => Task.FromResult(ExecutedByLeader(node.View)),
     };
 

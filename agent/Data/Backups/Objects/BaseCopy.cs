@@ -9,9 +9,9 @@ namespace MySqlHa.Backups;
 /// </summary>
 public sealed record BaseCopy
 {
+    /// <summary>Only read. Releases up to 0.6.0 wrote it while the members' versions differed.</summary>
     public const int WithBrotli = 1;
 
-    /// <summary>Since 0.3.2.</summary>
     public const int WithZstandard = 2;
 
     /// <summary>The formats differ only in how parts are compressed.</summary>

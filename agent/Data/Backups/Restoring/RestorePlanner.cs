@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using MySqlHa.Model;
 
 namespace MySqlHa.Backups;
@@ -39,7 +40,8 @@ internal sealed class RestorePlanner(
             RestorePoint.AtTransaction one =>
                 await PlaceOfAsync(one) ?? throw await NotFoundAsync(one),
             RestorePoint.AtSet all => await PlaceOfAsync(all),
-            _ => await LatestAsync(),
+            RestorePoint.Latest => await LatestAsync(),
+            RestorePoint.AtCopy => throw new UnreachableException(),
         };
         if (point is RestorePoint.AtTime { Time: var time } && IsBeforeLog(time, place))
         {

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Backups;
 
 /// <summary>The moment to which data is restored. All kinds are defined here.</summary>
-public abstract record RestorePoint
+public closed record RestorePoint
 {
     public const string Allowed = "allowed: latest; "
         + "a time with its offset, like 2026-03-01T14:00:05Z or 2026-03-01T14:00:05.25+01:00; "
@@ -66,16 +66,17 @@ public abstract record RestorePoint
             return null;
         }
 
-        if (before && point is not AtTransaction)
+        var unfit = point switch
         {
-            var fault = point switch
-            {
-                AtSet => "a GTID set is not a transaction",
-                AtCopy => "a base copy is not a transaction",
-                AtTime => "a time is not a transaction, and already excludes later ones",
-                _ => "'latest' is not a transaction",
-            };
-            why = $"{fault}; name the transaction to stop before";
+            AtTransaction => null,
+            AtSet => "a GTID set is not a transaction",
+            AtCopy => "a base copy is not a transaction",
+            AtTime => "a time is not a transaction, and already excludes later ones",
+            Latest => "'latest' is not a transaction",
+        };
+        if (before && unfit is not null)
+        {
+            why = $"{unfit}; name the transaction to stop before";
             return null;
         }
 

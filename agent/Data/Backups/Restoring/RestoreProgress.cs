@@ -65,6 +65,5 @@ public sealed class RestoreFailedException(string sentence, Exception? inner = n
         {
             IsPassing = true,
         },
-        _ => throw new InvalidOperationException(outcome.GetType().Name),
     };
 }

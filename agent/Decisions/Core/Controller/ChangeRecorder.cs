@@ -31,8 +31,7 @@ internal sealed class ChangeRecorder(NodeContext node)
     {
         if (node.State.Current is not { Closed: false, Established: true, Phases: null } current
             || _phases.Of(current.Number) is not { } phases
-            || (phases is { Clients: null } && !_phases.EstablishedBefore(node.Now - (node.Timing.Lease * 2)))
-            || node.Reports.Fresh.Values.Any(r => r.Understands < MemberReport.HandOvers))
+            || (phases is { Clients: null } && !_phases.EstablishedBefore(node.Now - (node.Timing.Lease * 2))))
         {
             return null;
         }

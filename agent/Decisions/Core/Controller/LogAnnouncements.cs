@@ -86,7 +86,7 @@ internal static class LogAnnouncements
                 Agreed("plan-dropped", $"{PlanPolicy.Describe(state, drop.Plan)} was dropped: {drop.Reason}", drop.Plan.Target);
                 break;
             case BeginMaintenance { Node: var resting, Maintenance: var maintenance }:
-                var until = $"{PlanPolicy.Text(maintenance.Until)}{(maintenance.Reason.Length > 0 ? ": " : "")}{maintenance.Reason}";
+                var until = $"{TimeText.Of(maintenance.Until)}{(maintenance.Reason.Length > 0 ? ": " : "")}{maintenance.Reason}";
                 Agreed("maintenance", $"{node.NameOf(resting)} is in maintenance until {until}", resting);
                 break;
             case EndMaintenance end:

@@ -31,11 +31,6 @@ internal sealed class MemberIdentities(Timing timing)
     /// <param name="votes">The member votes. One that does not vote may lose all its data and keep its id.</param>
     public bool Accepts(Instant now, MemberReport? before, MemberReport report, bool votes)
     {
-        if (report.Run == 0)
-        {
-            return true; // older agents report no run
-        }
-
         if (before is null || !_senders.TryGetValue(report.Node, out var sender))
         {
             _senders[report.Node] = new Sender(report.Run, now);

@@ -36,10 +36,7 @@ public static class PeerCodec
         _ => [Other, .. JsonSerializer.SerializeToUtf8Bytes(message, PeerJson.Default.PeerMessage)],
     };
 
-    /// <summary>
-    /// Compresses a frame. Long frames are long because of GTID sets, which repeat themselves a lot. Used for agents that can read it
-    /// (<see cref="MemberReport.Unpacks"/>), and for any agent if the frame would otherwise be too long to send.
-    /// </summary>
+    /// <summary>Compresses a frame. Long frames are long because of GTID sets, which repeat themselves a lot.</summary>
     public static byte[] Pack(ReadOnlySpan<byte> frame)
     {
         var packed = new byte[BrotliEncoder.GetMaxCompressedLength(frame.Length) + 1];

@@ -36,7 +36,7 @@ namespace MySqlHa.Core;
 [JsonDerivedType(typeof(RebootOrder), "reboot")]
 [JsonDerivedType(typeof(CommitsRequest), "commits-ask")]
 [JsonDerivedType(typeof(CommitsResponse), "commits-answer")]
-public abstract record PeerMessage;
+public closed record PeerMessage;
 
 /// <param name="ClusterId">Messages of another cluster are ignored.</param>
 internal sealed record RaftFrame(string ClusterId, RaftMessage Message) : PeerMessage;
@@ -107,7 +107,7 @@ public sealed record RemovedNotice(string ClusterId, string Why) : PeerMessage
     public long Run { get; init; }
 }
 
-/// <param name="Caller">Null: an older agent sent it, or nobody is named.</param>
+/// <param name="Caller">Null: nobody is named.</param>
 public sealed record ForwardedRequest(long CallId, OperatorRequest Request, Caller? Caller = null) : PeerMessage;
 
 /// <summary>To the controller: an operator's request that another node carried out without it, for the audit trail.</summary>
@@ -142,7 +142,7 @@ public sealed record RestartOrder(long Epoch, long Token, bool Leading = false) 
 public sealed record RebootOrder(long Epoch) : PeerMessage;
 
 /// <summary>Between two followers of a closed epoch: see <see cref="LastCommits"/>.</summary>
-public abstract record CommitsMessage : PeerMessage;
+public closed record CommitsMessage : PeerMessage;
 
 public sealed record CommitsRequest(long Epoch, GtidSet Missing) : CommitsMessage;
 

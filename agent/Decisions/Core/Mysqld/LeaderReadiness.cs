@@ -18,8 +18,4 @@ internal sealed class LeaderReadiness(NodeContext node)
     /// <summary>Without acknowledgements a commit of the channel would wait, and the channel could not be stopped.</summary>
     public bool CanCommit => node.Mysqld.Status is { SourceHost: "" } status
         && (status.AttachedAckers >= node.State.Current!.AcksNeeded || !node.Options.Rules.LinkNeedsAckers);
-
-    /// <summary>The names of the members that are not heard, or whose agents lack this feature.</summary>
-    public List<string> MembersWithout(int feature) =>
-        [.. node.State.Members.Keys.Where(m => !(node.Reports.Of(m)?.Understands >= feature)).Select(node.NameOf)];
 }

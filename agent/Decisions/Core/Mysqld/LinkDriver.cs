@@ -56,15 +56,13 @@ internal sealed class LinkDriver(NodeContext node)
 
     public void Requested(NodeId from, ForwardedRequest ask, LinkRequest request)
     {
-        var older = _leader.MembersWithout(MemberReport.Links);
-        if (request.Action == LinkAction.Start && older.Count > 0)
+        if (request.Action == LinkAction.Start && node.Reports.Unheard() is [_, ..] unheard)
         {
             node.Server.Answer(
                 from,
                 ask,
                 OperatorRequestHandler.Refused(
-                    "older-agent", "a link has to wait for members that are not"
-                        + $" heard or have an older agent: {string.Join(", ", older)}; start or upgrade them"));
+                    "not-heard", $"a link has to wait for members that are not heard: {string.Join(", ", unheard)}; start or remove them"));
         }
         else if (_call is not null || node.State.Switchover is not null)
         {

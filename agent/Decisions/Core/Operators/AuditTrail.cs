@@ -11,11 +11,8 @@ internal sealed class AuditTrail(NodeContext node)
         ? new AuditEntry(via, ask.CallId, node.WallClock, caller, RequestText.Of(ask.Request, node.NameOf))
         : null;
 
-    /// <summary>
-    /// Proposes the entry. False: this node may not propose. Nothing is recorded as long as a member is too old to read it.
-    /// </summary>
-    public bool Propose(AuditEntry? entry) => entry is null || (node.IsController
-        && (node.Reports.All.Values.Any(r => r.Report.Understands < MemberReport.Audits) || node.Log.Propose(new NoteRequest(entry))));
+    /// <summary>Proposes the entry. False: this node may not propose.</summary>
+    public bool Propose(AuditEntry? entry) => entry is null || (node.IsController && node.Log.Propose(new NoteRequest(entry)));
 
     /// <summary>Records how a request ended, together with the request itself if that is not in the log yet.</summary>
     public void ProposeAnswer(AuditEntry entry, OperatorAnswer answer)

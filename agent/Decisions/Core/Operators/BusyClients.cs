@@ -29,24 +29,6 @@ internal sealed class BusyClients(NodeContext node)
         }
     }
 
-    /// <summary>Refuses a request if an older agent would ignore --grace or --force and end the sessions at once; otherwise null.</summary>
-    public OperatorAnswer? TooOldFor(OperatorRequest request)
-    {
-        if (request is not (RestartRequest or RollingRequest or ReinitRequest) || ClientGrace.Of(request) == ClientGrace.None)
-        {
-            return null;
-        }
-
-        // A member that never reported may be older too, which matters if it has to act.
-        var acts = request is ReinitRequest reinit ? reinit.Node : node.Raft?.Leader;
-        var older = node.State.Members.Keys
-            .Where(m => node.Reports.Of(m) is { } report ? report.Understands < MemberReport.ClientWaits : m == acts)
-            .Select(node.NameOf).ToList();
-        return older.Count == 0 ? null : OperatorRequestHandler.Refused(
-            "older-agent",
-            $"the agent of {string.Join(", ", older)} does not report, or is too old for --grace and --force; upgrade it first");
-    }
-
     /// <summary>Whether the request waits for the target's clients. It is handled again when they are done or time is up.</summary>
     public bool Delays(NodeId from, ForwardedRequest ask, NodeId target)
     {

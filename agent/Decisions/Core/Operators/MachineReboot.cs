@@ -17,13 +17,6 @@ internal sealed class MachineReboot(NodeContext node)
     private RebootStage? Stage =>
         node.State.Rolling?.RebootOf(node.Self) is { } step && step.BootId == node.Options.BootId ? step.Stage : null;
 
-    /// <summary>Refuses a request that the controller could not read; otherwise null.</summary>
-    public OperatorAnswer? TooOldFor(OperatorRequest request, NodeId controller) =>
-        request is RebootRequest && node.Reports.Of(controller) is not { Understands: >= MemberReport.Reboots }
-            ? OperatorRequestHandler.Refused(
-                "older-agent", $"the agent of {node.NameOf(controller)} does not report, or is too old for reboots; upgrade it first")
-            : null;
-
     /// <summary>The replicated state alone starts no reboot, because a restarted agent applies old entries again.</summary>
     public void Requested(NodeId from, RebootOrder order)
     {

@@ -332,7 +332,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 return state.Maintenance.GetValueOrDefault(begin.Node) != maintenance ? null
                     : current is not { Closed: false } || current.Leader != begin.Node
                         ? Done(
-                            "maintenance", $"{Name(state, begin.Node)} is in maintenance until {PlanPolicy.Text(maintenance.Until)}")
+                            "maintenance", $"{Name(state, begin.Node)} is in maintenance until {TimeText.Of(maintenance.Until)}")
                     : state.SwitchoverDropped.Length > 0
                         ? Refused(
                             "leads-on", $"{Name(state, begin.Node)} is in maintenance, but still leads: {state.SwitchoverDropped}")

@@ -55,15 +55,20 @@ internal sealed class OperatorRequests(NodeContext node)
             return;
         }
 
-        if ((node.Busy.TooOldFor(call.Request) ?? node.Reboot.TooOldFor(call.Request, to)) is { } older)
+        if (NeedsReport(call.Request) && node.Reports.Of(to) is null)
         {
-            node.Audit.Send(node.Self, ask, older);
-            node.Out.Reply(call.CallId, older);
+            var unheard = OperatorRequestHandler.Refused("not-heard", $"{node.NameOf(to)} is not heard; see 'mysqlha status'");
+            node.Audit.Send(node.Self, ask, unheard);
+            node.Out.Reply(call.CallId, unheard);
             return;
         }
 
         Forward(to, ask, OperatorRequestHandler.WaitOf(call.Request));
     }
+
+    /// <summary>The caller of such a request would wait long for a node that does not answer.</summary>
+    private static bool NeedsReport(OperatorRequest request) => request is RebootRequest
+        || (request is RestartRequest or RollingRequest or ReinitRequest && ClientGrace.Of(request) != ClientGrace.None);
 
     /// <summary>Forwards a request to the node that has to act.</summary>
     public void Forward(NodeId to, ForwardedRequest ask, TimeSpan longer = default)

@@ -14,22 +14,19 @@ internal sealed class ServerRequests(NodeContext node)
     /// <summary>An operator's request arrived at this node.</summary>
     public void Called(OperatorCalled call, ServerRequest request)
     {
-        var (destination, needed) = request switch
+        var destination = request switch
         {
-            QueriesRequest queries => (queries.Node, MemberReport.ServerActivity),
-            SlowLogRequest slow => (slow.Node, MemberReport.Rotations),
-            KillRequest kill => (kill.Node, MemberReport.ServerActivity),
-            BackupRequest backup => (backup.Node, MemberReport.Backups),
-            ListBackupsRequest list => (list.Node, MemberReport.Backups),
-            KeepKeyRequest keep => (keep.Node, MemberReport.Backups),
-            VerifyBackupsRequest verify => (verify.Node, MemberReport.Proofs),
-            CompareRequest compare => (compare.Node, MemberReport.Repairs),
-            _ => (node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?),
-                request is LinkRequest ? MemberReport.Links
-                : request is StandbyRequest ? MemberReport.Standbys
-                : request is RotatePasswordRequest or FinishRotationRequest ? MemberReport.Rotations : MemberReport.Users),
+            QueriesRequest queries => queries.Node,
+            SlowLogRequest slow => slow.Node,
+            KillRequest kill => kill.Node,
+            BackupRequest backup => backup.Node,
+            ListBackupsRequest list => list.Node,
+            KeepKeyRequest keep => keep.Node,
+            VerifyBackupsRequest verify => verify.Node,
+            CompareRequest compare => compare.Node,
+            UserRequest or LinkRequest or StandbyRequest => node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?),
         };
-        if (Obstacle(destination, needed) is { } against)
+        if (Obstacle(destination) is { } against)
         {
             node.Out.Reply(call.CallId, OperatorRequestHandler.Refused(against.Code, against.Text));
             return;
@@ -77,13 +74,12 @@ internal sealed class ServerRequests(NodeContext node)
         return true;
     }
 
-    private Reason? Obstacle(NodeId? destination, int needed) =>
+    private Reason? Obstacle(NodeId? destination) =>
         destination is not { } there
             ? new Reason("no-leader", "there is no leader, and only a leader can do that; try again when there is one")
         : !node.IsMember(there) ? new Reason("no-member", $"{there} is not a member of this cluster; see 'mysqlha status'")
-        : node.Reports.Of(there) is not { Understands: var known }
+        : node.Reports.Of(there) is null
             ? new Reason("not-heard", $"{node.NameOf(there)} is not heard; start its agent, or see 'mysqlha status'")
-        : known < needed ? new Reason("older-agent", $"the agent of {node.NameOf(there)} is too old for this request; upgrade it")
         : null;
 
     private OperatorAnswer? Refusal(ServerRequest request)
@@ -123,20 +119,12 @@ internal sealed class ServerRequests(NodeContext node)
                 "too-few-followers", "too few followers are connected to acknowledge a change of accounts; see 'mysqlha status'");
         }
 
-        // An older agent would keep the first password in its client.cnf, and restore it in a repair.
-        if (request is RotatePasswordRequest && node.State.Members.Keys
-            .Where(m => node.Reports.Of(m) is { Understands: < MemberReport.Rotations }).Select(node.NameOf).FirstOrDefault() is { } name)
-        {
-            return OperatorRequestHandler.Refused("older-agent", $"the agent of {name} is too old for a rotation; upgrade it first");
-        }
-
-        // The servers of older agents store the replication password, and an account for backups could read it.
-        var older = request is not AddUserRequest { For: UserRules.Backup } ? []
-            : node.State.Members.Keys.Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Users })
-                .Select(node.NameOf).ToList();
-        return older.Count == 0 ? null : OperatorRequestHandler.Refused(
-            "older-agent",
-            $"an account for backups has to wait for members that are not heard or have an older agent: {string.Join(", ", older)}");
+        // A member that is not heard may have a server that stores the replication password, which an account for backups could read.
+        return request is AddUserRequest { For: UserRules.Backup } && node.Reports.Unheard() is [_, ..] unheard
+            ? OperatorRequestHandler.Refused(
+                "not-heard",
+                $"an account for backups has to wait for members that are not heard: {string.Join(", ", unheard)}; start or remove them")
+            : null;
     }
 
     public void Answer(NodeId from, ForwardedRequest ask, OperatorAnswer answer)

@@ -80,8 +80,7 @@ internal static class UpgradeRequests
     private static (OperatorAnswer, SetUpgrade?) Begin(
         UpgradeRequest request, ControllerInput input)
     {
-        var older = SettingsPolicy.Older(input, MemberReport.Upgrades, "upgrades of MySQL");
-        ImmutableArray<Reason> against = [.. Refusals(request, input), .. older];
+        ImmutableArray<Reason> against = [.. Refusals(request, input)];
         if (!against.IsEmpty)
         {
             return (OperatorRequestHandler.Refused(against), null);

@@ -84,7 +84,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var controllers = raft.Leader is not { } leader ? [NoQuorum()] : node.Reports.Of(leader)?.ControllerReasons ?? [];
         var strangers = node.Gossip.Members.Where(node.Ring.IsOfAnotherCluster)
             .Select(m => new Reason("other-cluster", node.Ring.DescribeStranger(m)));
-        foreach (var reason in controllers.Concat(node.Removal.Distrusted).Concat(strangers))
+        foreach (var reason in node.Older.Reasons.Concat(controllers).Concat(node.Removal.Distrusted).Concat(strangers))
         {
             yield return reason;
         }

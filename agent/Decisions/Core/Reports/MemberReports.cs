@@ -64,7 +64,10 @@ internal sealed class MemberReports(NodeContext node)
     /// <summary>The member's last report, however old; null: it never reported to this agent.</summary>
     public MemberReport? Of(NodeId member) => _all.GetValueOrDefault(member).Report;
 
-    public bool AcceptsDatagrams(NodeId member) => Of(member) is { Datagrams: true } && node.Options.Rules.UseDatagrams;
+    /// <summary>The names of the members that never reported to this agent.</summary>
+    public List<string> Unheard() => [.. node.State.Members.Keys.Where(m => Of(m) is null).Select(node.NameOf)];
+
+    public bool AcceptsDatagrams(NodeId member) => Of(member) is not null && node.Options.Rules.UseDatagrams;
 
     /// <summary>For each member that follows or leads in this epoch, the newest known report.</summary>
     public ImmutableSortedDictionary<NodeId, ReportStamp> StampsIn(long epoch) =>

@@ -37,7 +37,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
                     Number = m.Number,
                     Id = m.Id,
                     Name = m.Name,
-                    Version = report is null || report.Understands < MemberReport.Configurations ? null : report.Settings?.Version ?? 0,
+                    Version = report is null ? null : report.Settings?.Version ?? 0,
                     PendingRestart = report?.Settings?.PendingRestart ?? [],
                     Own = report?.Settings?.Own ?? [],
                     Problems = report?.Settings?.Problems ?? [],
@@ -106,7 +106,10 @@ internal sealed class MemberViewBuilder(NodeContext node)
             BinlogReaders = report?.Notes?.BinlogReaders,
             BlockedTable = report?.Notes?.BlockedTable,
             Problems =
-                [.. report?.Problems ?? [], .. report is null ? [] : LeaseProblem(report, current), .. StrangersProblem(info.Id, gossip)],
+            [
+                .. report?.Problems ?? [], .. report is null ? [] : LeaseProblem(report, current), .. StrangersProblem(info.Id, gossip),
+                .. node.Older.ProblemsOf(info.Id),
+            ],
             Tags = [.. info.Tags.Words()],
             RingKeys = report?.RingKeys ?? [],
             Certificate = known?.Certificate ?? "",

@@ -34,9 +34,9 @@ internal sealed class StatusReporter(NodeContext node)
         {
             node.Removal.NotifyIfDistrusted(from);
         }
-        else if (known is null || (report.Run != 0 && report.Run != known.Run) || report.IsNewerThan(known))
+        else if (known is null || report.Run != known.Run || report.IsNewerThan(known))
         {
-            node.Reports.Keep(from, WithoutRows(report));
+            node.Reports.Keep(from, report);
         }
     }
 
@@ -63,19 +63,6 @@ internal sealed class StatusReporter(NodeContext node)
             node.Send(member, frame);
         }
     }
-
-    /// <summary>Agents of early versions send MySQL's errors unabridged, with users' data in them.</summary>
-    private static MemberReport WithoutRows(MemberReport report) => report with
-    {
-        Problems = WithoutRows(report.Problems),
-        ControllerReasons = WithoutRows(report.ControllerReasons),
-        Status = report.Status is { ApplierError.Length: > 0 } status
-            ? status with { ApplierError = MysqlWords.WithoutRows(status.ApplierError) }
-            : report.Status,
-    };
-
-    private static ImmutableArray<Reason> WithoutRows(ImmutableArray<Reason> reasons) => reasons.IsDefaultOrEmpty ? reasons
-        : [.. reasons.Select(r => r with { Text = MysqlWords.WithoutRows(r.Text) })];
 
     private MemberReport Report()
     {

@@ -56,9 +56,8 @@ internal sealed class StandbyDriver(NodeContext node)
                 return "'standby-of' has no effect, because this cluster was created without it; remove it, or create a new cluster";
             }
 
-            return node.Turns.Seen?.Number > 0 && _leader.Leads && _leader.MembersWithout(MemberReport.Standbys) is [_, ..] older
-                ? $"a standby waits for members that are not heard or have an older agent: {string.Join(", ", older)};"
-                    + " start or upgrade them"
+            return node.Turns.Seen?.Number > 0 && _leader.Leads && node.Reports.Unheard() is [_, ..] unheard
+                ? $"a standby waits for members that are not heard: {string.Join(", ", unheard)}; start or remove them"
                 : null;
         }
     }
@@ -67,9 +66,8 @@ internal sealed class StandbyDriver(NodeContext node)
 
     private long Revision => node.State.Standby?.Revision ?? 0;
 
-    /// <summary>An older agent could not read the first record.</summary>
-    private bool IsInUse => node.State.Standby is not null
-        || (node.Turns.Seen?.Number > 0 && _leader.MembersWithout(MemberReport.Standbys) is []);
+    /// <summary>The first record waits for every member: one that is not heard may have an agent that ignores it.</summary>
+    private bool IsInUse => node.State.Standby is not null || (node.Turns.Seen?.Number > 0 && node.Reports.Unheard() is []);
 
     public void Requested(NodeId from, ForwardedRequest ask, StandbyRequest request)
     {

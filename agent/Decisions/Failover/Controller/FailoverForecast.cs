@@ -126,8 +126,7 @@ public static class FailoverForecast
             before = $"; before it {who} led epoch {earlier.Number}";
         }
 
-        var since =
-            At(open).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+        var since = TimeText.Of(At(open));
         var name = input.NameOf(open.Leader);
         var doubt = alone ? "as far as this node knows " : "";
         var text = $"{doubt}{name} leads epoch {open.Number} since {since} ({open.OpenReason})";

@@ -32,7 +32,7 @@ public static class SwitchoverPreparation
         var plain = new StartSwitchover(open.Number, target, reason);
         var able = OperatorPreferences.Successors(input);
         var hasSuccessor = target is { } named ? able.Contains(named) : able.Count > 0;
-        if (!open.Established || !hasSuccessor || !AllUnderstand(input))
+        if (!open.Established || !hasSuccessor || !AllAreHeard(input))
         {
             return plain;
         }
@@ -75,9 +75,7 @@ public static class SwitchoverPreparation
         return !hasMoved;
     }
 
-    /// <summary>Whether all agents understand hand-overs. An agent that cannot read the log entry would stop.</summary>
-    private static bool AllUnderstand(ControllerInput input) =>
-        input.State.Members.Keys.All(m => input.ReportOf(m)?.Understands >= MemberReport.HandOvers);
+    private static bool AllAreHeard(ControllerInput input) => input.State.Members.Keys.All(m => input.ReportOf(m) is not null);
 
     /// <summary>Decides while the followers get ready.</summary>
     public static ControllerDecision Watch(

@@ -98,7 +98,7 @@ public static class CloneDonors
         input.Reports.Values.Where(r =>
             input.State.Members.ContainsKey(r.Node) && MustBeCloned(input, open, r));
 
-    /// <summary>The member says so, or it lacks transactions that the leader has purged (older agents do not say so).</summary>
+    /// <summary>The member says so, or it lacks transactions that the leader has purged, and has not noticed yet.</summary>
     private static bool MustBeCloned(MysqldInput input, EpochRecord open, MemberReport report)
     {
         if (report.Node == open.Leader)

@@ -25,7 +25,7 @@ internal static class CloneRules
     /// <summary>The minimum max_allowed_packet for a clone, on both servers.</summary>
     public const long MinPacket = 2 * 1024 * 1024;
 
-    /// <summary>Every known reason why a server cannot be cloned from the donor; empty: none. Older agents report fewer facts.</summary>
+    /// <summary>Every known reason why a server cannot be cloned from the donor; empty: none.</summary>
     public static ImmutableArray<string> Against(
         MysqldStatus own, string ownName, MysqldStatus donor, string donorName)
     {

@@ -24,7 +24,7 @@ public static class Errants
         return local.Errant.Union(own.Minus(writtenAsLeader));
     }
 
-    /// <summary>The errant transactions that members report. Older agents report none.</summary>
+    /// <summary>The errant transactions that members report.</summary>
     public static GtidSet Known(IEnumerable<MemberReport> reports) =>
         reports.Aggregate(
             GtidSet.Empty, (all, r) => r.Errants is { } errants ? all.Union(errants.All) : all);

@@ -34,8 +34,7 @@ public sealed record LastCommits(long Epoch, NodeId Holder, GtidSet Missing)
             var missing = promise.Set.Minus(errant).Minus(own);
             var continuesOwn = promise.Set.Contains(own) && !missing.IsEmpty;
             var isBehind = !holder.Status.Executed.Contains(own) && holder.Status.Executed.Common(missing).IsEmpty;
-            var canPassOn = holder.Understands >= MemberReport.CommitTransfers;
-            if (continuesOwn && isBehind && canPassOn)
+            if (continuesOwn && isBehind)
             {
                 return new LastCommits(closed.Number, holder.Node, missing);
             }

@@ -105,8 +105,7 @@ internal static class LogRewinding
 
     /// <summary>
     /// A start would commit the tail, and only the next epoch decides whether the tail is part of the data. So the node reads what it holds
-    /// from its binary log, and promises while mysqld is down. Null: that is not possible here, or some agent is too old to count such a
-    /// promise.
+    /// from its binary log, and promises while mysqld is down. Null: that is not possible here.
     /// </summary>
     private static MysqldAction? AtRest(MysqldInput input, EpochRecord own)
     {
@@ -117,8 +116,7 @@ internal static class LogRewinding
         }
 
         var logIsInconclusive = input.AtRest < 0;
-        var hasOlderAgent = input.Reports.Values.Any(r => r.Node != input.Self && !r.CountsAtRest);
-        if (logIsInconclusive || hasOlderAgent)
+        if (logIsInconclusive)
         {
             return null;
         }

@@ -174,7 +174,7 @@ public static class RepairPolicy
 
         // The leader's rows overwrite this node's, so they have to be intact.
         var leader = input.State.Current is { } open ? input.ReportOf(open.Leader) : null;
-        return leader is { Understands: >= MemberReport.Repairs, Defect: not { Damaged: true } };
+        return leader is { Defect: not { Damaged: true } };
     }
 
     private static bool ComesFirst(MysqldInput input, MemberReport other)

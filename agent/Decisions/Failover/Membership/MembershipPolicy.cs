@@ -59,15 +59,10 @@ internal static class MembershipPolicy
                     + " start it with an empty one");
         }
 
-        if (input.State.Standby is not null && newcomer.IgnoresStandbys())
-        {
-            return new Reason(
-                "older-agent",
-                $"{name} ({address.Host}) may not join: this cluster is or has a standby, and agent {newcomer.AgentVersion} knows none;"
-                    + " upgrade it first");
-        }
-
-        return null;
+        return newcomer.IsOlder()
+            ? new Reason(
+                "older-agent", $"{name} ({address.Host}) may not join: its agent {newcomer.AgentVersion} is too old; upgrade it first")
+            : null;
     }
 
     private static ControllerDecision? Retarget(ControllerInput input) =>

@@ -10,6 +10,6 @@ public sealed record Newcomer(MemberInfo Info, bool HasData)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AgentVersion { get; init; }
 
-    /// <summary>Such an agent would let clients write on a standby that it leads.</summary>
-    internal bool IgnoresStandbys() => Version.TryParse(AgentVersion?.Split('-', '+')[0], out var version) && version < new Version(0, 5);
+    /// <summary>Only members report what they understand (<see cref="MemberReport.Oldest"/>), so a newcomer's version decides.</summary>
+    internal bool IsOlder() => Version.TryParse(AgentVersion?.Split('-', '+')[0], out var version) && version < new Version(0, 6);
 }

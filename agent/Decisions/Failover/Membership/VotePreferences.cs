@@ -101,11 +101,6 @@ public static class VotePreferences
                 "paused", "the cluster is paused: no member is added until it is resumed"));
         }
 
-        if (add.Votes is not null)
-        {
-            reasons.AddRange(OlderAgents(input));
-        }
-
         return reasons.ToImmutable();
     }
 
@@ -120,7 +115,6 @@ public static class VotePreferences
 
         var name = input.NameOf(node);
         var reasons = ImmutableArray.CreateBuilder<Reason>();
-        reasons.AddRange(OlderAgents(input));
         if (input.State.Leaving is { Node: var leaving, Stays: false } && leaving == node)
         {
             reasons.Add(new Reason("change-under-way", $"{name} is leaving for good"));
@@ -192,7 +186,4 @@ public static class VotePreferences
 
     private static bool IsReady(ControllerInput input, EpochRecord open, NodeId learner) =>
         MembershipPolicy.NotReady(input, open, learner) is null && !input.Dead.Contains(learner);
-
-    private static IEnumerable<Reason> OlderAgents(ControllerInput input) =>
-        SettingsPolicy.Older(input, MemberReport.Votes, "requests about votes");
 }

@@ -197,7 +197,7 @@ internal static class FollowerPolicy
         {
             return Hold(
                 "maintenance",
-                $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}:"
+                $"this node is in maintenance until {TimeText.Of(maintenance.Until)}:"
                     + " replication is left as it is");
         }
 

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Failover;
 
 /// <summary>What this node should do to its mysqld now, and why.</summary>
-public abstract record MysqldAction(Reason Why)
+public closed record MysqldAction(Reason Why)
 {
     /// <summary>Nothing to do, or something else has to happen first.</summary>
     public sealed record Hold(Reason Why) : MysqldAction(Why)

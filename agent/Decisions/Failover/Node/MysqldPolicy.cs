@@ -100,7 +100,7 @@ public static class MysqldPolicy
         {
             return Hold(
                 "maintenance",
-                $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}:"
+                $"this node is in maintenance until {TimeText.Of(maintenance.Until)}:"
                     + " mysqld is left down");
         }
 

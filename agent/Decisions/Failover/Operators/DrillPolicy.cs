@@ -41,13 +41,9 @@ public static class DrillPolicy
         }
 
         var leader = input.ReportOf(open.Leader);
-        if (leader is not { Mysqld: MysqldState.Running, Leading: true }
-            || leader.Understands < MemberReport.HandOvers)
+        if (leader is not { Mysqld: MysqldState.Running, Leading: true })
         {
-            reasons.Add(new Reason(
-                "leader-not-ready",
-                $"{input.NameOf(open.Leader)} does not lead with a running mysqld,"
-                    + " or its agent is too old for a drill"));
+            reasons.Add(new Reason("leader-not-ready", $"{input.NameOf(open.Leader)} does not lead with a running mysqld"));
         }
 
         var targets = ControllerPolicy.SwitchoverTargets(input);

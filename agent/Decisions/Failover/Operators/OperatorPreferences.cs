@@ -247,22 +247,12 @@ public static class OperatorPreferences
             }
         }
 
-        reasons.AddRange(
-            SettingsPolicy.Older(input, MemberReport.OperatorPreferences, "maintenance"));
         return reasons.ToImmutable();
     }
 
-    /// <summary>
-    /// Updates a member's tags in the replicated state after its configuration changed. Null: nothing changed, or an agent is too old to
-    /// read tags.
-    /// </summary>
+    /// <summary>Updates a member's tags in the replicated state after its configuration changed. Null: nothing changed.</summary>
     public static SetMember? Retagged(ControllerInput input)
     {
-        if (input.Reports.Values.Any(r => r.Understands < MemberReport.OperatorPreferences))
-        {
-            return null;
-        }
-
         foreach (var report in input.Reports.Values)
         {
             var member = input.State.Members.GetValueOrDefault(report.Node);

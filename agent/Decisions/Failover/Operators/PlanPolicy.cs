@@ -33,14 +33,14 @@ public static class PlanPolicy
         {
             reasons.Add(new Reason(
                 "in-the-past",
-                $"{Text(at)} is past: by the controller's clock it is {Text(input.WallClock)};"
+                $"{TimeText.Of(at)} is past: by the controller's clock it is {TimeText.Of(input.WallClock)};"
                     + " choose a later time"));
         }
         else if (at - input.WallClock > Furthest.TotalMilliseconds)
         {
             reasons.Add(new Reason(
                 "too-far",
-                $"{Text(at)} is more than {Furthest.TotalDays:0} days ahead; choose an earlier time"));
+                $"{TimeText.Of(at)} is more than {Furthest.TotalDays:0} days ahead; choose an earlier time"));
         }
 
         if (input.State.Plan is { } plan)
@@ -60,8 +60,6 @@ public static class PlanPolicy
                 "not-a-voter", $"{input.NameOf(node)} does not vote, so it cannot lead"));
         }
 
-        reasons.AddRange(
-            SettingsPolicy.Older(input, MemberReport.HandOvers, "planned switchovers"));
         return reasons.ToImmutable();
     }
 
@@ -88,14 +86,14 @@ public static class PlanPolicy
             return Drop(
                 input,
                 plan,
-                $"no controller could start it until {Span(input.PlanFoundLate)} after its time; "
-                    + $"it may start at most {Span(LatestStart)} late");
+                $"no controller could start it until {TimeText.Rounded(input.PlanFoundLate)} after its time; "
+                    + $"it may start at most {TimeText.Rounded(LatestStart)} late");
         }
 
         var refusals = Against(input, plan);
         if (due <= TriedFor && refusals.IsEmpty)
         {
-            var why = $"an operator planned a switchover for {Text(plan.At)}";
+            var why = $"an operator planned a switchover for {TimeText.Of(plan.At)}";
             return SwitchoverPreparation.Start(input, open, plan.Target, why) with
             {
                 Plan = input.Rules.BegunPlansAreOver ? plan : null,
@@ -109,7 +107,7 @@ public static class PlanPolicy
         }
 
         return Drop(input, plan, refusals.IsEmpty
-            ? $"there was no leader to switch from for {Span(TriedFor)}"
+            ? $"there was no leader to switch from for {TimeText.Rounded(TriedFor)}"
             : string.Join("; ", refusals.Select(r => r.Text)));
     }
 
@@ -123,7 +121,7 @@ public static class PlanPolicy
             yield return new Reason(
                 "plan-waits",
                 $"{Describe(input.State, plan)} cannot begin yet,"
-                + $" and is tried for up to {Span(TriedFor)}: "
+                + $" and is tried for up to {TimeText.Rounded(TriedFor)}: "
                 + string.Join("; ", refusals.Select(r => r.Text)));
         }
     }
@@ -140,13 +138,8 @@ public static class PlanPolicy
     public static string Describe(ClusterState state, PlannedSwitchover plan)
     {
         var to = plan.Target is { } target ? $" to {state.NameOf(target)}" : "";
-        return $"the switchover{to} at {Text(plan.At)}";
+        return $"the switchover{to} at {TimeText.Of(plan.At)}";
     }
-
-    /// <summary>"2026-03-01 14:00:00Z".</summary>
-    public static string Text(long unixMilliseconds) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds)
-            .ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private static string? WhyObsolete(
         ControllerInput input, EpochRecord open, PlannedSwitchover plan) =>
@@ -162,8 +155,4 @@ public static class PlanPolicy
 
     private static DropPlan Drop(ControllerInput input, PlannedSwitchover plan, string why) =>
         new(plan, why, input.WallClock);
-
-    private static string Span(TimeSpan time) => time < TimeSpan.FromMinutes(2)
-        ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0} s")
-        : string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes:0} min");
 }

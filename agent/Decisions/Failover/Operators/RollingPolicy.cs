@@ -47,8 +47,7 @@ public static class RollingPolicy
             return [LeadsAlone(input, open)];
         }
 
-        var older = SettingsPolicy.Older(input, MemberReport.Rollings, "rolling restarts");
-        return [.. SettingsPolicy.Paused(input), .. older];
+        return [.. SettingsPolicy.Paused(input)];
     }
 
     /// <summary>Why neither a rolling restart nor a rolling reboot can begin now; null: they can.</summary>

@@ -60,7 +60,6 @@ public static class SettingsPolicy
                     : "all settings have these values already"));
         }
 
-        reasons.AddRange(Older(input, MemberReport.Configurations, "a configuration of all nodes"));
         return reasons.ToImmutable();
     }
 
@@ -195,7 +194,6 @@ public static class SettingsPolicy
             reasons.Add(tooFew);
         }
 
-        reasons.AddRange(Older(input, MemberReport.Configurations, "requested restarts"));
         return [.. reasons];
     }
 
@@ -308,17 +306,4 @@ public static class SettingsPolicy
             "the cluster is paused, so a failure during the restart would not be repaired;"
                 + " resume it first")]
         : [];
-
-    /// <summary>Names the members whose agents are too old to read what would be proposed.</summary>
-    public static IEnumerable<Reason> Older(ControllerInput input, int understands, string what)
-    {
-        var older = input.Reports.Values.Where(r => r.Understands < understands)
-            .Select(r => input.NameOf(r.Node))
-            .ToList();
-        return older.Count == 0
-            ? []
-            : [new Reason(
-                "older-agent",
-                $"the agent of {string.Join(", ", older)} is too old for {what}; upgrade it first")];
-    }
 }

@@ -69,7 +69,7 @@ public static class RebootConditions
         return [.. all.DistinctBy(r => r.Code)];
     }
 
-    /// <summary>A member that is not heard may be older, or may not have survived the same updates.</summary>
+    /// <summary>A member that is not heard may not have survived the same updates.</summary>
     public static IEnumerable<Reason> AgainstAny(ControllerInput input)
     {
         var silent = input.State.Members.Keys
@@ -80,8 +80,7 @@ public static class RebootConditions
         Reason[] leaving = input.State.Leaving is null
             ? []
             : [new Reason("leaving", "the members are being changed; wait for the end")];
-        var older = SettingsPolicy.Older(input, MemberReport.Reboots, "reboots");
-        return [.. silent, .. leaving, .. SettingsPolicy.Paused(input), .. older];
+        return [.. silent, .. leaving, .. SettingsPolicy.Paused(input)];
     }
 
     /// <summary>Work that a reboot or a switchover would make the cluster begin again; null: none is running.</summary>
@@ -95,7 +94,7 @@ public static class RebootConditions
         input.Voters.Count == 1 && input.State.Current?.Leader == node;
 
     private static bool HasNotReportedMachine(MemberReport? report) =>
-        report is null or { Machine: null, Understands: >= MemberReport.Reboots };
+        report is null or { Machine: null };
 
     private static string? WorkOf(ControllerInput input, MemberReport report)
     {

@@ -55,7 +55,7 @@ internal static class PromotionPolicy
         var mustBeEqual = primaryArchives && !input.Call!.Request.AcceptDataLoss && input.Rules.RefuseDifferent;
         if (mustBeEqual && StatusIn(result)?.Risk is { } risk)
         {
-            return Refuse(new Reason("standby-differs", $"{risk}. To promote all the same, add --yes"));
+            return Refuse(new Reason("standby-differs", $"{risk}. To promote all the same, add --accept-data-loss"));
         }
 
         var asked = input.Newest.Successor() with { Stage = TurnStage.Asked, Next = input.Self };
@@ -185,18 +185,11 @@ internal static class PromotionPolicy
 
         if (result.Applied!.Until - call.CaughtUp!.Until > LastObject)
         {
-            return Refuse($"the primary still archives, but does not answer; check its status and its agents' version, {OrForce}");
-        }
-
-        // A primary with older agents neither answers nor confirms often that it is idle.
-        var hasNeverAnswered = input.Record is { Login: null, Turn.Generation: 0 };
-        if (hasNeverAnswered && input.WallClock - result.Applied.Until < StandbyStatus.Late)
-        {
-            return Later("the primary has never answered, and may be idle with agents that are too old");
+            return Refuse($"the primary still archives, but does not answer; check its status, {OrForce}");
         }
 
         var why = new Reason(
-            "primary-silent", $"the primary does not answer. {Holdings(result.Applied)}; to give up later ones, add --yes");
+            "primary-silent", $"the primary does not answer. {Holdings(result.Applied)}; to give up later ones, add --accept-data-loss");
         return call.Request.AcceptDataLoss ? null : Refuse(why, PromotionView.Of(result.Applied, planned: false));
     }
 

@@ -30,7 +30,7 @@ public static class StandbyGate
         return (isStandby || IsReplaced(input)) && !IsBehind(input.State, input.Local);
     }
 
-    /// <summary>This needs no log entry, so it also works while an older agent is a member.</summary>
+    /// <summary>This needs no log entry, so it also works before the first record.</summary>
     private static bool IsReplaced(MysqldInput input) => input.Turn is { } seen
         && seen.Primary != input.State.ClusterId
         && StandbyPolicy.Supersedes(seen, RecordOf(input.State))

@@ -12,7 +12,7 @@ namespace MySqlHa.Failover;
 /// <param name="Milliseconds">How long the session has been in that state.</param>
 public sealed record ClientSession(long Id, string Account, string Doing, long Milliseconds)
 {
-    // This text is stored as the account, so that older agents show it too.
+    // This text is sent in place of the account.
     private const string Prepared = "prepared XA transaction";
 
     /// <summary>

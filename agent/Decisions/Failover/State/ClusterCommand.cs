@@ -34,7 +34,7 @@ namespace MySqlHa.Failover;
 [JsonDerivedType(typeof(ChangeSettings), "settings")]
 [JsonDerivedType(typeof(SetRolling), "rolling")]
 [JsonDerivedType(typeof(SetUpgrade), "upgrade")]
-public abstract record ClusterCommand;
+public closed record ClusterCommand;
 
 /// <summary>Opens the next epoch. It is ignored unless the epoch before is closed.</summary>
 public sealed record OpenEpoch(EpochRecord Epoch) : ClusterCommand;

@@ -188,8 +188,6 @@ public sealed record ClusterState
         SetUpgrade { Next: var next } =>
             next.Revision == (Upgrade?.Revision ?? 0) + 1 ? this with { Upgrade = next } : this,
         SetRolling set => WithRolling(set.Next),
-        _ => throw new InvalidOperationException(
-            $"the replicated state knows no command {command.GetType().Name}"),
     };
 
     /// <summary>Null: this epoch is not the current one, or is closed.</summary>

@@ -68,15 +68,14 @@ public sealed record MemberReport
     public ReportStamp AttachedAt { get; init; }
 
     /// <summary>
-    /// The members whose mysqld answered this node's last connection; null: not measured lately, because there was no reason to, or the
-    /// agent is older.
+    /// The members whose mysqld answered this node's last connection; null: not measured lately, because there was no reason to.
     /// </summary>
     public ImmutableSortedSet<NodeId>? Reaches { get; init; }
 
-    /// <summary>On a follower: clients' sessions that the applier waits for; none too if the agent is older.</summary>
+    /// <summary>On a follower: clients' sessions that the applier waits for.</summary>
     public ImmutableArray<ClientSession> Blocking { get => field.IsDefault ? [] : field; init; } = [];
 
-    /// <summary>Names the busy sessions that a restart of its mysqld would end; null: there are none, or the agent is older.</summary>
+    /// <summary>Names the busy sessions that a restart of its mysqld would end; null: there are none.</summary>
     public string? AtWork { get; init; }
 
     /// <summary>On the leader: clients' sessions that a switchover would wait for, or end.</summary>
@@ -84,11 +83,12 @@ public sealed record MemberReport
 
     /// <summary>
     /// On the leader: the index in the Raft log of the switchover that no client delays; 0: some clients do, or the leader has not checked
-    /// yet; null: the agent is older and does not check.
+    /// yet.
     /// </summary>
-    public long? ClearFor { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)] // 0.6.0 would not wait for the clients of a leader that leaves it out
+    public long ClearFor { get; init; }
 
-    /// <summary>On the leader: session proxies do not hold their clients yet (R20). False too if the agent is older.</summary>
+    /// <summary>On the leader: session proxies do not hold their clients yet (R20).</summary>
     public bool Draining { get; init; }
 
     /// <summary>On the leader of a switchover: the next leader on which proxies' sessions take their locks (R20); null: none.</summary>
@@ -98,29 +98,26 @@ public sealed record MemberReport
     public string? Pinned { get; init; }
 
     /// <summary>
-    /// The transactions of this node's mysqld, which led and is down. It is started when the next epoch is known. Null: it runs, or the
-    /// agent is older.
+    /// The transactions of this node's mysqld, which led and is down. It is started when the next epoch is known. Null: it runs.
     /// </summary>
     public ServerAtRest? AtRest { get; init; }
 
-    /// <summary>As the controller, this node would count promises of members whose mysqld is down. False if the agent is older.</summary>
+    /// <summary>Always true. Without it, 0.6.0 does not promise while its mysqld is down.</summary>
     public bool CountsAtRest { get; init; }
 
-    /// <summary>The size of the node's data and its space for a clone; null: not measured yet, or the agent is older.</summary>
+    /// <summary>The size of the node's data and its space for a clone; null: not measured yet.</summary>
     public DataSize? Size { get; init; }
 
-    /// <summary>The size and free space of the node's disk; null: not measured yet, or the agent is older.</summary>
+    /// <summary>The size and free space of the node's disk; null: not measured yet.</summary>
     public DiskSpace? Disk { get; init; }
 
-    /// <summary>What the node knows about the cluster's backups; null: nothing, or the agent is older.</summary>
+    /// <summary>What the node knows about the cluster's backups; null: nothing.</summary>
     public BackupsStatus? SeenOfBackups { get; init; }
 
-    /// <summary>The node is being cloned, or has to be. False too if the agent is older.</summary>
+    /// <summary>The node is being cloned, or has to be.</summary>
     public bool NeedsClone { get; init; }
 
-    /// <summary>
-    /// On the leader: for a long time too few followers have been attached to acknowledge a commit. False too if the agent is older.
-    /// </summary>
+    /// <summary>On the leader: for a long time too few followers have been attached to acknowledge a commit.</summary>
     public bool AckersMissing { get; init; }
 
     /// <summary>
@@ -150,78 +147,26 @@ public sealed record MemberReport
     /// </summary>
     public GtidSet? FirstSet { get; init; }
 
-    /// <summary>
-    /// Which commands of the log the agent can read: 0 before hand-overs, plans and phases; <see cref="Present"/> for this version.
-    /// </summary>
+    /// <summary>Which commands and messages the agent can read. A version that adds one raises <see cref="Present"/>.</summary>
     public int Understands { get; init; }
 
-    /// <summary>Knows hand-overs, plans and phases.</summary>
-    public const int HandOvers = 1;
+    /// <summary>What this version understands.</summary>
+    public const int Present = 18;
 
-    /// <summary>Knows tags and maintenance.</summary>
-    public const int OperatorPreferences = 2;
-
-    /// <summary>Knows the audit trail.</summary>
-    public const int Audits = 3;
-
-    /// <summary>Knows requests about which members vote.</summary>
-    public const int Votes = 4;
-
-    /// <summary>Knows the cluster's settings, and requested restarts.</summary>
-    public const int Configurations = 5;
-
-    /// <summary>Knows rolling restarts.</summary>
-    public const int Rollings = 6;
-
-    /// <summary>Creates accounts for tools, and its server stores no replication password.</summary>
-    public const int Users = 7;
-
-    /// <summary>Reports what the statements of its server cost, and can end sessions.</summary>
-    public const int ServerActivity = 8;
-
-    /// <summary>Can back the cluster up.</summary>
-    public const int Backups = 9;
-
-    /// <summary>Can compare its tables with restored backups.</summary>
-    public const int Proofs = 10;
-
-    /// <summary>Reports its busy clients in every role, and lets restarts and clones wait for them.</summary>
-    public const int ClientWaits = 11;
-
-    /// <summary>Compares its data with the leader's and repairs it. As the leader it lets followers read its tables.</summary>
-    public const int Repairs = 12;
-
-    /// <summary>Follows rotations of the application's password, and reads the slow query log.</summary>
-    public const int Rotations = 13;
-
-    /// <summary>Knows links to servers outside of the cluster.</summary>
-    public const int Links = 14;
-
-    /// <summary>Knows upgrades of MySQL.</summary>
-    public const int Upgrades = 15;
-
-    /// <summary>Knows rolling reboots.</summary>
-    public const int Reboots = 16;
-
-    /// <summary>Knows standbys.</summary>
-    public const int Standbys = 17;
-
-    /// <summary>Passes on the last commits of its relay log.</summary>
-    public const int CommitTransfers = 18;
-
-    public const int Present = CommitTransfers;
+    /// <summary>What 0.6.0 understands. No ring is shared with an agent that reports less.</summary>
+    public const int Oldest = 18;
 
     /// <summary>
     /// How long a GTID set may be, in characters, so that it fits into every message between agents: 4 Mi, which is more than 150,000 gaps.
     /// </summary>
     public const int LongestSet = 4 * 1024 * 1024;
 
-    /// <summary>The applier ends with an error each time it is started; false too if the agent is older.</summary>
+    /// <summary>The applier ends with an error each time it is started.</summary>
     public bool CannotApply { get; init; }
 
     /// <summary>
     /// During an upgrade: the persistent error since which the applier has applied nothing. MySQL forgets it during each new attempt.
-    /// Null: there is none, or the agent is older.
+    /// Null: there is none.
     /// </summary>
     public string? ApplierFailure { get; init; }
 
@@ -234,7 +179,7 @@ public sealed record MemberReport
     /// <summary>See <see cref="LocalRecord.Collation"/>.</summary>
     public string? Collation { get; init; }
 
-    /// <summary>The error with which the receiver fails again and again; null: there is none, or the agent is older.</summary>
+    /// <summary>The error with which the receiver fails again and again; null: there is none.</summary>
     public string? CannotReceive { get; init; }
 
     /// <summary>The last start of mysqld failed.</summary>
@@ -256,7 +201,7 @@ public sealed record MemberReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ReinitAsked { get; init; }
 
-    /// <summary>How far the node's data is verified; null: unknown, or the agent is older.</summary>
+    /// <summary>How far the node's data is verified; null: unknown.</summary>
     public DataChecks? Checks { get; init; }
 
     /// <summary>See <see cref="MemberView.SyncMilliseconds"/>.</summary>
@@ -271,47 +216,44 @@ public sealed record MemberReport
     /// <summary>See <see cref="MemberView.CertificateExpires"/>.</summary>
     public DateTimeOffset? CertificateExpires { get; init; }
 
-    /// <summary>Null: the agent is older.</summary>
     public ServerNotes? Notes { get; init; }
 
     /// <summary>The port at the node's address to which others forward readers of the binary log; null: it has none.</summary>
     public int? BinlogPort { get; init; }
 
-    /// <summary>Null: not examined yet, or the agent is older.</summary>
+    /// <summary>Null: not examined yet.</summary>
     public MachineReport? Machine { get; init; }
 
-    /// <summary>The agent can read compressed frames; false if it is older.</summary>
+    /// <summary>Always true. Without it, 0.6.0 sends long frames uncompressed.</summary>
     public bool Unpacks { get; init; }
 
-    /// <summary>The agent accepts urgent messages as datagrams too; false if it is older.</summary>
+    /// <summary>Always true. Without it, 0.6.0 sends no urgent messages as datagrams.</summary>
     public bool Datagrams { get; init; }
 
-    /// <summary>A random number for this run of the agent; 0: the agent is older.</summary>
+    /// <summary>A random number for this run of the agent.</summary>
     public long Run { get; init; }
 
-    /// <summary>The index of the last entry of the Raft log on the node's disk; 0: none, or the agent is older.</summary>
+    /// <summary>The index of the last entry of the Raft log on the node's disk; 0: none.</summary>
     public long LogEnd { get; init; }
 
-    /// <summary>How far the node uses the cluster's settings; null: there are none, or the agent is older.</summary>
+    /// <summary>How far the node uses the cluster's settings; null: there are none.</summary>
     public SettingsReport? Settings { get; init; }
 
     /// <summary>The number of the last requested restart of its mysqld that has begun; 0: none.</summary>
     public long Restarted { get; init; }
 
-    /// <summary>The lease that the node is configured with; null: the agent is older.</summary>
+    /// <summary>The lease that the node is configured with.</summary>
     public int? LeaseMilliseconds { get; init; }
 
     /// <summary>The tags in the node's configuration.</summary>
     public NodeTags Tags { get => field ?? NodeTags.None; init; }
 
-    /// <summary>
-    /// Fingerprints of the ring keys: first the one that the node uses, then those that it only accepts. Empty: the agent is older.
-    /// </summary>
+    /// <summary>Fingerprints of the ring keys: first the one that the node uses, then those that it only accepts.</summary>
     public ImmutableArray<string> RingKeys { get => field.IsDefault ? [] : field; init; }
 
     /// <summary>
     /// The certificate that its mysqld shows to clients: <c>cluster</c> (issued by the cluster's CA) or <c>own</c>. Empty: mysqld has not
-    /// run yet, or the agent is older.
+    /// run yet.
     /// </summary>
     public string Certificate { get => field ?? ""; init; }
 
@@ -333,9 +275,7 @@ public sealed record MemberReport
     /// <summary>The node's disk is full: it cannot lead.</summary>
     public bool DiskFull { get; init; }
 
-    /// <summary>
-    /// Its mysqld stayed down for a full disk, and has executed at least these transactions. Null: it runs, or the agent is older.
-    /// </summary>
+    /// <summary>Its mysqld stayed down for a full disk, and has executed at least these transactions. Null: it runs.</summary>
     public GtidSet? LastExecuted { get; init; }
 
     /// <summary>The node has no guard: it does not begin to lead.</summary>
@@ -348,7 +288,7 @@ public sealed record MemberReport
     public ImmutableArray<Reason> Problems { get; init; } = [];
     public ArchivedTail? Archived { get; init; }
 
-    /// <summary>What the node knows about errant transactions; null: the agent is older.</summary>
+    /// <summary>What the node knows about errant transactions.</summary>
     public ErrantTransactions? Errants { get; init; }
 
     /// <summary>Only from the controller: why it does nothing more at the moment.</summary>

@@ -28,7 +28,7 @@ public sealed record MysqldStatus
     public bool ApplierRunning { get; init; }
     public string ApplierError { get; init; } = "";
 
-    /// <summary>MySQL's error number; 0: none, or an older agent reports.</summary>
+    /// <summary>MySQL's error number; 0: none.</summary>
     public int ApplierErrorNumber { get; init; }
 
     /// <summary>The user's table at which the applier stopped; null: unknown. No other node needs to know it.</summary>
@@ -41,13 +41,11 @@ public sealed record MysqldStatus
     /// <summary>How long that still needs if it is as fast as on the leader; null: unknown.</summary>
     public int? ApplyingSecondsLeft { get; init; }
 
-    /// <summary>
-    /// Why the rest of the relay log cannot be read, and so will never be applied. Empty: it can, or an older agent reports.
-    /// </summary>
+    /// <summary>Why the rest of the relay log cannot be read, and so will never be applied. Empty: it can.</summary>
     public string RelayLogProblem { get => field ?? ""; init; }
     public double? LagSeconds { get; init; }
 
-    /// <summary>All open connections, including those of agents and followers; null: an older agent reports.</summary>
+    /// <summary>All open connections, including those of agents and followers.</summary>
     public int? Connections { get; init; }
 
     /// <summary>Sessions whose commit waits for an acknowledgement.</summary>
@@ -69,12 +67,12 @@ public sealed record MysqldStatus
     public bool SemiSyncSource { get; init; }
     public bool SemiSyncReplica { get; init; }
 
-    /// <summary>A checksum of the table of markers, which only agents write to; empty: an older agent reports.</summary>
+    /// <summary>A checksum of the table of markers, which only agents write to.</summary>
     public string Markers { get => field ?? ""; init; }
 
     public GtidSet Holds => Executed.Union(Received);
 
-    /// <summary>Facts that decide whether it can be cloned; null: an older agent reports.</summary>
+    /// <summary>Facts that decide whether it can be cloned.</summary>
     public CloneFacts? ForClone { get; init; }
 
     public bool AllApplied => Executed.Contains(Received);

@@ -100,7 +100,7 @@ public sealed record ServerStatus(
 }
 
 /// <summary>The result of a status query: one of those below.</summary>
-public abstract record ProbeOutcome
+public closed record ProbeOutcome
 {
     public sealed record Answered(ServerStatus Status, TimeSpan Took) : ProbeOutcome;
 

@@ -1,7 +1,7 @@
 namespace MySqlHa.SqlText;
 
 /// <summary>A value from a table or a binary log. <see cref="CellWriter"/> turns it into SQL that gives exactly the same value.</summary>
-public abstract record Cell
+public closed record Cell
 {
     public static readonly Cell Null = new Bare("NULL");
 

@@ -35,7 +35,6 @@ public sealed class CellWriter
         Cell.Bytes bytes => Readable(bytes) ?? Compact(bytes),
         Cell.Cast cast => $"CAST({Write(cast.Value)} AS {cast.Type})",
         Cell.Call call => call.Function + Row(call.Arguments),
-        _ => throw new ArgumentOutOfRangeException(nameof(cell)),
     };
 
     public string Row(IEnumerable<Cell> cells) => $"({string.Join(", ", cells.Select(Write))})";

@@ -14,7 +14,7 @@ namespace MySqlHa.Supervision;
 public sealed record RewindOrder(long Epoch, string ServerUuid, GtidSet Began, GtidSet Keep);
 
 /// <summary>How a rewind ended. All cases are defined here.</summary>
-public abstract record RewindOutcome
+public closed record RewindOutcome
 {
     /// <summary>The transactions are in the archive, and no longer in the log.</summary>
     public sealed record Cut(string Archive, GtidSet Transactions) : RewindOutcome;

@@ -35,7 +35,7 @@ public static class AdminPort
         return "";
     }
 
-    /// <summary>The port of the running server; null: an older agent started it.</summary>
+    /// <summary>The port of the running server; null: it has none.</summary>
     public static int? Of(MysqldOptions options) =>
         File.ReadLines(options.ConfigFile).LastOrDefault(line => line.StartsWith(Setting, StringComparison.Ordinal)) is { } found
         && ushort.TryParse(found.AsSpan(Setting.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : null;

@@ -70,18 +70,10 @@ public sealed partial record MysqldBinary(string Path, Version Version, string V
 
     private static async Task<(int ExitCode, string Output)> RunAsync(string path, string[] options, CancellationToken cancellation)
     {
-        var start = new ProcessStartInfo(path, ["--no-defaults", .. options])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
         try
         {
-            using var process = Process.Start(start)!;
-            var output = process.StandardOutput.ReadToEndAsync(cancellation);
-            var error = process.StandardError.ReadToEndAsync(cancellation);
-            await process.WaitForExitAsync(cancellation);
-            return (process.ExitCode, await output + await error);
+            var run = await Process.RunAndCaptureTextAsync(path, ["--no-defaults", .. options], cancellation);
+            return (run.ExitStatus.ExitCode, run.StandardOutput + run.StandardError);
         }
         catch (Win32Exception e)
         {

@@ -97,7 +97,6 @@ public static class MysqldProcess
             && RunningMysqld.Open(record.Pid, child: false, log) is { } known
             && known.StartTime == record.StartTime)
         {
-            OomScore.Unprotect(known.Pid); // agents up to 0.4.0 did not
             return known;
         }
 

@@ -101,12 +101,8 @@ public static partial class NamedTimeZones
 
         try
         {
-            var start = new ProcessStartInfo(tool, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-            using var process = Process.Start(start)!;
-            process.BeginErrorReadLine(); // discards the warnings about files that are not zones
-            var statements = process.StandardOutput.ReadToEnd();
-            process.WaitForExit();
-            return process.ExitCode == 0 ? statements : "";
+            var run = Process.RunAndCaptureText(tool, arguments); // its errors are warnings about files that are not zones
+            return run.ExitStatus.ExitCode == 0 ? run.StandardOutput : "";
         }
         catch (Win32Exception)
         {

@@ -30,20 +30,10 @@ public static partial class SettingsCheck
         {
             RunFolder.Make(options);
             SecretFile.Write(file, MysqldSettings.RenderAlone(options, settings));
-            var start = new ProcessStartInfo(options.Command) { RedirectStandardOutput = true, RedirectStandardError = true };
-            start.ArgumentList.Add($"--defaults-file={file}");
-            start.ArgumentList.Add("--validate-config");
-            if (Environment.UserName == "root")
-            {
-                start.ArgumentList.Add("--user=root");
-            }
-
-            using var process = Process.Start(start)!;
-            await using var late = cancellation.Register(() => End(process));
-            var output = process.StandardOutput.ReadToEndAsync(cancellation);
-            var error = process.StandardError.ReadToEndAsync(cancellation);
-            await process.WaitForExitAsync(cancellation);
-            return Parse(process.ExitCode, await output + await error, settings.Keys);
+            string[] user = Environment.UserName == "root" ? ["--user=root"] : [];
+            var run = await Process.RunAndCaptureTextAsync(
+                options.Command, [$"--defaults-file={file}", "--validate-config", .. user], cancellation);
+            return Parse(run.ExitStatus.ExitCode, run.StandardOutput + run.StandardError, settings.Keys);
         }
         catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException)
         {
@@ -53,18 +43,6 @@ public static partial class SettingsCheck
         finally
         {
             File.Delete(file);
-        }
-    }
-
-    private static void End(Process process)
-    {
-        try
-        {
-            process.Kill();
-        }
-        catch (InvalidOperationException)
-        {
-            // The process has already exited.
         }
     }
 

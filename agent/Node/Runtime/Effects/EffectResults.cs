@@ -13,13 +13,8 @@ internal static class EffectResults
     {
         Outcome<T>.Done => new EffectResult(),
         Outcome<T>.Refused { Refusal.Reason: RefusalReason.RollsBack } => Failed("rolling-back", ServerCalls.Sentence(outcome)),
-        _ => Failed(CodeOf(outcome), ServerCalls.Sentence(outcome)),
-    };
-
-    private static string CodeOf<T>(Outcome<T> outcome) => outcome switch
-    {
-        Outcome<T>.Refused => "refused",
-        Outcome<T>.Failed => "mysql-error",
-        _ => "unknown",
+        Outcome<T>.Refused => Failed("refused", ServerCalls.Sentence(outcome)),
+        Outcome<T>.Failed => Failed("mysql-error", ServerCalls.Sentence(outcome)),
+        Outcome<T>.Unknown => Failed("unknown", ServerCalls.Sentence(outcome)),
     };
 }

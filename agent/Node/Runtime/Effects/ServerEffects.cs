@@ -67,7 +67,9 @@ internal sealed class ServerEffects(
         PassKnownEnd pass => await PassKnownEndAsync(server, pass, life),
         ApplySettings apply => await _settings.ApplyAsync(server, apply, life),
         CheckSettings check => await _settings.CheckAsync(server, check, life),
-        _ => throw new InvalidOperationException($"no such effect: {effect.GetType().Name}"),
+        InitialiseData or StartMysqld or KillMysqld or CloseData or DiscardData or ReseedServer or AbandonClone or InstallCopy
+            or RewindBinlog or ReadOwnLog or ReadRelayLog or ReadErrants or MeasureReach or RunLinkStep or ReadTurn or RunStandbyStep =>
+            throw new InvalidOperationException($"{effect.GetType().Name} is an effect of {nameof(EffectRunner)}"),
     };
 
     /// <summary>A proof's pause takes a few statements. If it hangs, the applier goes first, and the proof notices that.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
@@ -16,17 +15,7 @@ internal sealed class FrameSender(ILogger logger, Func<NodeId, string> nameOf)
 {
     private const int QuietMinutes = 10;
 
-    private readonly ConcurrentDictionary<NodeId, bool> _unpacks = [];
     private readonly Dictionary<NodeId, Instant> _loggedAt = [];
-
-    /// <summary>Learns from a node's report which encodings it can read. Thread-safe.</summary>
-    public void OnReceived(NodeId from, PeerMessage message)
-    {
-        if (message is ReportFrame { Report: var report } && report.Node == from)
-        {
-            _unpacks[from] = report.Unpacks;
-        }
-    }
 
     public void Send(RingTransport ring, ImmutableArray<(NodeId To, NodeAddress Address, PeerMessage Message, bool Urgent)> frames)
     {
@@ -39,9 +28,7 @@ internal sealed class FrameSender(ILogger logger, Func<NodeId, string> nameOf)
             try
             {
                 (plain, packed, last) = ReferenceEquals(message, last) ? (plain, packed, last) : (PeerCodec.Encode(message), null, message);
-                var bytes = plain.Length > PeerCodec.MaxBytes || (plain.Length > PeerCodec.WorthPacking && _unpacks.GetValueOrDefault(to))
-                    ? packed ??= PeerCodec.Pack(plain)
-                    : plain;
+                var bytes = plain.Length > PeerCodec.WorthPacking ? packed ??= PeerCodec.Pack(plain) : plain;
                 if (urgent && plain.Length <= RingTransport.MaxDatagram)
                 {
                     ring.SendDatagram(address.Host, address.RingPort, plain);

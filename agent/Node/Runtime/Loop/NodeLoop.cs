@@ -143,7 +143,6 @@ internal sealed class NodeLoop : IRingReceiver
         try
         {
             var message = _reports.Decode(from, payload.Span);
-            _frames.OnReceived(from, message);
             if (!Urgency.Of(message) || !_copies.IsDuplicate(BootClock.Now, from, asDatagram: false, payload.Span))
             {
                 Post(new FrameReceived(from, message));

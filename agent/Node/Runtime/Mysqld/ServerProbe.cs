@@ -32,7 +32,6 @@ internal sealed class ServerProbe(AgentOptions options, string socket, DeferredL
             ProbeOutcome.TurnedAway turned => EffectResults.Failed("turned-away", turned.Sentence),
             ProbeOutcome.Unreachable gone => EffectResults.Failed("unreachable", gone.Sentence),
             ProbeOutcome.Hangs hangs => EffectResults.Failed("hangs", hangs.Sentence),
-            var outcome => EffectResults.Failed("unknown", outcome.ToString() ?? ""),
         };
 
         // A repair switches super_read_only off for itself, which is no reason to fence the server.

@@ -18,7 +18,9 @@ internal static class StartPorts
     /// visible, the port may become free, so it waits for up to five seconds.
     /// </summary>
     /// <param name="mysqldRuns">This node's own mysqld has its port already.</param>
-    public static async Task RequireFreeAsync(AgentOptions options, bool mysqldRuns, bool hasProxyPorts, CancellationToken cancellation)
+    /// <param name="kept">The proxy's sockets that this agent has taken over.</param>
+    public static async Task RequireFreeAsync(
+        AgentOptions options, bool mysqldRuns, IReadOnlyList<Socket> kept, CancellationToken cancellation)
     {
         var ports = options.Ports;
         (string Host, int Port, ProtocolType Protocol, string Key)[] needed =
@@ -27,11 +29,11 @@ internal static class StartPorts
             (options.Listen, ports.Ring, ProtocolType.Udp, "ports.ring"),
             (options.HttpListen, ports.Http, ProtocolType.Tcp, "ports.http"),
             .. mysqldRuns ? [] : new[] { (options.Listen, ports.Mysql, ProtocolType.Tcp, "ports.mysql") },
-            .. hasProxyPorts || options.Proxy is not { } proxy ? [] : new[]
+            .. options.Proxy is not { } proxy ? [] : new[]
             {
                 (proxy.Listen, proxy.ReadWrite, ProtocolType.Tcp, "proxy.read-write"),
                 (proxy.Listen, proxy.ReadOnly, ProtocolType.Tcp, "proxy.read-only"),
-            },
+            }.Where(wanted => !kept.Any(socket => socket.LocalEndPoint is IPEndPoint at && at.Port == wanted.Item2)),
         ];
         for (var since = Environment.TickCount64; ;)
         {

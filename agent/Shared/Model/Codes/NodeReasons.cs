@@ -64,6 +64,10 @@ internal static class NodeReasons
             + "counts, and its `mysqld` stays down",
             "Stop its agent, empty `data` completely, including "
             + "`state/node-id`, and start it: it joins as a new node"),
+        new(["older-agent"],
+            "Its agent is older than 0.6.0. It may not join, and as a member neither its votes nor its promises count",
+            "Stop all agents, install the new version on every node, and start them all",
+            "operation/upgrade-agent.md#from-050-and-older"),
         new(["twins"],
             "Two agents have used the same id for at least five seconds: a node's disk was copied "
             + "to another machine. Neither votes nor promises count meanwhile",

@@ -15,7 +15,7 @@ internal static class RequestReasons
             "Repeat the request, if necessary at another node"),
         new(["no-answer", "timed-out"], "The result is unknown",
             "Check `mysqlha history` before you repeat the request"),
-        new(["unknown-verb", "older-agent"], "An agent is too old for this request", "Upgrade it first"),
+        new(["unknown-verb"], "An agent is too old for this request", "Upgrade it first"),
         new(["does-not-ask"], "An agent answers at this address, but has not asked to join for 30 s",
             "Ask it why: `mysqlha status --address ADDRESS`"),
         new(["other-key"], "The agent at this address has another ring key", "Give it this ring's key"),

@@ -1,6 +1,6 @@
 namespace MySqlHa.Model;
 
-/// <summary>What a view shows of the work after which members serve. Agents up to 0.5.0 report no job, so their activity counts.</summary>
+/// <summary>What a view shows of the work after which members serve. Work without a job counts by its activity.</summary>
 public static class MemberJobs
 {
     /// <summary>The member's own work, and that of the others if it cannot go on without them.</summary>

@@ -43,7 +43,7 @@ namespace MySqlHa.Model;
 [JsonDerivedType(typeof(KeepKeyRequest), "keep-backup-key")]
 [JsonDerivedType(typeof(VerifyBackupsRequest), "verify-backups")]
 [JsonDerivedType(typeof(CompareRequest), "compare")]
-public abstract record OperatorRequest(long SeenEpoch);
+public closed record OperatorRequest(long SeenEpoch);
 
 /// <summary>A planned change of leader, which loses nothing. <paramref name="To"/> null: to the best follower.</summary>
 /// <param name="WaitMilliseconds">
@@ -52,7 +52,7 @@ public abstract record OperatorRequest(long SeenEpoch);
 /// </param>
 /// <param name="Force">The sessions are ended after that time, and the switchover is not dropped.</param>
 /// <param name="WritersOnly">See <see cref="IInterruptsClients.WritersOnly"/>.</param>
-/// <remarks>Older agents refuse unknown properties, so values that were not requested are not sent.</remarks>
+/// <remarks>An agent refuses properties that it does not know, so values that were not requested are not sent.</remarks>
 public sealed record SwitchoverRequest(
     long SeenEpoch,
     NodeId? To,
@@ -173,7 +173,7 @@ public sealed record RollingRequest(
 public sealed record StopRollingRequest(long SeenEpoch) : OperatorRequest(SeenEpoch);
 
 /// <summary>A request that the agent of one server carries out.</summary>
-public abstract record ServerRequest(long SeenEpoch) : OperatorRequest(SeenEpoch);
+public closed record ServerRequest(long SeenEpoch) : OperatorRequest(SeenEpoch);
 
 /// <summary>Reads what the server's statements cost, and which sessions wait for others. Changes nothing, but needs a token.</summary>
 /// <param name="By">One of <see cref="ServerLoad.Orders"/>.</param>
@@ -211,7 +211,7 @@ public sealed record CompareRequest(long SeenEpoch, NodeId Node, string? Schema,
 }
 
 /// <summary>A request about MySQL accounts for tools (<see cref="UserRules"/>); the leader's agent carries it out.</summary>
-public abstract record UserRequest(long SeenEpoch) : ServerRequest(SeenEpoch);
+public closed record UserRequest(long SeenEpoch) : ServerRequest(SeenEpoch);
 
 /// <summary>Creates an account. The answer has its password, which is shown nowhere else.</summary>
 /// <param name="For">One of <see cref="UserRules.Purposes"/>.</param>

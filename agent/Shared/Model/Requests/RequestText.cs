@@ -52,7 +52,6 @@ public static class RequestText
         VerifyBackupsRequest verify => $"backup verify {name(verify.Node)}",
         CompareRequest compare => $"compare {name(compare.Node)}",
         KillRequest kill => string.Create(CultureInfo.InvariantCulture, $"kill {kill.Session} on {name(kill.Node)}"),
-        _ => request.GetType().Name,
     };
 
     /// <summary>Whether the request only reads or checks, and changes nothing.</summary>

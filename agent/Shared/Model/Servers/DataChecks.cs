@@ -12,7 +12,7 @@ public sealed record AlteredTable(long Id, TableName? Table = null)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Undecided { get; init; }
 
-    /// <summary>The server_uuid of each follower that has found it equal; null: none, or the leader's agent is older.</summary>
+    /// <summary>The server_uuid of each follower that has found it equal; null: none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImmutableList<string>? ComparedBy { get; init; }
 

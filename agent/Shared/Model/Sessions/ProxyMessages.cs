@@ -30,7 +30,7 @@ public sealed record ProxyMessage
 
     public AccountQuestion? Account { get; init; }
 
-    /// <summary>Asks for an event. An agent of 0.5.0 gives an empty answer.</summary>
+    /// <summary>Asks for an event.</summary>
     public SuspectStatement? Suspect { get; init; }
 }
 
@@ -72,7 +72,7 @@ public sealed record AgentNotice(
     /// <summary>The certificates that verify a link's source, as PEM; empty: it is not verified; null: as before.</summary>
     public string? SourceAuthority { get; init; }
 
-    /// <summary>Null: the node has not led since its agent started, or the agent is older.</summary>
+    /// <summary>Null: the node has not led since its agent started.</summary>
     public LeaderLife? Life { get; init; }
 }
 

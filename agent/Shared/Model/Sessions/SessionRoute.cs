@@ -48,7 +48,7 @@ public sealed record SessionRoute(string Cluster, long Epoch, bool Closed, bool 
     /// <summary>The server that takes the writes after the drain; null: unknown, or it allows no login yet.</summary>
     public RouteTarget? Next { get; init; }
 
-    /// <summary>Null: there never was a link, or the agent is older.</summary>
+    /// <summary>Null: there never was a link.</summary>
     public LinkRoute? Link { get; init; }
 
     /// <summary>R25: another cluster takes the writes. The leader serves reads, and no session waits for it to become writable.</summary>

@@ -17,7 +17,7 @@ public sealed class SessionTerms
 
     public void Heard(SessionRoute route) => _sideSince = Math.Max(_sideSince, route.Link?.SideSince ?? 0);
 
-    /// <summary>An older agent says nothing of links. It names no writer while the source takes the writes.</summary>
+    /// <summary>A route without a link counts for the side that was last heard of.</summary>
     public long Of(SessionRoute route)
     {
         var sideSince = route.Link is { } link && link.Revision < _sideSince ? link.SideSince : _sideSince;

@@ -59,10 +59,5 @@ public static class StandbyLines
     }
 
     /// <summary>The primary's clock may be ahead of this machine's.</summary>
-    private static string Age(TimeSpan age) => age switch
-    {
-        { TotalHours: >= 2 } => Invariant($"{age.TotalHours:0} h"),
-        { TotalMinutes: >= 2 } => Invariant($"{age.TotalMinutes:0} min"),
-        _ => Invariant($"{Math.Max(0, age.TotalSeconds):0.0} s"),
-    };
+    private static string Age(TimeSpan age) => TimeText.Rounded(age > TimeSpan.Zero ? age : TimeSpan.Zero, tenths: true);
 }

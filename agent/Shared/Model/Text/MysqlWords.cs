@@ -49,7 +49,7 @@ public static partial class MysqlWords
     }
 
     /// <summary>
-    /// Replaces applier errors within a text by the result of <see cref="OfApplier"/>. Agents of early versions quote them in full.
+    /// Replaces applier errors within a text by the result of <see cref="OfApplier"/>. Early versions stored them in full.
     /// </summary>
     public static string WithoutRows(string text)
     {

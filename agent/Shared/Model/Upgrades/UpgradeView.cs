@@ -50,7 +50,7 @@ public sealed record UpgradeView(
     long Revision, DateTimeOffset BegunAt, UpgradePhase Phase, string Mysqld, string From, string To, NodeId? Rehearser, string Doing,
     string? Problem, ImmutableArray<string> Obstacles, ImmutableArray<string> Notes)
 {
-    /// <summary>The node that is out of service for its change of program; null: none, or an older agent answers.</summary>
+    /// <summary>The node that is out of service for its change of program; null: none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeId? Changing { get; init; }
 }

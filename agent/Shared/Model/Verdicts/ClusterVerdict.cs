@@ -17,7 +17,7 @@ public enum VerdictLevel
 
 /// <summary>
 /// Whether the cluster does its work, as one node sees it. The commands, the page, the metrics and CloudWatch all show this. It needs
-/// nothing but a view, which may come from an agent of any release.
+/// nothing but a view.
 /// </summary>
 /// <param name="Summary">One sentence.</param>
 public sealed record ClusterVerdict(VerdictLevel Level, string Summary, ImmutableArray<Alarm> Alarms, ImmutableArray<PlannedWork> Planned)

@@ -6,6 +6,9 @@ public static class MemberAlarms
     /// <summary>The code of a member's problem with its port for sessions.</summary>
     public const string SessionProxy = "session-proxy";
 
+    /// <summary>The code of a member's problem if its agent is too old for the ring. Its reports are then ignored.</summary>
+    public const string OlderAgent = "older-agent";
+
     private const string LateChecks = "a check of its data takes more than half a week; raise 'check-percent', or use faster machines";
 
     private const long MiB = 1024 * 1024;
@@ -18,9 +21,10 @@ public static class MemberAlarms
         var isInPlannedWork = PlannedWork.On(view, member) is not null;
         var failsToFollow = !isInPlannedWork && FailsToFollow(view, member);
         var gap = view.Standby?.AwaitsData() == true ? null : Problem(member, "backup-gap");
+        var silence = Problem(member, OlderAgent) ?? "does not report; check its machine, agent and network";
         (string Code, string? Text)[] checks =
         [
-            (Alarm.MemberGone, IsGone(member) && !member.Rebooting ? "does not report; check its machine, agent and network" : null),
+            (Alarm.MemberGone, IsGone(member) && !member.Rebooting ? silence : null),
             (Alarm.NotFollowing, failsToFollow ? "does not follow the leader; see 'mysqlha explain'" : null),
             (Alarm.Lagging, isInPlannedWork ? null : Lag(member)),
             (Alarm.Unguarded, Problem(member, "unguarded")),

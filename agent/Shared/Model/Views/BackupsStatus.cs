@@ -76,7 +76,7 @@ public sealed record BackupWork(string Kind)
 /// <param name="Tables">How many tables were compared.</param>
 public sealed record ProofStatus(DateTimeOffset Begun, long Seconds, bool Holds, int Tables)
 {
-    /// <summary>The share of the data that was compared; null: an older agent reports.</summary>
+    /// <summary>The share of the data that was compared.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Percent { get; init; }
 

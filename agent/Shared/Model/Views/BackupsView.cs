@@ -23,7 +23,7 @@ public sealed record BackupsView(string Place, string Key, DateTimeOffset? From,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FailedProof? FailedProof { get; init; }
 
-    /// <summary>The periods in which every moment can be restored, oldest first; null: an older agent answers.</summary>
+    /// <summary>The periods in which every moment can be restored, oldest first.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RestorablePeriod>? Periods { get; init; }
 

@@ -92,7 +92,7 @@ public sealed record EpochView
     public required string LeaderAddress { get; init; }
     public required string ServerUuid { get; init; }
 
-    /// <summary>Also of a member that was removed since; null: an older agent answers.</summary>
+    /// <summary>Also of a member that was removed since.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LeaderName { get; init; }
 
@@ -113,7 +113,7 @@ public sealed record EpochView
     /// <summary>How long the change to this epoch took, phase by phase; null: not measured.</summary>
     public EpochPhases? Phases { get; init; }
 
-    /// <summary>Planned switchovers that were dropped in this epoch, oldest first; empty too if an older agent answers.</summary>
+    /// <summary>Planned switchovers that were dropped in this epoch, oldest first.</summary>
     public ImmutableArray<DroppedPlanView> PlansDropped { get => field.IsDefault ? [] : field; init; }
 }
 
@@ -174,7 +174,7 @@ public sealed record ClusterView
     /// <summary>The leader is writable, or read-only because of the link.</summary>
     public bool LeaderServes { get => field || LeaderWritable; init; }
 
-    /// <summary>The leader serves, and no reason says that its commits wait. Agents up to 0.4.0 may give only the second.</summary>
+    /// <summary>The leader serves, and no reason says that its commits wait.</summary>
     public bool LeaderCommits => LeaderServes && !Reasons.Any(r => r.Code is WritesWait or "data-plane-cut");
 
     /// <summary>Computed at each reading, and never taken from JSON.</summary>
@@ -211,9 +211,7 @@ public sealed record ClusterView
     /// <summary>What the cluster waits for, and why.</summary>
     public ImmutableArray<Reason> Reasons { get; init; } = [];
 
-    /// <summary>
-    /// Why the leader leads, and what would happen if it were lost; null: there is no cluster yet, or the agent is older.
-    /// </summary>
+    /// <summary>Why the leader leads, and what would happen if it were lost; null: there is no cluster yet.</summary>
     public Explanation? Explanation
     {
         get => _explanation?.Value;
@@ -267,16 +265,16 @@ public sealed record ClusterView
         init => _groups = value;
     }
 
-    /// <summary>The proxy's ports on the node that answers; null: it has none, or its agent is older.</summary>
+    /// <summary>The proxy's ports on the node that answers; null: it has none.</summary>
     public ProxyView? Proxy { get; init; }
 
     /// <summary>The session proxy of the agent that answers does not have its port yet. An older proxy may still serve it.</summary>
     public bool SessionsStarting { get; init; }
 
-    /// <summary>The settings that the whole cluster has; null: an older agent answers.</summary>
+    /// <summary>The settings that the whole cluster has.</summary>
     public ConfigurationView? Configuration { get; init; }
 
-    /// <summary>The rolling restart under way, or the last one; null: there was none, or an older agent answers.</summary>
+    /// <summary>The rolling restart under way, or the last one; null: there was none.</summary>
     public RollingView? Rolling { get; init; }
 
     /// <summary>The node that answers leads the open epoch. It may not serve yet.</summary>

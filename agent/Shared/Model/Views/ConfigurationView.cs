@@ -33,9 +33,7 @@ public sealed record MemberConfigurationView
     public required NodeId Id { get; init; }
     public required string Name { get; init; }
 
-    /// <summary>
-    /// The version that its mysqld uses, except for pending settings; null: the member is not heard, or its agent is older.
-    /// </summary>
+    /// <summary>The version that its mysqld uses, except for pending settings; null: the member is not heard.</summary>
     public long? Version { get; init; }
 
     /// <summary>Settings that mysqld reads only when it starts, and that have changed since.</summary>

@@ -58,11 +58,11 @@ public sealed record MemberView
     /// <summary>A long operation that is under way: "cloning from 127.0.0.12: 40 %"; empty: none.</summary>
     public string Activity { get; init; } = "";
 
-    /// <summary>The progress of its start, clone, restore or catching up; null: none is under way, or its agent is older.</summary>
+    /// <summary>The progress of its start, clone, restore or catching up; null: none is under way.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JobProgress? Job { get; init; }
 
-    /// <summary>Its base copy or proof; null: none is under way, or its agent is older.</summary>
+    /// <summary>Its base copy or proof; null: none is under way.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BackupWork? BackupWork { get; init; }
 
@@ -70,19 +70,15 @@ public sealed record MemberView
     public string? Applying { get; init; }
     public ImmutableArray<Reason> Problems { get; init; } = [];
 
-    /// <summary>The tags in its configuration: <c>nofailover</c>, <c>priority=200</c>; empty too if an older agent answers.</summary>
+    /// <summary>The tags in its configuration: <c>nofailover</c>, <c>priority=200</c>.</summary>
     public ImmutableArray<string> Tags { get => field.IsDefault ? [] : field; init; }
 
     /// <summary>
-    /// Fingerprints of the ring keys: first the one that it uses, then those that it only accepts. Empty: it is not heard, or its agent is
-    /// older.
+    /// Fingerprints of the ring keys: first the one that it uses, then those that it only accepts. Empty: it is not heard.
     /// </summary>
     public ImmutableArray<string> RingKeys { get => field.IsDefault ? [] : field; init; }
 
-    /// <summary>
-    /// The certificate that its mysqld shows to clients: <c>cluster</c> or <c>own</c>. Empty: mysqld has not run yet, or the agent is
-    /// older.
-    /// </summary>
+    /// <summary>The certificate that its mysqld shows to clients: <c>cluster</c> or <c>own</c>. Empty: mysqld has not run yet.</summary>
     public string Certificate { get => field ?? ""; init; }
 
     /// <summary><see cref="Certificate"/>: issued by the cluster's CA.</summary>
@@ -101,7 +97,7 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DataDefect? Defect { get; init; }
 
-    /// <summary>How far its data is verified; null: it is not heard, or its agent is older.</summary>
+    /// <summary>How far its data is verified; null: it is not heard.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DataChecks? Checks { get; init; }
 
@@ -113,7 +109,7 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? SyncMilliseconds { get; init; }
 
-    /// <summary>Its load and space; null: it is not heard, or its agent is older.</summary>
+    /// <summary>Its load and space; null: it is not heard.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeUsage? Usage { get; init; }
 

@@ -7,7 +7,7 @@ namespace MySqlHa.Model;
 /// <param name="MaxConnections">The limit for clients of the agent's ports together.</param>
 public sealed record ProxyView(string Host, ProxyPortView ReadWrite, ProxyPortView ReadOnly, int MaxConnections)
 {
-    /// <summary>The port for readers of the binary log; null: it is off or taken, or the agent is older.</summary>
+    /// <summary>The port for readers of the binary log; null: it is off or taken.</summary>
     public ProxyPortView? Binlog { get; init; }
 
     /// <summary>Clients that had to wait for a server. <see cref="WaitedInVain"/> counts those that got none.</summary>
@@ -29,7 +29,7 @@ public sealed record ProxyView(string Host, ProxyPortView ReadWrite, ProxyPortVi
     /// <summary>Bytes forwarded in both directions.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>The node's session proxy; null: it does not run, or the agent is older.</summary>
+    /// <summary>The node's session proxy; null: it does not run.</summary>
     public SessionProxyView? Sessions { get; init; }
 
     /// <summary>On the leader: the session proxies that run beside applications.</summary>

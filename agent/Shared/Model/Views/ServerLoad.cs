@@ -9,7 +9,7 @@ public sealed record ServerLoad(DateTimeOffset? Since, IReadOnlyList<StatementCo
 
     public const int MaxStatements = 100;
 
-    /// <summary>Clients' statements under way and idle open transactions, the oldest first; null: the agent is older.</summary>
+    /// <summary>Clients' statements under way and idle open transactions, the oldest first.</summary>
     public IReadOnlyList<SessionView>? Running { get; init; }
 
     /// <summary>How many there are in all; the list is limited. The same for the next one.</summary>

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Transport;
 
 /// <summary>The outcome of a handshake: a stream to an authenticated peer, or a refusal and the sentence that explains it.</summary>
-internal abstract record HandshakeOutcome
+internal closed record HandshakeOutcome
 {
     /// <param name="Peer">The node that the peer's certificate names.</param>
     /// <param name="Stream">The encrypted stream. The receiver of the outcome has to dispose it.</param>

@@ -38,7 +38,7 @@ public sealed class NodeProxyTests : OwnCluster
 
         // After a stop that is no restart, clients with several addresses must be refused, so that they try the next.
         await node.StopAsync();
-        new TcpClient(node.Host, 6446).Dispose();
+        Array.ForEach([6446, 6447, 6451], port => new TcpClient(node.Host, port).Dispose());
         Assert.True(await client.PingAsync(TestContext.Current.CancellationToken));
         await Eventually.HoldsAsync("port 6446 is closed", () =>
             Record.Exception(() => new TcpClient(node.Host, 6446).Dispose()) is not null);

@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using MySqlHa.Forwarding;
 using MySqlHa.Model;
+using MySqlHa.Sessions;
 using Xunit;
 
 namespace MySqlHa.Tests.Units.Forwarding;
@@ -106,6 +107,39 @@ public sealed class BinlogPortTests : ProxyFixture, IDisposable
 
         Assert.Equal("a", await writer.ReadGreetingAsync());
         Assert.Null(proxy.View().Binlog);
+    }
+
+    [Fact]
+    public async Task A_reader_that_connects_during_a_restart_of_the_agent_is_served_by_the_next_one()
+    {
+        var (leader, follower) = (Server('a'), Server('b'));
+        var control = new ProxyControl(Guid.NewGuid().ToString());
+        using var keeper = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        keeper.Bind(control.Address);
+        keeper.Listen();
+        using var stopping = new CancellationTokenSource();
+        var keeping = control.ServeAsync([keeper], "", stopping.Token);
+        ProxyOptions again;
+        int port;
+        using (var listener = ClientProxy.ListenForBinlog(Options.Host, 0, NullLogger.Instance))
+        using (var before = ClientProxy.Start(Options with { BinlogListener = listener }, NullLogger.Instance))
+        {
+            again = Options with { ReadWritePort = before.ReadWritePort, ReadOnlyPort = before.ReadOnlyPort };
+            port = before.BinlogPort!.Value;
+            control.Deposit(before.Listeners);
+        }
+
+        using var reader = await ProxyClient.ConnectAsync(port);
+        var kept = control.Withdraw();
+        using var binlog = ClientProxy.ListenForBinlog(Options.Host, port, NullLogger.Instance, kept);
+        using var after = ClientProxy.Start(
+            again with { Self = follower.Id, BinlogListener = binlog, LeaseRuns = () => false }, NullLogger.Instance, kept);
+        after.Follow(To(leader) with { BinlogSources = [follower.Target] });
+
+        Assert.Equal("b", await reader.ReadGreetingAsync());
+        Assert.Equal(kept, after.Listeners);
+        await stopping.CancelAsync();
+        await keeping;
     }
 
     private static RouteTarget AgentOf(GreetingServer server, ClientProxy proxy) => server.Target with { Port = proxy.BinlogPort!.Value };

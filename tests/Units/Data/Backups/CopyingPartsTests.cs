@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.IO.Compression;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using MySqlHa.Backups;
@@ -15,7 +16,6 @@ public sealed class CopyingPartsTests : IDisposable
     private const string Id = "20260301T000000Z-c0ffee";
     private readonly string _root = Directory.CreateTempSubdirectory("ha-parts").FullName;
     private readonly BackupKeys _keys = new([BackupKey.Make()]);
-    private int _format = BaseCopy.WithZstandard;
 
     private string Store => Directory.CreateDirectory(Path.Combine(_root, "store")).FullName;
 
@@ -30,10 +30,8 @@ public sealed class CopyingPartsTests : IDisposable
     [InlineData(7)]
     [InlineData(100)]
     [InlineData(1 << 20)]
-    [InlineData(100, BaseCopy.WithBrotli)]
-    public async Task Files_are_restored_byte_for_byte_with_any_part_length(int partLength, int format = BaseCopy.WithZstandard)
+    public async Task Files_are_restored_byte_for_byte_with_any_part_length(int partLength)
     {
-        _format = format;
         var before = Files(
             ("ibdata1", 100), ("empty", 0), ("shop/orders.ibd", 250), ("shop/t#p#p0.ibd", 1), ("@0024x/last", 0), ("undo_001", 33));
         var copy = await SendAsync(before, partLength);
@@ -95,13 +93,21 @@ public sealed class CopyingPartsTests : IDisposable
         Assert.Equal(before, Read(Target));
     }
 
-    [Theory]
-    [InlineData(BaseCopy.WithZstandard, "0.3.2", "0.3.2", "0.3.2")]
-    [InlineData(BaseCopy.WithBrotli, "0.3.2", "0.3.1", "0.3.2")]
-    [InlineData(BaseCopy.WithBrotli, "0.3.2", "")]
-    [InlineData(BaseCopy.WithBrotli)]
-    public void The_new_format_is_written_only_if_every_member_reads_it(int format, params string[] versions) =>
-        Assert.Equal(format, BaseCopying.FormatFor(versions));
+    [Fact]
+    public async Task A_copy_that_a_release_wrote_with_Brotli_is_restored()
+    {
+        var before = Files(("ibdata1", 100));
+        var (plain, packed) = (Convert.FromHexString(before["ibdata1"]), new byte[200]);
+        Assert.True(BrotliEncoder.TryCompress(plain, packed, out var length, quality: 1, window: 22));
+        await Vault.WriteAsync(ObjectNames.Part(Id, 0), packed.AsMemory(0, length), CancellationToken.None);
+        var copy = Manifest([new CopiedFile("ibdata1", 100)], [PartCodec.Hash(plain)], 100) with { Format = BaseCopy.WithBrotli };
+        await CopyManifests.WriteAsync(Vault, Id, copy, CancellationToken.None);
+
+        var read = await BaseCopies.ReadAsync(Vault, Id, CancellationToken.None);
+        await CopyWriter.RestoreAsync(Vault, Id, read!, Target, Pace.Of(0), new Reports(), CancellationToken.None);
+
+        Assert.Equal(before, Read(Target));
+    }
 
     [Theory]
     [InlineData(50, 6, 100, 50)]
@@ -272,14 +278,15 @@ public sealed class CopyingPartsTests : IDisposable
         }
 
         ImmutableArray<CopiedFile> listed = [.. files.Select(f => new CopiedFile(f.Key, f.Value.Length / 2))];
-        var sender = new PartSender(Vault, Id, data, listed, partLength) { Inspect = inspect ?? ((_, _) => { }), Format = _format };
-        var copy = Manifest(listed, await sender.SendAsync(new Reports(), CancellationToken.None), partLength) with { Format = _format };
+        var sender = new PartSender(Vault, Id, data, listed, partLength) { Inspect = inspect ?? ((_, _) => { }) };
+        var copy = Manifest(listed, await sender.SendAsync(new Reports(), CancellationToken.None), partLength);
         await CopyManifests.WriteAsync(Vault, Id, copy, CancellationToken.None);
         return (await BaseCopies.ReadAsync(Vault, Id, CancellationToken.None))!;
     }
 
     private static BaseCopy Manifest(ImmutableArray<CopiedFile> files, ImmutableArray<string> parts, int partLength) => new()
     {
+        Format = BaseCopy.WithZstandard,
         Transactions = GtidSet.Empty, Begun = DateTimeOffset.UnixEpoch, Ended = DateTimeOffset.UnixEpoch, Node = "n", Server = "8.4.2",
         Settings = ImmutableSortedDictionary<string, string>.Empty, Files = files, Parts = parts, PartLength = partLength,
     };

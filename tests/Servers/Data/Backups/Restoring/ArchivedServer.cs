@@ -157,13 +157,12 @@ internal sealed class ArchivedServer : IAsyncDisposable
             .Select(f => new CopiedFile(Path.GetRelativePath(scratch, f.FullName), f.Length))
             .OrderBy(f => f.Path, StringComparer.Ordinal).ToImmutableArray();
         var begun = DateTimeOffset.UtcNow;
-        // The format of earlier releases. CopyingTests and the clusters restore the newest one.
-        var hashes = await new PartSender(Vault(), id, scratch, files, partLength) { Format = BaseCopy.WithBrotli }
+        var hashes = await new PartSender(Vault(), id, scratch, files, partLength)
             .SendAsync(new Progress<CopyProgress>(), TestNode.Within(300));
         var copy = new BaseCopy
         {
             Transactions = transactions, Begun = begun, Ended = DateTimeOffset.UtcNow, Node = "n1", Server = "8.4.0", Files = files,
-            Parts = hashes,
+            Parts = hashes, Format = BaseCopy.WithZstandard,
             PartLength = partLength, Settings = ImmutableSortedDictionary<string, string>.Empty.Add("innodb_page_size", "16384"),
         };
         await CopyManifests.WriteAsync(Vault(), id, copy, TestNode.Within(60));
