@@ -177,8 +177,12 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         {
             var explained = FailoverForecast.Of(observed, alone);
             var numbers = members.ToDictionary(m => m.Id, m => m.Number);
-            return explained with { Members = [.. explained.Members.OrderBy(m => numbers.GetValueOrDefault(m.Id, int.MaxValue))] };
+            var ordered = explained.Members.OrderBy(m => numbers.GetValueOrDefault(m.Id, int.MaxValue));
+            return explained with { Members = [.. ordered.Select(m => m with { Remarks = [.. m.Remarks, .. TooOld(m.Id)] })] };
         });
+
+        IEnumerable<Reason> TooOld(NodeId member) =>
+            members.Where(m => m.Id == member).SelectMany(m => m.Problems).Where(p => p.Code == MemberAlarms.OlderAgent);
     }
 
     private Reason NoQuorum()

@@ -1,4 +1,4 @@
--- Election as a service: leases for applications, in plain SQL. Made by `mysqlha election install`; docs/election.md says what it promises.
+-- Election as a service: leases for applications, in plain SQL. Made by `mysqlha election install`; see docs/applications/election.md.
 --
 -- One row per service. A candidate that got the lease holds it until it is over by the database's clock, and each election gets the next
 -- term: a number that only grows, for fencing what the leader writes elsewhere.

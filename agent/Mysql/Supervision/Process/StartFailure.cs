@@ -10,6 +10,9 @@ internal static class StartFailure
 {
     private const int NoSpace = 28;
 
+    private const string AppArmor = "If AppArmor confines this mysqld, allow the node's data folder in "
+        + "/etc/apparmor.d/local/usr.sbin.mysqld, or name another mysqld.";
+
     public static SupervisionException FromState(DataDirectoryState state, MysqldOptions options) => state switch
     {
         DataDirectoryState.ForeignData => new SupervisionException(
@@ -49,6 +52,7 @@ internal static class StartFailure
         var end = exit.Signal is { } signal ? $"signal {signal}" : $"code {exit.ExitCode}";
         bool Says(params string[] words) => words.Any(w => all.Contains(w, StringComparison.OrdinalIgnoreCase));
 
+        var isDenied = Says("Permission denied", "errno: 13", "error number 13", "Could not open required defaults file");
         return true switch
         {
             _ when Says("running on port: ") && !Says($"running on port: {options.Port} ") =>
@@ -62,11 +66,12 @@ internal static class StartFailure
                     $"The data directory '{options.DataDirectory}' is in use by another mysqld. The log says: {quoted}"),
             _ when Says("No space left", "errno: 28", "OS errno 28", "error number 28", "disk is full") =>
                 new(SupervisionError.DiskFull, $"mysqld could not start because the disk is full. Its log says: {quoted}"),
-            _ when Says("Permission denied", "errno: 13", "error number 13") && options.Confinement is not null =>
+            _ when isDenied && options.Confinement is not null =>
                 new(SupervisionError.Permissions,
-                    $"mysqld may not use a file: check its owner, or try {Confinement.Variable}=no. Its log says: {quoted}"),
-            _ when Says("Permission denied", "errno: 13", "error number 13") =>
-                new(SupervisionError.Permissions, $"mysqld may not use its files under '{options.DataDirectory}'. Its log says: {quoted}"),
+                    $"mysqld may not use a file: check its owner, or try {Confinement.Variable}=no. {AppArmor} Its log says: {quoted}"),
+            _ when isDenied =>
+                new(SupervisionError.Permissions,
+                    $"mysqld may not use its files under '{options.DataDirectory}': check their owner. {AppArmor} Its log says: {quoted}"),
             _ => new(SupervisionError.ExitedDuringStart,
                 $"mysqld ended with {end} before it answered. Its log says: {quoted}"),
         };

@@ -3,10 +3,7 @@ using MySqlHa.Linux;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>
-/// The agent's contact with its guard. Orders go through the link, and into a file for a guard that starts later or is of a release up to
-/// 0.5.0.
-/// </summary>
+/// <summary>The agent's contact with its guard. Orders go through the link, and into a file for a guard that starts later.</summary>
 internal sealed class GuardChannel : IDisposable
 {
     private readonly string _runDirectory;

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Standby;
 
-/// <summary>A primary and a standby that 0.5.0 has created get the current agent, one after the other.</summary>
+/// <summary>A primary and a standby that 0.5.0 has created are stopped and get the current agent, one after the other.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class OlderStandbyTests
@@ -28,7 +28,8 @@ public sealed class OlderStandbyTests
         Region[] inTurn = primaryFirst ? [pair.Primary, pair.Standby] : [pair.Standby, pair.Primary];
         foreach (var region in inTurn)
         {
-            _ = await region.RunAsync("restart-agent", "1");
+            _ = await region.RunAsync("kill-node", "1");
+            _ = await region.RunAsync("start", "1");
             await region.UntilWholeAsync();
             await pair.Primary.DoAsync($"CREATE TABLE shop.t{Array.IndexOf(inTurn, region)} (a INT)");
             await pair.Primary.DoAsync($"ALTER TABLE shop.t{Array.IndexOf(inTurn, region)} ADD id SERIAL");

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Faults;
 using MySqlHa.Tests.Clusters.Harness;
-using MySqlHa.Tests.Clusters.Rolling;
 using MySqlHa.Tests.Clusters.Verification;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
@@ -24,8 +23,6 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
     private readonly Random _random = new(Scale.Seed);
 
     public static bool CanRun => LoopDisk.SkipReason is null && NodeClock.SkipReason is null;
-
-    public static bool CanRunRelease => CanRun && Has.Releases;
 
     public async ValueTask InitializeAsync()
     {
@@ -117,35 +114,6 @@ public sealed partial class PowerCutTests(ITestOutputHelper output) : IAsyncLife
         Assert.True(recovery.Logged(NodeRecovery.ReplayFailed), recovery.Log);
         Assert.True(recovery.IsCloned, recovery.Log);
         Assert.Empty(recovery.Replays);
-    }
-
-    [Fact(Skip = Needs + ", and git's whole history", SkipUnless = nameof(CanRunRelease))]
-    [Trait(Tier.Name, Tier.Nightly)]
-    public async Task An_agent_without_one_flush_cannot_start_mysqld_on_data_that_needs_a_replay()
-    {
-        var released = Path.Combine(Release.Named("0.4.0").Folder(), "mysqlha");
-        var follower = await CutFollowerAsync();
-        var files = _cluster.Files[follower];
-        var lastLog = files.LastBinlog;
-        files.Configure(oneFlush: false);
-        _cluster.Faults.OtherAgent = released;
-        _cluster.Faults.Launch(follower);
-        await Eventually.HoldsAsync(
-            "the start fails", () => files.TakeLog().Contains(NodeRecovery.StartFailed, StringComparison.Ordinal), JudgedCluster.Patience);
-        await _cluster.Faults[follower].KillAsync();
-        _ = files.TakeLog();
-
-        var errors = await File.ReadAllTextAsync(files.PathOf("data/mysqld.log"), TestContext.Current.CancellationToken);
-        Assert.Matches(@"\[ERROR\].*auto\.cnf", errors);
-        Assert.Equal(lastLog, files.LastBinlog); // a start would have begun a new one
-        Assert.True(files.NeedsReplay);
-
-        files.Configure(oneFlush: true);
-        _cluster.Faults.OtherAgent = null;
-        _cluster.Faults.Launch(follower);
-        var recovery = (await _cluster.JudgeAsync())[follower - 1];
-        Assert.NotEmpty(recovery.Replays);
-        Assert.False(recovery.IsCloned, recovery.Log);
     }
 
     /// <summary>The lease of 3 s is renewed until the disk has completed nothing for 4 s. That is noticed within 2 s.</summary>

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json;
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -59,6 +61,13 @@ internal sealed class InstalledNode
     /// <summary>Runs an operator's command line on this node, asserts that it succeeds, and returns its output.</summary>
     public async Task<string> TypeAsync(string line)
     {
+        if (line == "systemctl stop mysqlha mysqlha-fence")
+        {
+            await Agent.StopAsync();
+            await FenceAsync();
+            return "";
+        }
+
         if (line == "systemctl restart mysqlha-guard mysqlha")
         {
             await StopAsync();
@@ -97,7 +106,11 @@ internal sealed class InstalledNode
 
     public async Task StopAsync()
     {
-        await Agent.StopAsync();
+        if (Agent.IsRunning)
+        {
+            await Agent.StopAsync();
+        }
+
         await EndGuardAsync();
     }
 
@@ -111,5 +124,13 @@ internal sealed class InstalledNode
 
         _guard?.Dispose();
         _guard = null;
+    }
+
+    /// <summary>What the unit mysqlha-fence does when it stops. The guard may have killed mysqld already.</summary>
+    private Task FenceAsync()
+    {
+        List<LiveProcess> ours = [.. LiveProcess.All().Where(p => p.IsMysqldBelow(Agent.Data) || p.IsProxyOf(Agent.Data))];
+        ours.ForEach(process => Signal.Send(process, process.IsProxyOf(Agent.Data) ? Signal.Terminate : Signal.Kill));
+        return ClusterNode.UntilEndedAsync(ours);
     }
 }

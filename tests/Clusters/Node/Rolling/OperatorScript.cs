@@ -8,7 +8,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Rolling;
 
 /// <summary>
-/// Commands and requests of a script for 0.3.9, with the program that the nodes have at the time. The first node leads, the second makes
+/// Commands and requests of a script, with the program that the nodes have at the time. The first node leads, the second makes
 /// the base copy, and the last one goes down.
 /// </summary>
 internal sealed class OperatorScript(IReadOnlyList<InstalledNode> nodes, string home) : IDisposable
@@ -131,7 +131,7 @@ internal sealed class OperatorScript(IReadOnlyList<InstalledNode> nodes, string 
 
     private async Task RestoreAsync()
     {
-        var restore = $"mysqlha restore --from {home}/backups --key {home}/backup.key --mysqld {MysqldOnThisMachine.Mysqld}"
+        var restore = $"mysqlha restore --backups {home}/backups --key {home}/backup.key --mysqld {MysqldOnThisMachine.Mysqld}"
             + $" --data {home}/restored";
         Record("restore to a time before the backups", await Leader.TryAsync($"{restore} --to 2001-01-01T00:00:00Z"));
         _results.AddJson("restore --json", await Leader.TypeAsync($"{restore} --to latest --json"));

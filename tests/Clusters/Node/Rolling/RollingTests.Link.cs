@@ -31,13 +31,22 @@ public sealed partial class RollingTests
         {
             await UntilLinkAsync(phase, link => link.Copied > 0);
             await locking.ExecuteAsync("LOCK TABLES my_shop.orders WRITE, my_shop.ticks WRITE");
-            foreach (var node in _nodes.OrderBy(node => node == leader))
+            if (release == Newest)
             {
+                foreach (var node in _nodes.OrderBy(node => node == leader))
+                {
+                    await UntilLinkAsync(phase, _ => true);
+                    await UpgradeAsync(node, Today);
+                }
+            }
+            else
+            {
+                await UpgradeStoppedAsync();
                 await UntilLinkAsync(phase, _ => true);
-                await UpgradeAsync(node, Today);
             }
         }
 
+        leader = await LeaderAsync();
         using var session = await RawClient.OpenAsync(leader.Agent.Host, SessionWriters.Shop, "my_shop");
         await session.DoAsync("SET @a = 'kept'", "INSERT orders (token, writer) VALUES (1, 1)");
         await UntilLinkAsync("following", link => link.WaitsFor.IsEmpty);

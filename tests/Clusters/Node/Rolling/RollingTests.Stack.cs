@@ -4,16 +4,15 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Rolling;
 
-/// <summary>The first rollout of an old stack: today's commands decide, and the agents of a release answer.</summary>
+/// <summary>The first rollout of an old stack: today's commands decide, and the agents of the newest release answer.</summary>
 public sealed partial class RollingTests
 {
-    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
-    [MemberData(nameof(Releases))]
+    [Fact(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task The_steps_of_the_stack_work_with_the_agents_of_a_release(Release release)
+    public async Task The_steps_of_the_stack_work_with_the_agents_of_the_newest_release()
     {
         const string Stack = $"/opt/mysqlha/versions/{Today}/mysqlha stack";
-        await CreateClusterAsync(release);
+        await CreateClusterAsync(Newest);
         await using var writers = await WriteAsync();
         var leader = await LeaderAsync();
         var follower = _nodes.First(node => node != leader);
@@ -36,7 +35,7 @@ public sealed partial class RollingTests
 
         await StepAsync(leader, "turn --round last", "switching over");
         await writers.ProgressAsync(Stopwatch.GetTimestamp(), within: 30, notBy: leader.Agent.Last);
-        await StepAsync(leader, "rejoin --release r1", $"(agent {await leader.VersionOfAsync(release.Version)}) as follower");
+        await StepAsync(leader, "rejoin --release r1", $"(agent {await leader.VersionOfAsync(Newest.Version)}) as follower");
 
         await AllOkAsync();
         var next = await LeaderAsync();

@@ -11,7 +11,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Rolling;
 
 /// <summary>
-/// Upgrades a cluster from a released version to the current agent, node by node and under write load, with the commands from
+/// Upgrades a cluster from the newest release to the current agent, node by node and under write load, with the commands from
 /// the manual. The leader changes while the versions are mixed. A script's results before and after are compared.
 /// </summary>
 [Collection(AgentCollection.Name)]
@@ -22,51 +22,23 @@ public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
 
     private static readonly int[] Lasts = [181, 182, 183];
 
-    /// <summary>The changelog has an upgrade step for each. Its two others show only after ten minutes, or with a gap in the log.</summary>
-    private static readonly string[] DifferencesSince039 =
-    [
-        "node down: wait --timeout 2s: exit: 0, now 1",
-        "healthy: backup now: returns with the copy complete: False, now True",
-        "again: config set long_query_time=3 --json: exit: 4, now 0",
-        "again: config set long_query_time=3 --json: .outcome: refused, now done",
-        "again: PATCH /v1/config: 409 refused, now 200 done",
-    ];
-
     private readonly List<InstalledNode> _nodes = [];
     private readonly long _began = Stopwatch.GetTimestamp();
 
-    public static TheoryData<Release> Releases => [.. Release.All];
-
-    public static TheoryData<Release> OlderReleases => [.. Release.All.SkipLast(1)];
+    private static Release Newest => Release.All[^1];
 
     [Fact(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Full)]
-    public Task A_cluster_of_the_newest_release_is_upgraded_under_writes() => UpgradeClusterAsync(Release.All[^1]);
-
-    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
-    [MemberData(nameof(OlderReleases))]
-    [Trait(Tier.Name, Tier.Nightly)]
-    public Task A_cluster_of_an_older_release_is_upgraded_under_writes(Release release) => UpgradeClusterAsync(release);
-
-    private async Task UpgradeClusterAsync(Release release)
+    public async Task A_cluster_of_the_newest_release_is_upgraded_under_writes()
     {
-        // 0.1.0 lacks most commands of the script.
-        using var script = release == Release.All[0] ? null : new OperatorScript(_nodes, Home);
-        await CreateClusterAsync(release, script);
-        if (script is null)
-        {
-            await RollOutAsync();
-            return;
-        }
-
+        using var script = new OperatorScript(_nodes, Home);
+        await CreateClusterAsync(Newest, script);
         var released = await RunAsync(script, () => LoseLastNodeOfReleaseAsync(script));
         _nodes[^1].Start();
         await AllOkAsync();
         await RollOutAsync();
         var current = await RunAsync(script, script.LoseLastNodeAsync);
-        var differences = released.DifferencesTo(current).ToList();
-        var documented = release.Version == "0.3.9" ? DifferencesSince039 : [];
-        Repository.None([.. differences.Except(documented), .. documented.Except(differences).Select(line => $"not seen: {line}")]);
+        Repository.None(released.DifferencesTo(current));
     }
 
     /// <summary>
@@ -122,23 +94,17 @@ public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
         }
 
         await AllRunAsync(Today);
-        // On two nodes, the old agent started the server.
-        await first.Agent.UntilAsync(
-            "clients can verify every server",
-            async () => IsHealthy(await first.Agent.ViewAsync(), m => m.GetProperty("certificate").GetString() == "cluster"),
-            within: 60);
         await CheckRowsAsync(writers);
     }
 
     /// <summary>Changes the leader at every mix of versions. Uses no feature that the old version lacks.</summary>
-    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
-    [MemberData(nameof(Releases))]
+    [Fact(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task The_leader_can_be_upgraded_first_and_all_nodes_can_be_downgraded(Release release)
+    public async Task The_leader_can_be_upgraded_first_and_all_nodes_can_be_downgraded()
     {
-        await CreateClusterAsync(release);
+        await CreateClusterAsync(Newest);
         await using var writers = await WriteAsync();
-        foreach (var version in new[] { Today, release.Version })
+        foreach (var version in new[] { Today, Newest.Version })
         {
             var leader = await LeaderAsync();
             foreach (var node in _nodes.OrderBy(n => n != leader).ToList())
@@ -179,12 +145,8 @@ public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
     private async Task UpgradeAsync(InstalledNode node, string version)
     {
         var (mysqld, epoch) = (await node.MysqldAsync(), await EpochAsync());
-        foreach (var line in Documented())
-        {
-            _ = await node.TypeAsync(DocumentedVersion().Replace(line, $"versions/{version}")
-                .Replace("10.0.0.11", node.Agent.Host, StringComparison.Ordinal));
-        }
-
+        await TypeAsync(node, Documented("# Upgrade the agent")[^1], version);
+        Assert.Equal(6451, (await node.Agent.ClusterViewAsync()).Proxy?.Binlog?.Port);
         if (version == Today)
         {
             var proxy = NodeProxy.ControlOf(node.Agent.Data).Identify();
@@ -196,13 +158,25 @@ public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
         Note($"{node.Agent.Host} runs {version}");
     }
 
-    /// <summary>The commands from the manual for nodes without a package. Releases before 0.2.0 had none.</summary>
-    private static IReadOnlyList<string> Documented()
+    /// <summary>The blocks of commands in a section of the manual.</summary>
+    private static List<string[]> Documented(string heading)
     {
-        var lines = Repository.Lines("docs/operation/upgrade-agent.md")
-            .SkipWhile(l => !l.StartsWith("ln -sfn versions/", StringComparison.Ordinal)).TakeWhile(l => l != "```").ToList();
-        Assert.Equal(3, lines.Count);
-        return lines;
+        var section = Repository.Lines("docs/operation/upgrade-agent.md").SkipWhile(line => line != heading).Skip(1)
+            .TakeWhile(line => !line.StartsWith('#'));
+        return
+        [
+            .. string.Join('\n', section).Split("```").Where((_, part) => part % 2 == 1)
+                .Select(block => block.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)),
+        ];
+    }
+
+    private static async Task TypeAsync(InstalledNode node, string[] lines, string version)
+    {
+        foreach (var line in lines)
+        {
+            _ = await node.TypeAsync(DocumentedVersion().Replace(line, $"versions/{version}")
+                .Replace("10.0.0.11", node.Agent.Host, StringComparison.Ordinal));
+        }
     }
 
     [GeneratedRegex(@"versions/\d[\w.-]*")]

@@ -233,10 +233,7 @@ public sealed class CopyingPartsTests : IDisposable
         await using var storage = new NullStorage();
         // All allocations count. The size of the heap would also depend on when the leftovers of other tests are freed.
         var before = GC.GetTotalAllocatedBytes(precise: true);
-        var sender = new PartSender(new BackupVault(storage, _keys, "c1"), Id, data, [new CopiedFile("large.ibd", length)], 16 << 20)
-        {
-            Format = _format,
-        };
+        var sender = new PartSender(new BackupVault(storage, _keys, "c1"), Id, data, [new CopiedFile("large.ibd", length)], 16 << 20);
         Assert.Equal(25, (await sender.SendAsync(new Reports(), CancellationToken.None)).Length);
         Assert.InRange(GC.GetTotalAllocatedBytes(precise: true) - before, 16 << 20, 320 << 20);
     }
