@@ -68,6 +68,7 @@ public sealed class LogRewindingTests
         Fresh = true,
         Reports = Reports(Running(B), Running(C)),
         SuccessorMayCome = true,
+        AtRest = -1, // its binary log is inconclusive, so it cannot promise while mysqld is down
     };
 
     private static ClusterState Closed => ClusterState.Empty with

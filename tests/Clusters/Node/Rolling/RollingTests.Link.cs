@@ -13,15 +13,16 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 
 public sealed partial class RollingTests
 {
-    public static MatrixTheoryData<Release, string> Links =>
-        new(Release.All.SkipWhile(release => release.Version != "0.4.0"), ["copying", "following"]);
+    public static MatrixTheoryData<string, string> Links =>
+        new(Release.All.Select(release => release.Version).SkipWhile(version => version != "0.4.0"), ["copying", "following"]);
 
     /// <summary>A lock on the source keeps the release's copy from ending.</summary>
     [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [MemberData(nameof(Links))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task A_link_that_a_release_began_is_finished(Release release, string phase)
+    public async Task A_link_that_a_release_began_is_finished(string version, string phase)
     {
+        var release = Release.Named(version);
         await using var old = new OldServer();
         await Task.WhenAll(old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: false), CreateClusterAsync(release));
         await old.DoAsync([.. OldShop.Statements(phase == "copying" ? 20 : 1), "ALTER EVENT my_shop.tick DISABLE"]);

@@ -10,14 +10,14 @@ public sealed partial class RollingTests
 {
     private const string StoppedUpgrade = "## From 0.5.0 and older";
 
-    public static TheoryData<Release> OlderReleases => [.. Release.All.SkipLast(1)];
+    public static TheoryData<string> OlderReleases => [.. Release.All.SkipLast(1).Select(release => release.Version)];
 
     [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [MemberData(nameof(OlderReleases))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task A_cluster_of_an_older_release_is_upgraded_with_all_agents_stopped_and_keeps_every_row(Release release)
+    public async Task A_cluster_of_an_older_release_is_upgraded_with_all_agents_stopped_and_keeps_every_row(string version)
     {
-        await CreateClusterAsync(release);
+        await CreateClusterAsync(Release.Named(version));
         await using var writers = await WriteAsync();
         // The release leaves several epochs behind, and writes are under way when it stops.
         await KillMysqldAsync(await LeaderAsync(), writers);
@@ -38,9 +38,9 @@ public sealed partial class RollingTests
     [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [MemberData(nameof(OlderReleases))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task Older_members_are_named_and_no_row_is_lost_if_their_cluster_is_rolled_all_the_same(Release release)
+    public async Task Older_members_are_named_and_no_row_is_lost_if_their_cluster_is_rolled_all_the_same(string version)
     {
-        await CreateClusterAsync(release);
+        await CreateClusterAsync(Release.Named(version));
         await using var writers = await WriteAsync();
         var leader = await LeaderAsync();
         var older = _nodes.OrderBy(node => node == leader).ToList();
