@@ -99,7 +99,7 @@ internal sealed class StandbyReporter(
     private static string Lateness(DateTimeOffset until, ArchiveChannel channel) => channel.HasBacklog
         ? $"the standby is behind, and has applied the commits up to {StandbyView.TextOf(until)}; if that lasts, give it larger machines"
         : $"the primary has archived nothing since {StandbyView.TextOf(until)}, not even that it is idle;"
-            + " check it, and if it is lost, run 'mysqlha promote' on the standby";
+            + " check it, and if it is lost, run 'mysqlha promote --accept-data-loss' on the standby";
 
     /// <summary>A log that waits for a setting goes on by itself. If it cannot, the settings say why.</summary>
     private StandbyResult WithCause(StandbyResult result, StandbyWork work, string? settingsRisk)

@@ -145,6 +145,6 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
         select ($"{part.GetType().Name}.{property.Name}",
             (bool)property.GetValue(part)! == part is EffectFaults or CoreFaults); // a rule is off, or a fault on
 
-    [GeneratedRegex(@"^\| (?<rule>R\d+|Leases|Late effects|Fence|Data plane|Writable|Clones) \| .*\|$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| (?<rule>R\d+|Leases|Late effects|Fence|Data plane|Writable|Clones|Versions) \| .*\|$", RegexOptions.Multiline)]
     private static partial Regex RuleLine();
 }

@@ -21,7 +21,7 @@ internal static class StandbyScenarios
     {
         a.LosePower();
         var answer = s.AnswerTo(b, b.Ask(StandbyAction.Promote));
-        s.Demand("Answered", answer?.Reason.Code == "primary-silent", $"without --yes the answer is {answer}");
+        s.Demand("Answered", answer?.Reason.Code == "primary-silent", $"without --accept-data-loss the answer is {answer}");
         s.Promote(b, acceptsLoss: true);
         a.StartAgents();
         s.Until("A lists its lost writes", () => a.Record!.Lost is not null, 20);

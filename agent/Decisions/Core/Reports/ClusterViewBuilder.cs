@@ -190,7 +190,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var alive = node.Gossip.Members.Where(m => m.Status == MemberStatus.Alive).Select(m => m.Id).ToHashSet();
         alive.IntersectWith(node.State.Members.Keys);
         var silent = node.State.Members.Keys.Where(m => !alive.Contains(m)).Select(node.NameOf).ToList();
-        return new Reason("waiting-for-quorum", $"{alive.Count} of {node.State.Members.Count}: waiting for a quorum"
+        var counted = alive.Count(m => !node.Older.Has(m));
+        return new Reason("waiting-for-quorum", $"{counted} of {node.State.Members.Count}: waiting for a quorum"
             + (silent.Count == 0 ? ""
                 : $". Not heard: {string.Join(", ", silent)}. Start their machines or agents, or check the network"));
     }

@@ -9,7 +9,7 @@ namespace MySqlHa.Failover;
 /// </summary>
 internal static class PromotionPolicy
 {
-    private const string OrForce = "or run 'mysqlha promote --force', which loses all later commits";
+    private const string OrForce = "or run 'mysqlha promote --force --accept-data-loss', which loses all later commits";
 
     /// <summary>A primary that has neither answered nor archived for this time is taken for lost.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(6);

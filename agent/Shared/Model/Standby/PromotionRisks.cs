@@ -46,7 +46,7 @@ public static class PromotionRisks
 
         var remedy = proof?.Copied?.Contains(numbered.Transaction) == true
             ? "the last comparison has skipped tables, so run 'mysqlha standby recopy' on the standby"
-            : "run 'mysqlha backup now --queue' on the primary, and then 'mysqlha backup verify --wait --queue' on the standby";
+            : "run 'mysqlha backup now --queue' on the primary, and then 'mysqlha backup verify --queue' on the standby";
         return $"an ALTER TABLE has numbered the rows of {numbered.Table}, and the standby may have given them other numbers; {remedy}";
     }
 
