@@ -84,7 +84,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var controllers = raft.Leader is not { } leader ? [NoQuorum()] : node.Reports.Of(leader)?.ControllerReasons ?? [];
         var strangers = node.Gossip.Members.Where(node.Ring.IsOfAnotherCluster)
             .Select(m => new Reason("other-cluster", node.Ring.DescribeStranger(m)));
-        foreach (var reason in controllers.Concat(node.Removal.Distrusted).Concat(strangers))
+        foreach (var reason in node.Older.Reasons.Concat(controllers).Concat(node.Removal.Distrusted).Concat(strangers))
         {
             yield return reason;
         }
@@ -177,8 +177,12 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         {
             var explained = FailoverForecast.Of(observed, alone);
             var numbers = members.ToDictionary(m => m.Id, m => m.Number);
-            return explained with { Members = [.. explained.Members.OrderBy(m => numbers.GetValueOrDefault(m.Id, int.MaxValue))] };
+            var ordered = explained.Members.OrderBy(m => numbers.GetValueOrDefault(m.Id, int.MaxValue));
+            return explained with { Members = [.. ordered.Select(m => m with { Remarks = [.. m.Remarks, .. TooOld(m.Id)] })] };
         });
+
+        IEnumerable<Reason> TooOld(NodeId member) =>
+            members.Where(m => m.Id == member).SelectMany(m => m.Problems).Where(p => p.Code == MemberAlarms.OlderAgent);
     }
 
     private Reason NoQuorum()
@@ -186,7 +190,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var alive = node.Gossip.Members.Where(m => m.Status == MemberStatus.Alive).Select(m => m.Id).ToHashSet();
         alive.IntersectWith(node.State.Members.Keys);
         var silent = node.State.Members.Keys.Where(m => !alive.Contains(m)).Select(node.NameOf).ToList();
-        return new Reason("waiting-for-quorum", $"{alive.Count} of {node.State.Members.Count}: waiting for a quorum"
+        var counted = alive.Count(m => !node.Older.Has(m));
+        return new Reason("waiting-for-quorum", $"{counted} of {node.State.Members.Count}: waiting for a quorum"
             + (silent.Count == 0 ? ""
                 : $". Not heard: {string.Join(", ", silent)}. Start their machines or agents, or check the network"));
     }

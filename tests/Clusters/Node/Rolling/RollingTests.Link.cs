@@ -13,15 +13,16 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 
 public sealed partial class RollingTests
 {
-    public static MatrixTheoryData<Release, string> Links =>
-        new(Release.All.SkipWhile(release => release.Version != "0.4.0"), ["copying", "following"]);
+    public static MatrixTheoryData<string, string> Links =>
+        new(Release.All.Select(release => release.Version).SkipWhile(version => version != "0.4.0"), ["copying", "following"]);
 
     /// <summary>A lock on the source keeps the release's copy from ending.</summary>
     [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [MemberData(nameof(Links))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task A_link_that_a_release_began_is_finished(Release release, string phase)
+    public async Task A_link_that_a_release_began_is_finished(string version, string phase)
     {
+        var release = Release.Named(version);
         await using var old = new OldServer();
         await Task.WhenAll(old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: false), CreateClusterAsync(release));
         await old.DoAsync([.. OldShop.Statements(phase == "copying" ? 20 : 1), "ALTER EVENT my_shop.tick DISABLE"]);
@@ -31,13 +32,22 @@ public sealed partial class RollingTests
         {
             await UntilLinkAsync(phase, link => link.Copied > 0);
             await locking.ExecuteAsync("LOCK TABLES my_shop.orders WRITE, my_shop.ticks WRITE");
-            foreach (var node in _nodes.OrderBy(node => node == leader))
+            if (release == Newest)
             {
+                foreach (var node in _nodes.OrderBy(node => node == leader))
+                {
+                    await UntilLinkAsync(phase, _ => true);
+                    await UpgradeAsync(node, Today);
+                }
+            }
+            else
+            {
+                await UpgradeStoppedAsync();
                 await UntilLinkAsync(phase, _ => true);
-                await UpgradeAsync(node, Today);
             }
         }
 
+        leader = await LeaderAsync();
         using var session = await RawClient.OpenAsync(leader.Agent.Host, SessionWriters.Shop, "my_shop");
         await session.DoAsync("SET @a = 'kept'", "INSERT orders (token, writer) VALUES (1, 1)");
         await UntilLinkAsync("following", link => link.WaitsFor.IsEmpty);
