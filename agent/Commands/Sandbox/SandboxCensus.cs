@@ -11,8 +11,7 @@ namespace MySqlHa.Sandbox;
 public sealed record NodeAnswer(SandboxNode Node, ClusterView? View, string Silence);
 
 /// <summary>Reads the nodes' views of the cluster, and sends operators' requests, with the tokens of the sandbox's ring key.</summary>
-/// <param name="keyFile">The sandbox's ring key; null: only views can be read.</param>
-public sealed class SandboxCensus(string? keyFile = null) : IDisposable
+public sealed class SandboxCensus : IDisposable
 {
     // A request goes to a node that has just answered, so only a busy machine can delay the handshake.
     public const int ConnectSeconds = 15;
@@ -106,7 +105,7 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
     /// </summary>
     public async Task<OperatorAnswer> PostAsync(SandboxNode node, OperatorRequest request, CancellationToken cancellation)
     {
-        var key = RingKeys.Load(keyFile ?? throw new InvalidOperationException("a request needs the ring key"));
+        var key = RingKeys.Load(node.RingKeyFile);
         using var client = new ClusterClient([AddressOf(node)], new ClientAccess(key, null, null, plain: false), ConnectSeconds);
         try
         {
@@ -115,27 +114,6 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
         catch (ClientException e)
         {
             return new OperatorAnswer(OperatorOutcome.Unknown, new Reason("no-answer", $"{e.Message}; check the status and try again"));
-        }
-    }
-
-    /// <summary>Reads the view again with the ring's token if it has problems: only such callers get mysqld's words in them.</summary>
-    public async Task<ClusterView?> WithQuotationsAsync(ClusterView? view, CancellationToken cancellation)
-    {
-        if (keyFile is null || view?.Member(view.Self) is not { Address: var address }
-            || !view.Members.SelectMany(m => m.Problems).Concat(view.Reasons).Any())
-        {
-            return view;
-        }
-
-        try
-        {
-            var access = new ClientAccess(RingKeys.Load(keyFile), null, null, plain: false);
-            using var client = new ClusterClient([new PeerAddress(address.Host, address.HttpPort)], access, ConnectSeconds);
-            return await client.ViewAsync(cancellation);
-        }
-        catch (Exception e) when (e is ClientException or RingKeyException)
-        {
-            return view;
         }
     }
 

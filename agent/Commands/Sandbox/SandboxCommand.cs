@@ -322,7 +322,7 @@ public static class SandboxCommand
             try
             {
                 var place = SandboxPlace.At(parsed.GetRequiredValue(BaseIp), SandboxPlace.DefaultHome());
-                using var census = new SandboxCensus(place.RingKeyFile);
+                using var census = new SandboxCensus();
                 var code = await work(place, census, parsed, cancellation);
                 if (parsed.GetValue(Json))
                 {

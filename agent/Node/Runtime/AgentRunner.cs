@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Reflection;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
@@ -190,7 +189,7 @@ public static class AgentRunner
             RunHooksAsync(options, loop, logger, ends.Token));
         try
         {
-            var apiOptions = ApiOptionsOf(options, keys, loop) with
+            var apiOptions = ApiOptionsOf(options, keys, certificate, loop) with
             {
                 Trends = range => history.Last(range, DateTimeOffset.UtcNow),
                 Connect = () => new ConnectView(options.ClientUser, certificate.Keys.AuthorityPem),
@@ -293,14 +292,11 @@ public static class AgentRunner
             {
                 ring.Use(now);
                 certificate.Use(now);
-                api.UseRing(now.All.Select(k => k.ApiToken), ApiCertificateOf(options, now.First));
+                api.UseRing(now.All.Select(k => k.ApiToken), certificate.OfApi());
             },
             loop.PostOrWait);
         return Task.Run(() => watch.WatchAsync(logger, stopping), CancellationToken.None);
     }
-
-    private static X509Certificate2 ApiCertificateOf(AgentOptions options, RingKey key) => ApiCertificate.Mint(
-        key, [options.Listen, options.HttpListen, options.Name, Environment.MachineName, "localhost", "127.0.0.1", "::1"]);
 
     private static LocalRecord LoadLocal(string path)
     {
@@ -368,13 +364,13 @@ public static class AgentRunner
         options.Telemetry is { } telemetry ? new TraceTarget(telemetry.Traces, telemetry.Grpc, telemetry.Headers, Version) : null;
 
     private static ApiOptions ApiOptionsOf(
-        AgentOptions options, RingKeys keys, NodeLoop loop) => new(options.HttpListen, options.Ports.Http)
+        AgentOptions options, RingKeys keys, CertificateKeeper certificate, NodeLoop loop) => new(options.HttpListen, options.Ports.Http)
         {
             ServeProxy = loop.Proxies!.ServeAsync,
             Access = new AccessOptions
             {
                 RingTokens = [.. keys.All.Select(k => k.ApiToken)],
-                RingCertificate = ApiCertificateOf(options, keys.First),
+                RingCertificate = certificate.OfApi(),
                 RingServerName = ApiCertificate.ServerName,
                 TokensPath = options.Api.Tokens,
                 ReadNeedsToken = options.Api.ReadNeedsToken,

@@ -102,6 +102,7 @@ internal static class CommandExamples
         ["election force"] = ["billing worker-2 --lease 10s"],
         ["election reelect"] = ["billing"],
         ["election resign"] = ["billing worker-1"],
+        ["token read"] = [""],
         ["token new"] = ["--name deploy --role admin"],
         ["ring new"] = ["--out ring.key"],
         ["ring ca"] = [""],

@@ -11,7 +11,7 @@ namespace MySqlHa.Runtime;
 
 /// <summary>
 /// Keeps the certificate files of this node's mysqld: they always exist, are issued by a CA that the ring accepts, and are valid for the
-/// names of all members. Thread-safe.
+/// names of all members. It also issues the API's certificate. Thread-safe.
 /// </summary>
 /// <param name="members">Known names and addresses of this cluster's members.</param>
 internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Func<IEnumerable<string>> members)
@@ -46,6 +46,15 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
 
     /// <summary>Sets the present ring keys.</summary>
     public void Use(RingKeys keys) => Volatile.Write(ref _keys, keys);
+
+    /// <summary>Issues a certificate for this node's API, with the additional names as they are now.</summary>
+    public X509Certificate2 OfApi()
+    {
+        lock (_gate)
+        {
+            return ApiCertificate.Mint(Keys.First, [.. Own(), options.HttpListen, .. Named()]);
+        }
+    }
 
     /// <summary>Updates the files, and returns their content. If that changes, mysqld has to read them again.</summary>
     /// <param name="server">The server whose client CA is included.</param>

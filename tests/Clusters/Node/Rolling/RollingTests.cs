@@ -79,7 +79,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
         await using var writers = await WriteAsync();
         var leader = await LeaderAsync();
         var (first, second) = (_nodes.First(n => n != leader), _nodes.Last(n => n != leader));
-        var alarms = new StackAlarms(_nodes.Select(n => n.Agent.Host));
+        var alarms = new StackAlarms(_nodes.Select(n => n.Agent));
         await alarms.QuietDuringAsync(UpgradeAsync(first, Today));
 
         // Switch over from an old agent to the new one, then fail over from the new one to an old one.

@@ -24,7 +24,7 @@ public sealed class OneFlushOptionTests
         bool AfterUp(bool? oneFlush)
         {
             var place = sandbox.Reopened();
-            using var census = new SandboxCensus(place.RingKeyFile);
+            using var census = new SandboxCensus();
             var options = new UpOptions(null, null, "/bin/true") { OneFlush = oneFlush };
             place.Prepare(new SandboxUp(place, census, TextWriter.Null).Wanted(options));
             return AgentOptionsFile.Load(file, new Dictionary<string, IReadOnlyList<string>>()).OneFlush;

@@ -87,6 +87,14 @@ public sealed class CertificateKeeperTests : IDisposable
         Assert.True(Old.Vouches(LoadCertificate(keeper)));
     }
 
+    [Fact]
+    public void The_certificate_of_the_API_has_the_additional_names()
+    {
+        File.WriteAllText(Names, "198.51.100.7\n");
+        using var certificate = Keeper(RingKeys.Of(Old)).OfApi();
+        Assert.All(["198.51.100.7", "10.0.0.11", "localhost"], host => Assert.True(certificate.MatchesHostname(host), host));
+    }
+
     private static X509Certificate2 LoadCertificate(CertificateKeeper keeper) =>
         X509Certificate2.CreateFromPem(File.ReadAllText(keeper.Files.CertificateFile));
 
