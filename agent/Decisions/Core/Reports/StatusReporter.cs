@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MySqlHa.Model;
 using MySqlHa.Failover;
 

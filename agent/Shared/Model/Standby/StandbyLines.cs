@@ -1,5 +1,3 @@
-using static System.FormattableString;
-
 namespace MySqlHa.Model;
 
 /// <summary>What the status of a primary or a standby says about the standbys.</summary>
