@@ -23,9 +23,11 @@ public sealed partial class RollingTests
         await KillMysqldAsync(await LeaderAsync(), writers);
         await AllOkAsync();
 
+        var stopped = Stopwatch.GetTimestamp();
         await UpgradeStoppedAsync();
 
         await writers.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
+        Note($"{writers.LargestGap(stopped).TotalSeconds:0.0} s without a write");
         await Nodes[0].UntilAsync(
             "clients can verify every server",
             async () => IsHealthy(await Nodes[0].ViewAsync(), m => m.GetProperty("certificate").GetString() == "cluster"),
