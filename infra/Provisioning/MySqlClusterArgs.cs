@@ -202,7 +202,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("maintenanceWindow")]
     public Input<string>? MaintenanceWindow { get; set; }
 
-    /// <summary>What the agents' API shows to callers without a token: the census and the health checks (census, the default), or all.</summary>
+    /// <summary>What the agents' API shows without a token: the census and the health checks (census, the default), or all.</summary>
     [Input("withoutToken")]
     public Input<string>? WithoutToken { get; set; }
 

@@ -46,7 +46,8 @@ public sealed class PackagedClusterTests : IAsyncLifetime
             {
                 await _fixture.CopyAsync(machine, next, "/tmp/next.deb");
                 var agent = await _fixture.ExecAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard");
-                _ = await _fixture.ExecAsync(machine, "sudo dpkg -i /tmp/next.deb && sudo mysqlha wait --address \"$(hostname -I | xargs)\"");
+                _ = await _fixture.ExecAsync(
+                    machine, "sudo dpkg -i /tmp/next.deb && sudo mysqlha wait --address \"$(hostname -I | xargs)\"");
                 Assert.NotEqual(agent, await _fixture.ExecAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard"));
             }
 

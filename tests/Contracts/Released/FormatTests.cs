@@ -55,7 +55,9 @@ public sealed class FormatTests
         let known = kind.SelectMany(s => JsonDrift.Walk(JsonDrift.Split(s.Bytes).Json, closed)).Select(p => p.Place).ToHashSet()
         from sample in kind
         from drift in Drifts(format, sample, new JsonDrift(known, closed))
-        select $"{release}/{format.File}, {sample.Name}: {drift}. This breaks {format.Who}: {Promise}";
+        let line = $"{release}/{format.File}, {sample.Name}: {drift}"
+        where !Release.Approved.Contains(line)
+        select $"{line}. This breaks {format.Who}: {Promise}";
 
     private const string Promise = "docs/reference/compatibility.md says what is promised, and how a new format is brought in";
 

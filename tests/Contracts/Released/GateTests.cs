@@ -11,8 +11,8 @@ using Xunit;
 namespace MySqlHa.Tests.Contracts.Released;
 
 /// <summary>
-/// While a member runs the newest release, no operator request may cause a command, request or other message that it would refuse. A follower
-/// that refuses a log entry receives no later entries either.
+/// While a member runs the newest release, no operator request may cause a command, request or other message that it would refuse. A
+/// follower that refuses a log entry receives no later entries either.
 /// </summary>
 public sealed class GateTests
 {

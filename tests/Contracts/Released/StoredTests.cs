@@ -89,7 +89,10 @@ public sealed class StoredTests
         Assert.Equal((RunFiles.Order, RunFiles.Sign, RunFiles.Order.FenceAt), RunFiles.Read(copy.Path));
         using var real = Copy(name, $"{RealRun.Node}/run");
         var (order, sign, _) = RunFiles.Read(real.Path);
-        Assert.Equal((order!.Mysqld, order.At), (sign!.Held, sign.At));
+        Assert.Matches($"^order {order!.At.Micros} mysqld {order.Mysqld.Pid} {order.Mysqld.StartTime} ", Text("guard.order"));
+        Assert.Matches($@"^sign {sign!.At.Micros} guard \d+ \d+ holds {sign.Held.Pid} {sign.Held.StartTime} ", Text("guard.sign"));
+
+        string Text(string file) => File.ReadAllText(real.File(file));
     }
 
     [Theory]

@@ -21,7 +21,7 @@ public sealed class ClosedApiTests
     {
         var plan = Good.Plan(("withoutToken", value), ("agent", agent));
         var api = AgentOptionsFile.Read(AgentYaml.Render(plan, plan.Nodes[0]), "agent.yaml", AgentContractTests.NoFlags).Api;
-        Assert.Equal(new ApiSettings(TlsRequired: needsTls) { CensusOnly = isCensusOnly }, api);
+        Assert.Equal(new ApiSettings(Paths.Tokens, TlsRequired: needsTls) { CensusOnly = isCensusOnly }, api);
     }
 
     [Fact]

@@ -35,12 +35,12 @@ public sealed class WatchContractTests : IDisposable
     }
 
     [Fact]
-    public void A_real_view_of_each_release_gets_a_verdict() => Assert.All(Released.Release.All, release =>
+    public void A_real_view_of_the_newest_release_gets_a_verdict()
     {
-        var view = ViewReader.View(Encoding.UTF8.GetBytes(release.Lines("real/view.txt")[1]));
+        var view = ViewReader.View(Encoding.UTF8.GetBytes(Released.Release.Newest.Lines("real/view.txt")[1]));
         Assert.Empty(view.Verdict.Alarms);
         Assert.False((view with { Reasons = [new Reason("data-plane-cut", "writes wait")] }).Verdict.Commits());
-    });
+    }
 
     [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]

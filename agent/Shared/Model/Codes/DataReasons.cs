@@ -107,6 +107,8 @@ internal static class DataReasons
             "A clone from the leader waited for the leader's commits, and no follower "
             + "acknowledged them. The node ends that clone and takes its data from a follower",
             "Wait"),
+        new(["refused", "mysql-error"], "A step on this node's mysqld was refused, or ended with an error of MySQL",
+            "It is repeated. If it stays, read the text and mysqld.log"),
         new(["clone-failed"], "A clone was interrupted",
             "It is repeated. Check port 3306 to the donor, and free disk space"),
         new(["archive-unnamed"],
