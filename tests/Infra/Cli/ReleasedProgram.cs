@@ -13,13 +13,13 @@ internal static class ReleasedProgram
     public static async Task<Type> BuildAsync(string commit, TemporaryDirectory folder)
     {
         var packages = typeof(Deployment).Assembly == typeof(Pulumi.Aws.Ec2.Vpc).Assembly ? "double" : "sdk";
-        // Two look-ups of 0.1.0 use calls that the double lacks, so their answers are filled in.
+        // The SDK is today's. Two look-ups of 0.1.0 use calls that the double lacks, so their answers are filled in.
         _ = await new ProgramCall("bash", "-c", $"""
-            cd '{folder.File("")}' && git -C '{Repository.Root}' archive {commit} | tar -x &&
+            cd '{folder.File("")}' && git -C '{Repository.Root}' archive {commit} | tar -x --exclude=global.json &&
                 sed -i 's/= Image(plan.Settings)/= Output.Create("ami-12c6146b")/
                     s/= DataVolumes.Size(plan)/= Output.Create(plan.Settings.DataGb)/' infra/ClusterStack.cs &&
                 dotnet build infra/infra.csproj -o built -v q -nodeReuse:false -p:RunAnalyzers=false -p:PulumiPackages={packages} \
-                    -p:TreatWarningsAsErrors=false
+                    -p:TreatWarningsAsErrors=false -p:LangVersion=14
             """).RunAsync();
         return new Released(folder.File("built")).LoadFromAssemblyName(new AssemblyName("infra")).GetType(typeof(ClusterStack).FullName!)!;
     }

@@ -52,7 +52,7 @@ internal static class StartFailure
         var end = exit.Signal is { } signal ? $"signal {signal}" : $"code {exit.ExitCode}";
         bool Says(params string[] words) => words.Any(w => all.Contains(w, StringComparison.OrdinalIgnoreCase));
 
-        var isDenied = Says("Permission denied", "errno: 13", "error number 13", "Could not open required defaults file");
+        var isDenied = Says("Permission denied", "errno: 13", "error number 13", "Failed to open required defaults file");
         return true switch
         {
             _ when Says("running on port: ") && !Says($"running on port: {options.Port} ") =>

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Units.Supervision;
 public sealed class StartFailureTests
 {
     [Theory]
-    [InlineData("mysqld: [ERROR] Could not open required defaults file: /d/run/my.cnf", true)]
+    [InlineData("mysqld: [ERROR] Failed to open required defaults file: /d/run/my.cnf", true)]
     [InlineData("2026-03-01T00:00:00Z 0 [ERROR] [MY-013276] [Server] Failed to set datadir (OS errno: 13 - Permission denied)", true)]
     [InlineData("2026-03-01T00:00:00Z 0 [ERROR] [MY-000067] [Server] unknown variable 'x=1'.", false)]
     public void A_mysqld_that_may_not_use_its_files_gets_advice_about_AppArmor(string logged, bool isDenied)
