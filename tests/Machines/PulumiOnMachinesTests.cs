@@ -76,7 +76,10 @@ public sealed class PulumiOnMachinesTests : IAsyncLifetime
             var state = await pulumi.RunAsync("stack export");
             Assert.Contains("acceptInterruption is not set", await pulumi.RefusedAsync("up --yes"), StringComparison.Ordinal);
             Assert.Equal(state, await pulumi.RunAsync("stack export"));
-            await AssertMachineRefusesAsync();
+            await AssertMachineRefusesAsync(accepts: "false", "pulumi config set acceptInterruption true");
+            _ = await _fixture.ExecAsync(_fixture.Leader(), "sudo mysqlha pause");
+            await AssertMachineRefusesAsync(accepts: "true", "the cluster is paused");
+            _ = await _fixture.ExecAsync(_fixture.Leader(), "sudo mysqlha resume");
             _ = await pulumi.RunAsync("config set acceptInterruption true");
         }
 
@@ -102,14 +105,16 @@ public sealed class PulumiOnMachinesTests : IAsyncLifetime
         return Eventually.ReadAsync("more rows are acknowledged", () => Task.FromResult(writer.Count), count => count >= wanted, 60);
     }
 
-    /// <summary>If AWS does not show that a stack is older, its machines do.</summary>
-    private async Task AssertMachineRefusesAsync()
+    /// <summary>Each machine checks by itself before any node is stopped.</summary>
+    private async Task AssertMachineRefusesAsync(string accepts, string reason)
     {
-        var plan = Plan.ClusterPlan.Of(Plan.SettingsReader.Read("dev", "eu-central-1", new Dictionary<string, string>()));
-        var stage = Plan.Steps.Stage(plan, plan.Nodes[0], Plan.Release.Of(plan, plan.Nodes[0], "new"));
-        var result = await _fixture.SshAsync(_fixture.Named("node1"), Plan.Shell.Runner, stage);
+        var keys = new Dictionary<string, string> { ["acceptInterruption"] = accepts, ["network"] = $"{_fixture.Network}" };
+        var plan = Plan.ClusterPlan.Of(Plan.SettingsReader.Read("dev", "eu-central-1", keys));
+        var node = plan.Nodes.Single(one => one.Name == _fixture.Leader().Record.Name);
+        var stage = Plan.Steps.Stage(plan, node, Plan.Release.Of(plan, node, "new"));
+        var result = await _fixture.SshAsync(_fixture.Leader(), Plan.Shell.Runner, stage);
         Assert.False(result.Good);
-        Assert.Contains("pulumi config set acceptInterruption true", result.Error, StringComparison.Ordinal);
+        Assert.Contains(reason, result.Error, StringComparison.Ordinal);
     }
 
     /// <summary>Each node's mysqld, with its process id and start time.</summary>

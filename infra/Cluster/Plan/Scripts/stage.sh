@@ -20,15 +20,21 @@ lay_down() { # folder
     rm -f "$ARCHIVE"
 }
 
+# An older agent cannot roll, so the next steps stop all nodes.
+may_stop() {
+    [ -n "$INTERRUPTS" ] ||
+        fail "its agent is older than $OLDEST, so the upgrade stops all nodes for about a minute; none was touched: run 'pulumi config set acceptInterruption true', then pulumi up"
+    ! grep -Eq '"paused": ?true' <<<"$(/opt/mysqlha/current/mysqlha status --json --address "$ADDRESS" 2>/dev/null || true)" ||
+        fail "the cluster is paused, and would elect no leader after the upgrade; no node was touched: run 'sudo mysqlha resume', then pulumi up"
+}
+
 main() {
     local alone='topology: standalone'
     if grep -qxF "$alone" <<<"$AGENT_YAML" && [ -s /etc/mysqlha/agent.yaml ] && ! grep -qxF "$alone" /etc/mysqlha/agent.yaml; then
         fail "nodes is 1, but this node belongs to a cluster, which cannot shrink to one node: set nodes to 3 or more; nothing was changed"
     fi
     local place=/opt/mysqlha/versions/$VERSION release=/etc/mysqlha/releases/$RELEASE
-    if [ -z "$INTERRUPTS" ] && is_older /opt/mysqlha/current; then
-        fail "its agent is older than $OLDEST, so the upgrade stops all nodes for about a minute; none was touched: run 'pulumi config set acceptInterruption true', then pulumi up"
-    fi
+    if is_older /opt/mysqlha/current; then may_stop; fi
     lay_down "$place"
     ! is_older "$place" || fail "agent $VERSION is older than $OLDEST: set agentArchive to a newer package, or remove the key"
     ln -sfn "versions/$VERSION" /opt/mysqlha/tool.new
