@@ -20,7 +20,8 @@ public sealed class SandboxForwardingTests(SandboxCluster cluster)
         Assert.True((bool)(await JsonAsync("wait", "--self"))["ready"]!);
         Assert.Equal(6450, (int)(await JsonAsync("dsn", "--sessions"))["port"]!);
         Assert.Equal("done", (string?)(await JsonAsync("queries"))["outcome"]);
-        Assert.Equal(6, (await SandboxProgram.TryAsync("status", "--check")).Exit);
+        _ = await Eventually.ReadAsync(
+            "the lost node is a warning", async () => (await SandboxProgram.TryAsync("status", "--check")).Exit, exit => exit == 6);
 
         var status = await JsonAsync("start", "1");
         Assert.Equal("follower", (string?)status["nodes"]![0]!["role"]);
