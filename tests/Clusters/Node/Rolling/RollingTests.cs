@@ -38,7 +38,11 @@ public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
         await AllOkAsync();
         await RollOutAsync();
         var current = await RunAsync(script, script.LoseLastNodeAsync);
-        Repository.None(released.DifferencesTo(current));
+
+        // The changelog has an upgrade step for each of these.
+        string[] intended = ["healthy: backup now --json: .reason.code: backup-begun, now backup-made"];
+        var differences = released.DifferencesTo(current).ToList();
+        Repository.None([.. differences.Except(intended), .. intended.Except(differences).Select(line => $"missing: {line}")]);
     }
 
     /// <summary>
