@@ -19,7 +19,7 @@ internal static class ReleasedProgram
                 sed -i 's/= Image(plan.Settings)/= Output.Create("ami-12c6146b")/
                     s/= DataVolumes.Size(plan)/= Output.Create(plan.Settings.DataGb)/' infra/ClusterStack.cs &&
                 dotnet build infra/infra.csproj -o built -v q -nodeReuse:false -p:RunAnalyzers=false -p:PulumiPackages={packages} \
-                    -p:TreatWarningsAsErrors=false -p:LangVersion=14
+                    -p:TreatWarningsAsErrors=false -p:LangVersion=14 -p:RollForward=Major
             """).RunAsync();
         return new Released(folder.File("built")).LoadFromAssemblyName(new AssemblyName("infra")).GetType(typeof(ClusterStack).FullName!)!;
     }
