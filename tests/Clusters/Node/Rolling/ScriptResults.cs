@@ -25,6 +25,7 @@ internal sealed class ScriptResults
     [
         "status --json: .backups", ".backups.archivedUntil", ".backups.copied", ".backups.stored", ".backups.proof", ".backups.wanted",
         ".backups.doing", ".backups.notes", ".checks", ".loadsCache", ".syncMilliseconds", ".usage", ".timeZones",
+        ".backupWork", ".backupWork.copyDueSince", ".job", ".job.busy",
     ];
 
     private readonly Dictionary<string, string> _values = [];
