@@ -74,6 +74,11 @@ internal sealed class SimNode
     /// <summary>The settings in the node's own configuration file. Takes effect at the agent's next start.</summary>
     public System.Collections.Immutable.ImmutableSortedSet<string> OwnSettings { get; set; } = [];
 
+    /// <summary>See <see cref="CoreOptions.Zone"/>.</summary>
+    public string? Zone { get; set; }
+
+    public System.Collections.Immutable.ImmutableSortedDictionary<string, string> AdoptedSettings { get; set; } = SettingValues.Empty;
+
     /// <summary>Null: the agent reports nothing about its machine. Takes effect at the agent's next start.</summary>
     public SimMachine? Machine { get; set; }
 
@@ -138,6 +143,8 @@ internal sealed class SimNode
             Tags = Tags,
             CloseLag = CloseLag,
             OwnSettings = OwnSettings,
+            Zone = Zone,
+            AdoptedSettings = AdoptedSettings,
             ReaderPatience = TimeSpan.FromSeconds(8),
             MysqldRules = _world.Mutation.Mysqld,
             ControllerRules = _world.Mutation.Controller,

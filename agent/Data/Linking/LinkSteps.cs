@@ -35,7 +35,6 @@ internal sealed class LinkSteps(
     private (long Revision, FirstCopy Copy, Task<Outcome<LinkRecord>> Result)? _copy;
     private LinkComparison? _comparison;
     private ServerProfile? _source;
-    private bool _replayAlike;
     private bool _goesBackUnverified;
 
     /// <summary>The end of the other side's log at the last drain.</summary>
@@ -63,8 +62,7 @@ internal sealed class LinkSteps(
         {
             LinkStep.Copy => await CopyAsync(both, link),
             LinkStep.Follow => await FollowAsync(both, link),
-            LinkStep.PrepareSwitch =>
-                await PrepareSwitchAsync(both, link, withWayBack: !request!.Force),
+            LinkStep.PrepareSwitch => await PrepareSwitchAsync(both, link, request!),
             LinkStep.Lead => new LinkResult { Progress = await LeadAsync(both, link) },
             _ => new LinkResult { Link = await ChangeAsync(step, both, link, request) },
         };
@@ -178,7 +176,7 @@ internal sealed class LinkSteps(
     {
         if (_comparison is not null)
         {
-            await _comparison.Statements.AdvanceAsync(drained, _replayAlike);
+            await _comparison.Statements.AdvanceAsync(drained);
         }
 
         var isEqual = _comparison?.EqualAt is not null;
@@ -256,16 +254,15 @@ internal sealed class LinkSteps(
         var address = await Enrolment.ResolveAsync(source.Host, source.Address, both.Cancellation);
         var position = await _in.KeepAsync(both, link) ?? link.Position;
         var next = link with { Source = source with { Address = address }, Position = position };
-        var progress = await InProgressAsync(both, link, withWayBack: true);
+        var progress = await InProgressAsync(both, link, withWayBack: true, accepted: []);
         return new LinkResult { Link = next == link ? null : next, Progress = progress };
     }
 
     private async Task<LinkProgress> InProgressAsync(
-        LinkSessions both, LinkRecord link, bool withWayBack)
+        LinkSessions both, LinkRecord link, bool withWayBack, IReadOnlyCollection<string> accepted)
     {
         _source = await ServerProfile.ReadAsync(both.Source);
         var cluster = await ServerProfile.ReadAsync(both.Cluster);
-        _replayAlike = SettingDifferences.ReplayAlike(_source, cluster);
         await ScheduledEvents.ObserveAsync(both, _source);
         var comparison = await ComparisonAsync(both, link, isWayIn: true);
         var progress = comparison.AddTo(await WayIn.ProgressAsync(both, link));
@@ -274,7 +271,7 @@ internal sealed class LinkSteps(
         var noWayBack = wayBackObstacles
             .Select(why => hasOtherRemedy ? $"{why}, or switch with --no-way-back" : why);
         var longWork = await Writers.LongWorkAsync(both.Source, both.Cluster);
-        var obstacles = await SourceCheck.BeforeSwitchAsync(both, _source, cluster);
+        var obstacles = await SourceCheck.BeforeSwitchAsync(both, _source, cluster, accepted);
         return progress with
         {
             Copied = 1,
@@ -282,11 +279,11 @@ internal sealed class LinkSteps(
         };
     }
 
-    private async Task<LinkResult> PrepareSwitchAsync(
-        LinkSessions both, LinkRecord link, bool withWayBack)
+    private async Task<LinkResult> PrepareSwitchAsync(LinkSessions both, LinkRecord link, LinkRequest request)
     {
+        var withWayBack = !request.Force;
         await AwaitComparisonAsync(both, link, isWayIn: true);
-        var progress = await InProgressAsync(both, link, withWayBack);
+        var progress = await InProgressAsync(both, link, withWayBack, request.AcceptDifferences ?? []);
         Require(progress.WaitsFor);
         await _counters.RaiseAsync(node, link.Source);
         if (withWayBack)
@@ -365,7 +362,7 @@ internal sealed class LinkSteps(
             _job = (stop, LinkRunner.OutcomeAsync(_comparison.RunAsync));
         }
 
-        await _comparison.Statements.AdvanceAsync(writable, _replayAlike);
+        await _comparison.Statements.AdvanceAsync(writable);
         return _comparison;
     }
 

@@ -134,9 +134,10 @@ internal sealed class ArchiveChannel(
     private async Task StartAsync(TableReader session)
     {
         var row = await session.RowAsync($"SELECT @@version AS version, {DataSettings.Columns}");
+        var zone = ZoneOffsets.Of(await session.RowAsync(ZoneOffsets.OfSystem));
         var tail = new ArchiveTail(primary, Applied, Path.Combine(node.Data, "standby-log"));
         var source = new LoopbackSource();
-        var applying = new ApplyingServer(row.Text("version"), DataSettings.Of(row));
+        var applying = new ApplyingServer(row.Text("version"), DataSettings.Of(row), zone);
         _feed = new ArchiveFeed(tail, source, applying, Applied);
         _sinceStart.Restart();
         _withoutProgress.Restart();

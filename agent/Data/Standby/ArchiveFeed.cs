@@ -1,18 +1,27 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
+using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Model;
 
 namespace MySqlHa.Standby;
 
 /// <summary>The leader's server, as far as it decides whether the primary's transactions have the same effect there.</summary>
-internal sealed record ApplyingServer(
-    string Version, ImmutableSortedDictionary<string, string> Settings)
+internal sealed record ApplyingServer(string Version, ImmutableSortedDictionary<string, string> Settings, ZoneOffsets Zone)
 {
+    private (string Name, bool Fits)? _lastZone;
+
     /// <summary>The object's settings; null: this server has the same.</summary>
-    public ImmutableSortedDictionary<string, string>? Lacks(LogHead head) =>
-        head.Settings is { } theirs && !SettingValues.Same(theirs, Settings) ? theirs : null;
+    public ImmutableSortedDictionary<string, string>? Lacks(LogHead head)
+    {
+        if (head.Settings is not { } theirs || (SettingValues.Same(theirs, Settings) && OtherZone(head) is null))
+        {
+            return null;
+        }
+
+        return head.Record?.Zone() is { } zone ? theirs.SetItem(SettingsRecord.ZoneKey, zone) : theirs;
+    }
 
     /// <summary>Null: it can apply the transactions of this object.</summary>
     public string? Against(LogHead head)
@@ -22,10 +31,27 @@ internal sealed record ApplyingServer(
             return PrimarySearch.AgainstServer(head.Server, Version);
         }
 
-        var name = theirs.Keys.Union(Settings.Keys).First(key => theirs.GetValueOrDefault(key) != Settings.GetValueOrDefault(key));
+        var name = head.Settings!.Keys.Union(Settings.Keys)
+            .FirstOrDefault(key => theirs.GetValueOrDefault(key) != Settings.GetValueOrDefault(key), SettingsRecord.ZoneKey);
         var change = theirs.TryGetValue(name, out var value) ? $"set {name}={PlainText.OneLine(value)}" : $"unset {name}";
         return $"the primary has another value of {name}, on which the data depends;"
             + $" run 'mysqlha config {change}' on the standby, and restart its servers if it asks for that";
+    }
+
+    /// <summary>Null: the object has this server's zone, or records none.</summary>
+    private string? OtherZone(LogHead head)
+    {
+        if (head.Record?.Zone() is not { } zone)
+        {
+            return null;
+        }
+
+        if (_lastZone?.Name != zone)
+        {
+            _lastZone = (zone, Zone.Fits(zone));
+        }
+
+        return _lastZone.Value.Fits ? null : zone;
     }
 }
 

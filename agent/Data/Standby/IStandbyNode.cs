@@ -22,7 +22,7 @@ public interface IStandbyNode : IBackupNode
 
     InheritedLogin Seal(string salt, string password);
 
-    /// <summary>Those settings of agent.yaml that could be set for a whole cluster too.</summary>
+    /// <summary>Those settings of agent.yaml that decide results, or could be set for a whole cluster too.</summary>
     ImmutableSortedDictionary<string, string> SettingsInFile { get; }
 
     /// <summary>Sends a request to this cluster, in the name of its primary.</summary>

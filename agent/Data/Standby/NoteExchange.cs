@@ -12,8 +12,7 @@ namespace MySqlHa.Standby;
 /// Sends a standby's status to its primary, and the application's password and the settings the other way. It runs beside the steps, so
 /// that a slow bucket delays none of them.
 /// </summary>
-internal sealed class NoteExchange(
-    IStandbyNode node, BackupKeeper backups, OwnSettings settings, CancellationToken leads)
+internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, CancellationToken leads)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -108,7 +107,7 @@ internal sealed class NoteExchange(
         // A standby whose primary was gone from the start does not know the first password.
         var isKnown = record.Root == Self || record.Login is not null || password.Salt.Length > 0;
         var login = isKnown ? new SharedLogin(account.User, password.Salt, account.Password) : null;
-        var shared = await settings.ReadAsync(session);
+        var shared = OwnSettings.Of(node);
         var content = (login, backups.VaultOf(Self).Key, OwnSettings.TextOf(shared));
         if (_posted != content || Stopwatch.GetElapsedTime(_postedAt) > NoteBoard.Renewal)
         {

@@ -45,14 +45,18 @@ internal sealed class SettingsFollower(IStandbyNode node, CancellationToken lead
         ImmutableSortedDictionary<string, string>? inherited,
         ImmutableSortedDictionary<string, string>? wanted)
     {
-        var theirs = primary with { Values = WithData(primary.Values, wanted ?? own.Values) };
+        var values = WithData(ValuesOf(primary, own), wanted ?? own.Values);
+        var zone = values.GetValueOrDefault(SettingsRecord.ZoneKey);
+        var needsNoZone = zone == own.Defaults.GetValueOrDefault(SettingsRecord.ZoneKey) && !own.FromFile.Contains(SettingsRecord.ZoneKey);
+        var theirs = primary with { Values = needsNoZone ? values.Remove(SettingsRecord.ZoneKey) : values };
         return new SettingsTakeover(theirs, own, inherited is null ? null : WithData(inherited, own.Values));
     }
 
     /// <summary>The values that the primary's servers use now, as far as it has said so.</summary>
     public static ImmutableSortedDictionary<string, string> InForce(
         SideSettings primary, SideSettings own) =>
-        primary.Values.RemoveRange(primary.PendingRestart).SetItems(own.Values.Where(one => primary.PendingRestart.Contains(one.Key)));
+        ValuesOf(primary, own).RemoveRange(primary.PendingRestart)
+            .SetItems(own.Values.Where(one => primary.PendingRestart.Contains(one.Key)));
 
     /// <param name="cluster">The settings from which the plan was made.</param>
     public void Advance(SettingsTakeover plan, ConfigurationView cluster)
@@ -83,6 +87,13 @@ internal sealed class SettingsFollower(IStandbyNode node, CancellationToken lead
             _running = Task.Run(() => TakeAsync(open, cluster.Version), CancellationToken.None);
         }
     }
+
+    /// <summary>A default of the primary becomes a setting of the standby, if the standby has another default.</summary>
+    private static ImmutableSortedDictionary<string, string> ValuesOf(SideSettings primary, SideSettings own) =>
+        new SettingsRecord(primary.Defaults, primary.Values).DefaultsInForce()
+            .Where(theirs => own.Defaults.TryGetValue(theirs.Key, out var mine) && mine != theirs.Value)
+            .Concat(primary.Values)
+            .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     private static ImmutableSortedDictionary<string, string> WithData(
         ImmutableSortedDictionary<string, string> values,

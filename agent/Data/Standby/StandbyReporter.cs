@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using MySqlHa.Model;
-using MySqlHa.Tables;
 
 namespace MySqlHa.Standby;
 
@@ -11,24 +10,18 @@ namespace MySqlHa.Standby;
 internal sealed record StandbyWork(ArchiveChannel? Channel, CopyJob? Copy, bool IsAtEnd);
 
 /// <summary>On a standby's leader, after each step: takes over what the primary has sent, and reports the standby's status.</summary>
-internal sealed class StandbyReporter(
-    IStandbyNode node,
-    NoteExchange notes,
-    OwnSettings own,
-    TableReader session,
-    CancellationToken leads)
+internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, CancellationToken leads)
 {
     /// <summary>A primary with a standby confirms more often than this that it is idle.</summary>
     private static readonly TimeSpan IdleFor = TimeSpan.FromSeconds(12);
 
     public SettingsFollower Settings { get; } = new(node, leads);
 
-    public async Task<StandbyResult> CompleteAsync(
-        StandbyRecord record, StandbyResult result, StandbyWork work)
+    public StandbyResult Complete(StandbyRecord record, StandbyResult result, StandbyWork work)
     {
         var note = notes.NoteOf(record);
         var cluster = node.View!.Configuration ?? new ConfigurationView();
-        var mine = await own.ReadAsync(session);
+        var mine = OwnSettings.Of(node);
         var plan = PlanOf(note?.Settings, mine, record, work);
         if (plan is not null)
         {

@@ -45,9 +45,8 @@ internal sealed class StandbySteps : IAsyncDisposable
         _server = server;
         _leads = CancellationTokenSource.CreateLinkedTokenSource(leads, node.Life);
         _session = new TableReader(node.Agent, _leads.Token) { LimitsScans = false };
-        var settings = new OwnSettings(node);
-        _notes = new NoteExchange(node, backups, settings, _leads.Token);
-        _reporter = new StandbyReporter(node, _notes, settings, _session, _leads.Token);
+        _notes = new NoteExchange(node, backups, _leads.Token);
+        _reporter = new StandbyReporter(node, _notes, _leads.Token);
     }
 
     public bool HasEnded => _leads.IsCancellationRequested;
@@ -164,7 +163,7 @@ internal sealed class StandbySteps : IAsyncDisposable
         var cause = record.CopyCause is { } why ? $"the standby has old data until a new copy is complete, because {why}" : null;
         var problem = cause is not null && _copy.Problem is { } failure ? $"{cause}; {failure}" : cause ?? _copy.Problem;
         var result = new StandbyResult { Staged = _copy.Result, Applied = record.Position, Problem = problem };
-        return await CompleteAsync(record, result, isAtEnd: true);
+        return Complete(record, result, isAtEnd: true);
     }
 
     private async Task<StandbyResult> FollowAsync(StandbyRecord record)
@@ -172,7 +171,7 @@ internal sealed class StandbySteps : IAsyncDisposable
         var channel = ChannelOf(record);
         var hasNewSetting = channel.Awaited is not null && _reporter.Settings is { WasJustAtWork: true, IsAtWork: false };
         var result = await channel.KeepAsync(_session, atOnce: hasNewSetting);
-        return await CompleteAsync(record, result, isAtEnd: false);
+        return Complete(record, result, isAtEnd: false);
     }
 
     /// <summary>Applies the rest of the log, and then the primary's last settings.</summary>
@@ -184,11 +183,11 @@ internal sealed class StandbySteps : IAsyncDisposable
         var applied = await applying;
         var isAtEnd = applied is { IsBehind: false, Problem: null, Break: null };
         var waited = Stopwatch.StartNew();
-        var result = await CompleteAsync(record, applied, isAtEnd);
+        var result = Complete(record, applied, isAtEnd);
         while (isAtEnd && _reporter.Settings.IsAtWork && waited.Elapsed < SettingsTimeout)
         {
             await Task.Delay(50, _leads.Token);
-            result = await CompleteAsync(record, applied, isAtEnd);
+            result = Complete(record, applied, isAtEnd);
         }
 
         return result;
@@ -217,7 +216,6 @@ internal sealed class StandbySteps : IAsyncDisposable
         return new StandbyResult();
     }
 
-    private Task<StandbyResult> CompleteAsync(
-        StandbyRecord record, StandbyResult result, bool isAtEnd) =>
-        _reporter.CompleteAsync(record, result, new StandbyWork(_channel, _copy, isAtEnd));
+    private StandbyResult Complete(StandbyRecord record, StandbyResult result, bool isAtEnd) =>
+        _reporter.Complete(record, result, new StandbyWork(_channel, _copy, isAtEnd));
 }

@@ -176,6 +176,12 @@ public sealed class NodeCore
                 _node.Host.Notes = noted.Notes;
                 _node.Reporter.ReportSoon();
                 break;
+            case OwnZoneMeasured measured:
+                _node.Settings.Defaults.Measured(measured);
+                break;
+            case LeaderZoneMeasured measured:
+                _node.Settings.Defaults.Offer(measured.Zone);
+                break;
             case MachineNoted noted:
                 _node.Host.Machine = noted.Machine;
                 _node.Reporter.ReportSoon();

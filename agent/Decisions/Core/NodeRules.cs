@@ -135,6 +135,9 @@ public sealed record NodeRules
     /// <summary>If mysqld does not start with new settings, it is started with the last good ones.</summary>
     public bool FallBackToGoodSettings { get; internal init; } = true;
 
+    /// <summary>R28: all members take the time zone that was recorded first.</summary>
+    public bool TakeEarliestZone { get; internal init; } = true;
+
     /// <summary>R20: a leader stops only when the session proxies hold their clients.</summary>
     public bool WaitForProxies { get; internal init; } = true;
 

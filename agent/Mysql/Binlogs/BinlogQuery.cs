@@ -18,6 +18,7 @@ public sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
     private const int LongestText = 320; // fits the end of an XA transaction with the longest possible names
     private const byte SqlMode = 1;
     private const byte CharacterSets = 4;
+    private const byte TimeZone = 5;
     private const byte UpdatedSchemas = 12;
     private const byte LoggedWithXid = 17;
     private const byte TooManySchemas = 254;
@@ -27,6 +28,9 @@ public sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
 
     /// <summary>The session's SQL mode.</summary>
     public SqlDialect Dialect { get; private init; }
+
+    /// <summary>The statement has used a time zone, and the log says only that it was that of the server's machine.</summary>
+    public bool UsesSystemZone { get; private init; }
 
     /// <summary>The beginning of the text, for messages.</summary>
     public string Beginning => Text.Length <= 100 ? Text : Text[..100];
@@ -58,6 +62,7 @@ public sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
         return new BinlogQuery(schema, statement, !Variable(status, LoggedWithXid).IsEmpty)
         {
             Dialect = new SqlDialect(NoBackslashEscapes: (mode & (1 << 20)) != 0, AnsiQuotes: (mode & 4) != 0),
+            UsesSystemZone = Variable(status, TimeZone).StartsWith("\u0006SYSTEM"u8),
         };
     }
 

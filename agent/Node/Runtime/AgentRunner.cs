@@ -124,6 +124,7 @@ public static class AgentRunner
 
         // A running mysqld shows that its program works. Calling the program for its version would take a tenth of the lease.
         var binary = state == MysqldState.Running ? null : await MysqldBinary.InspectAsync(effects.Program, stopping);
+        var adopted = AdoptedSettings.Of(options, effects.Adopts);
         if (effects.Adopts)
         {
             effects.RequireFit(binary!.Version);
@@ -138,6 +139,8 @@ public static class AgentRunner
         var coreOptions = CoreOptionsOf(options, self) with
         {
             Adopts = effects.Adopts,
+            Zone = adopted.Zone,
+            AdoptedSettings = adopted.Settings,
             StandbyOf = followed.Root,
             CannotFound = followed.Ambiguity,
             BinlogPort = PortForPeers(binlog, options),
@@ -184,7 +187,7 @@ public static class AgentRunner
             effects.Standby.EndRefusedWritersAsync(ends.Token),
             effects.Standby.TidyAsync(why => NodeLog.CheckFailed(logger, "the files of an earlier copy", why), ends.Token),
             effects.UpgradeChecks.RunAsync(ends.Token),
-            RestoredConfiguration.RunAsync(options.MysqldDirectory, loop, logger, ends.Token),
+            effects.Record.RunAsync(logger, ends.Token),
             effects.Verifier.RunAsync(Watching.PauseAsync, ends.Token),
             RunHooksAsync(options, loop, logger, ends.Token));
         try

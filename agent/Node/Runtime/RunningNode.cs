@@ -65,8 +65,12 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
     public ImmutableSortedDictionary<string, string> SettingsInFile { get; } = SettingValues.Empty.SetItems(
         from setting in options.Settings
         let name = ClusterWideSettings.Bare(setting.Key)
-        where SettingRules.IsForAll(name)
+        where SettingRules.IsForAll(name) || SettingsRecord.DecidesResults(name)
         select KeyValuePair.Create(name, setting.Value));
+
+    public SettingsRecord Record => View?.Configuration is { } cluster
+        ? new(cluster.Defaults, SettingValues.Ordered(cluster.Settings).SetItems(SettingsInFile))
+        : new(SettingValues.Empty, SettingsInFile);
 
     public Task<OperatorAnswer> AskAsPrimaryAsync(OperatorRequest request, CancellationToken cancellation) =>
         loop.AskAsync(request, new Caller("primary", Caller.Admin, options.Name), cancellation);

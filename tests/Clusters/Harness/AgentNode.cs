@@ -44,6 +44,9 @@ public sealed class AgentNode : ClusterNode, IAsyncDisposable
     /// <summary>The command that runs the agent, without the agent's arguments. Defaults to this build.</summary>
     internal IReadOnlyList<string> Program { get; set; } = TestedAgent.Command;
 
+    /// <summary>The time zone of the node's machine; null: this machine's.</summary>
+    internal string? Zone { get; set; }
+
     /// <summary>The agent's output since its last start.</summary>
     internal string Printed
     {
@@ -105,6 +108,7 @@ public sealed class AgentNode : ClusterNode, IAsyncDisposable
             start.ArgumentList.Add(word);
         }
 
+        start.Environment["TZ"] = Zone ?? Environment.GetEnvironmentVariable("TZ");
         _agent = Process.Start(start)!;
     }
 

@@ -165,13 +165,18 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
         _expected[Site] = await _job.ContentsAsync(Site);
         _ = await _job.RunAsync("down");
 
-        await using var node = new AgentNode(_folder, 64, []);
+        await using var node = new AgentNode(_folder, 64, []) { Zone = "Asia/Seoul" };
         node.Configure(NewMysqld, [], "timing: wan", "topology: standalone", "adopt: true");
         _ = Directory.CreateDirectory(node.Data);
         _ = await RepairCluster.CommandAsync(
             ["restore", "--backups", Backups, "--to", "latest", "--mysqld", NewMysqld, "--data", node.MysqlDirectory, .. BucketOptions]);
         node.Start();
         await node.UntilAsync("the restored node serves", async () => await node.ReadAsync("SELECT @@read_only") is ["0"], within: 300);
+
+        // The link has taken the source's time_zone over. SYSTEM is still the zone of the former machines.
+        const string Zones = "SELECT CONCAT_WS(' ', @@time_zone, DATE_FORMAT(CONVERT_TZ('2030-01-01', '+00:00', 'SYSTEM'), '%H:%i'))";
+        var former = TimeZoneInfo.ConvertTime(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero), TimeZoneInfo.Local);
+        Assert.Equal([FormattableString.Invariant($"+02:00 {former:HH:mm}")], await node.ReadAsync(Zones));
         await using var connection = await node.ConnectAsync(3306, within: 30);
         foreach (var (schema, contents) in _expected)
         {

@@ -9,7 +9,7 @@ internal static partial class RuleTable
 {
     public static readonly IReadOnlyList<RuleRow> Rows =
     [
-        .. AckRows.All,
+        .. AckRows.All, .. ZoneScenarios.Rows,
         .. RepairRows, .. SessionRows, .. LinkRows, .. UpgradeRows, .. RebootRows, .. OneFlushRules.Rows, .. StandbyRows.All,
         new("R1", PromiseScenarios.KeptPromise, "promises are not kept on disk",
             new() { Faults = new CoreFaults { ForgetsPromises = true } }, "NothingLost"),

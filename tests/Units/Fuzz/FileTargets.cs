@@ -75,7 +75,7 @@ internal static class FileTargets
             bytes => _ = ClientAccount.Parse(Text(bytes).Split('\n'))?.Password.Length, _ => false),
         new("persisted settings",
             Texts("""{"Version":2,"mysql_dynamic_variables":{"max_connections":{"Value":"77","Metadata":{"User":"root"}}}}"""),
-            bytes => _ = PersistedSettings.NamesOf(bytes).Count, e => e is System.Text.Json.JsonException or InvalidOperationException),
+            bytes => _ = PersistedSettings.Of(bytes).Count, e => e is System.Text.Json.JsonException or InvalidOperationException),
         OnDisk("sandboxes", "127.0.0.11/sandbox.json", Texts("""{"Nodes":3,"Timing":"lan","Mysqld":"/usr/sbin/mysqld"}"""),
             path => _ = SandboxPlace.At("127.0.0.11", Folder(Folder(path))).Nodes.Sum(n => n.Ip.Length + n.ClientFile.Length),
             e => e is SandboxException),

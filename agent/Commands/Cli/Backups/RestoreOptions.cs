@@ -27,13 +27,19 @@ internal static class RestoreOptions
         Description = "Server program. Default: mysqld in PATH", HelpName = "FILE",
     };
 
+    private static readonly Option<string?> Zone = new("--time-zone")
+    {
+        Description = "Time zone of the cluster's machines, for backups that record none", HelpName = "ZONE",
+    };
+
     public static void AddTo(Command command)
     {
         BackupSource.AddTo(command);
-        Array.ForEach<Option>([Moment, Before, Mysqld], command.Options.Add);
+        Array.ForEach<Option>([Moment, Before, Mysqld, Zone], command.Options.Add);
         command.Validators.Add(result =>
         {
             BackupSource.Check(result, Mysqld, text => File.Exists(text) ? null : "does not exist");
+            BackupSource.Check(result, Zone, RestoreRun.AgainstZone);
 
             // If the option is not given, it has no value at this point.
             var moment = result.GetValue(Moment) ?? "latest";
@@ -46,6 +52,8 @@ internal static class RestoreOptions
 
     public static RestorePoint PointOf(ParseResult parse) =>
         RestorePoint.Parse(parse.GetValue(Moment) ?? "latest", parse.GetValue(Before), out _)!;
+
+    public static string? ZoneOf(ParseResult parse) => parse.GetValue(Zone);
 
     /// <summary>The mysqld that restores the data. Throws <see cref="ClientException"/> if there is none.</summary>
     public static string MysqldOf(ParseResult parse)

@@ -120,7 +120,7 @@ internal static class RestoreSchemaCommand
         _ = await archive.RestoreAsync(origin.Point, async plan =>
         {
             RestorePlanText.Write(plan, origin.Vault, output);
-            var run = new RestoreRun(archive, mysqld, directory);
+            var run = new RestoreRun(archive, mysqld, directory) { AssumedZone = RestoreOptions.ZoneOf(parse) };
             var notes = await run.VisitAsync(plan, CopyAsync, progress, cancellation);
             restore.Notes.AddRange(notes);
             return plan;

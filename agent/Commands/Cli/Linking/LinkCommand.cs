@@ -35,6 +35,12 @@ internal static class LinkCommand
         Description = "Do not let the source follow the cluster afterwards",
     };
 
+    private static readonly Option<string[]> AcceptDifference = new("--accept-difference")
+    {
+        Description = "Switch although this setting decides results, and the source has another value. Repeatable",
+        HelpName = "SETTING",
+    };
+
     private static readonly Option<bool> Unverified = new("--unverified")
     {
         Description = "Do not wait for a clean comparison",
@@ -144,7 +150,7 @@ internal static class LinkCommand
         var switching = new Command(
             "switch", "Locks the source's accounts and moves the writes to the cluster")
         {
-            NoWayBack,
+            NoWayBack, AcceptDifference,
         };
         var back = new Command("back", "Moves the writes back to the source") { Unverified };
         var skip = new Command(
@@ -161,7 +167,10 @@ internal static class LinkCommand
             Asking(check, parse => LinkOptions.Request(parse, LinkAction.Check, parse.GetValue(Source))),
             ForCopy.AddTo(start).Client(StartAsync),
             status.Client(StatusAsync),
-            Asking(switching, parse => new(0, LinkAction.Switch, Force: parse.GetValue(NoWayBack))),
+            Asking(switching, parse => new(0, LinkAction.Switch, Force: parse.GetValue(NoWayBack))
+            {
+                AcceptDifferences = parse.GetValue(AcceptDifference) is [_, ..] names ? [.. names] : null,
+            }),
             Asking(back, parse => new(0, LinkAction.Back, Force: parse.GetValue(Unverified))),
             Asking(skip, parse => new(0, LinkAction.Skip, Transaction: parse.GetValue(Transaction))),
             Asking(end, ConfirmedEnd),

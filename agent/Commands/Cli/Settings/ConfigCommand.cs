@@ -207,14 +207,21 @@ internal static class ConfigCommand
 
     private static void Write(ConfigurationView known, TextWriter output)
     {
-        if (known.ChangedAt is not { } at)
+        var author = known.ChangedBy.Length > 0 ? $" by {known.ChangedBy}" : "";
+        output.WriteLine(
+            known.Version == 0 ? "version 0: nothing was ever set for all nodes"
+            : known.ChangedAt is { } at ? $"version {known.Version}, {TimeText.Of(at)}{author}"
+            : $"version {known.Version}, from the adopted data");
+        if (new SettingsRecord(known.Defaults, known.Settings).DefaultsInForce() is { IsEmpty: false } defaults)
         {
-            output.WriteLine("version 0: nothing was ever set for all nodes");
+            output.WriteLine($"the cluster's defaults: {SettingValues.Describe(defaults, [])}");
+        }
+
+        if (known.Version == 0 && known.Members.All(m => m.PendingRestart.IsEmpty && m.Problems.IsEmpty))
+        {
             return;
         }
 
-        var author = known.ChangedBy.Length > 0 ? $" by {known.ChangedBy}" : "";
-        output.WriteLine($"version {known.Version}, {TimeText.Of(at)}{author}");
         var settings = new TextTable("SETTING", "VALUE") { NoWrap = true };
         foreach (var (key, value) in known.Settings)
         {

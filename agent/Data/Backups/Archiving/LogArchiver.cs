@@ -21,6 +21,7 @@ internal sealed class LogArchiver(
 
     private ArchiveEnd? _end;
     private DateTimeOffset _lastWrite;
+    private SettingsRecord? _writtenRecord;
     private TimedJob? _filling;
     private long _noDdlFrom;
     private ImmutableSortedDictionary<string, string>? _settings;
@@ -34,6 +35,9 @@ internal sealed class LogArchiver(
 
     /// <summary>A standby tells by empty objects that its primary is idle, and not lost.</summary>
     public bool HasStandby { get; set; }
+
+    /// <summary>See <see cref="LogHead.Record"/>.</summary>
+    public SettingsRecord? Record { get; set; }
 
     /// <summary>See <see cref="StandbyRecord.Mark"/>. No member can supply what came with that copy.</summary>
     public GtidSet? CopyMark { get; init; }
@@ -144,7 +148,8 @@ internal sealed class LogArchiver(
             }
         }
 
-        if (read - _lastWrite >= Idle)
+        // A restore of the latest moment takes its settings from the last object.
+        if (read - _lastWrite >= Idle || (Record is not null && _writtenRecord?.SameAs(Record) == false))
         {
             _ = await WriteAsync(end, Head(end), [], cancellation);
         }
@@ -263,6 +268,7 @@ internal sealed class LogArchiver(
         Until = end.Until,
         Server = server,
         Settings = _settings,
+        Record = Record,
         NoDdlFrom = _noDdlFrom,
     };
 
@@ -280,6 +286,7 @@ internal sealed class LogArchiver(
         var content = LogObjectFormat.Write(new LogObject(head, events));
         await vault.WriteAsync(ObjectNames.Log(head.Epoch, head.Number), content, cancellation);
         _lastWrite = clock.GetUtcNow();
+        _writtenRecord = head.Record;
         if (mayHaveDdl)
         {
             _noDdlFrom = head.Number + 1;

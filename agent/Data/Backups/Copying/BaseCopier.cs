@@ -123,7 +123,7 @@ internal sealed class BaseCopier : IAsyncDisposable
             NotChecked = [.. pages.NotChecked.Select(CopiedFiles.NameOf)],
             Format = BaseCopy.WithZstandard,
             DataSettings = source.DataSettings,
-            Configured = _order.Configured,
+            Record = _order.Record,
         };
         await CopyManifests.WriteAsync(_vault, copyId, copy, cancellation);
         return copy;
@@ -170,6 +170,7 @@ internal sealed class BaseCopier : IAsyncDisposable
             RunDirectory = _scratch.Run,
             // A start indexes the newest rows for full-text search.
             Settings = source.Settings.SetItems(source.DataSettings),
+            Zone = _order.Mysqld.Zone,
         };
         try
         {

@@ -36,8 +36,8 @@ internal sealed record CopyOrder
     /// <summary>The work steps back while this is seen; null: there are no clients.</summary>
     public ClientStrain? Strain { get; init; }
 
-    /// <summary>See <see cref="BaseCopy.Configured"/>.</summary>
-    public ImmutableSortedDictionary<string, string>? Configured { get; init; }
+    /// <summary>See <see cref="BaseCopy.Record"/>.</summary>
+    public SettingsRecord? Record { get; init; }
 
     /// <summary>
     /// Returns what the leader of an established epoch reports as executed; null: unknown at the moment. The copy may contain only these

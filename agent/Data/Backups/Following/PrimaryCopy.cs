@@ -1,5 +1,6 @@
 using MySqlHa.Connections;
 using MySqlHa.Model;
+using MySqlHa.Supervision;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
@@ -38,6 +39,7 @@ public sealed class PrimaryCopy(
         {
             InBackground = InBackground,
             ForStandby = statements,
+            AssumedZone = node.Record.Zone() ?? ServerZone.OfMachine,
         };
         var view = node.View!;
         var ownVersion = view.Member(view.Self)?.MysqlVersion;

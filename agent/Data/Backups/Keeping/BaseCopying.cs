@@ -358,7 +358,7 @@ internal sealed class BaseCopying(
         Agent = node.Agent,
         Cloning = node.Cloning,
         Scratch = Scratch,
-        Configured = node.View?.Configuration?.Settings,
+        Record = node.Record,
         Acknowledged = _ => Task.FromResult(ExecutedByLeader(node.View)),
     };
 

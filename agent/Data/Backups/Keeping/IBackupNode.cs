@@ -29,6 +29,8 @@ public interface IBackupNode
     /// <summary>The server's options, with the cluster's settings.</summary>
     MysqldOptions Mysqld { get; }
 
+    SettingsRecord Record { get; }
+
     ServerAccess Agent { get; }
 
     MysqlAccount Cloning { get; }

@@ -84,6 +84,16 @@ internal sealed class LogArchiving(
         return DisconnectAsync();
     }
 
+    /// <summary>A server keeps its zone until it restarts.</summary>
+    private SettingsRecord RecordInForce()
+    {
+        var record = node.Record;
+        var running = node.View is { } view ? view.Configuration?.Member(view.Self)?.TimeZone : null;
+        return running is null || running == record.Zone()
+            ? record
+            : record with { Values = record.Values.SetItem(SettingsRecord.ZoneKey, running) };
+    }
+
     private ValueTask DisconnectAsync() => _executed?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private async Task<string> TryArchiveAsync(CancellationToken cancellation)
@@ -152,6 +162,7 @@ internal sealed class LogArchiving(
         }
 
         _archiver.HasStandby = node.View?.Standby is { ReadOnly: false };
+        _archiver.Record = RecordInForce();
         await _archiver.ArchiveAsync(transactions, read, cancellation);
         ReportWanted(epoch, _archiver.Wanted);
         if (!_archiver.Wanted.IsEmpty)

@@ -38,8 +38,11 @@ public sealed record BaseCopy
     /// <summary>See <see cref="Replication.DataSettings"/>; null: not recorded.</summary>
     public ImmutableSortedDictionary<string, string>? DataSettings { get; init; }
 
-    /// <summary>The mysqld settings of the cluster's configuration; null: not recorded.</summary>
+    /// <summary>Only read. Release 0.6.0 wrote the cluster's settings here.</summary>
     public ImmutableSortedDictionary<string, string>? Configured { get; init; }
+
+    /// <summary>Null: not recorded.</summary>
+    public SettingsRecord? Record { get; init; }
 
     public required ImmutableArray<CopiedFile> Files { get; init; }
 

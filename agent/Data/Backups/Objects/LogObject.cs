@@ -84,6 +84,9 @@ public sealed record LogHead
     /// <summary>The leader's <see cref="Replication.DataSettings"/>; null: not recorded.</summary>
     public ImmutableSortedDictionary<string, string>? Settings { get; init; }
 
+    /// <summary>With the zone in which the leader's server ran; null: not recorded.</summary>
+    public SettingsRecord? Record { get; init; }
+
     /// <summary>The objects of this epoch from this number up to the previous one have no DDL; null: not recorded.</summary>
     public long? NoDdlFrom { get; init; }
 

@@ -211,6 +211,7 @@ internal sealed class BackupProof
         var run = new RestoreRun(archive, _order.Mysqld, _scratch.Data)
         {
             InBackground = true,
+            AssumedZone = _order.Zone,
             Rate = Pace.RateFor(_order.Rate, _order.Longest, plan.CopyBytes),
             Strain = _order.Strain,
         };
@@ -222,7 +223,8 @@ internal sealed class BackupProof
             Command = _order.Mysqld,
             DataDirectory = _scratch.Data,
             RunDirectory = _scratch.Run,
-            Settings = plan.Copy.Copy.Settings,
+            Settings = plan.Copy.Copy.Settings.SetItems(plan.DataSettings),
+            Zone = _order.Zone,
         };
         var mysqld = await PrivateMysqld.StartAsync(options, cancellation);
         try

@@ -14,6 +14,9 @@ internal sealed record ProofOrder
     /// <summary>The server program.</summary>
     public required string Mysqld { get; init; }
 
+    /// <summary>The time zone of this node's server.</summary>
+    public string? Zone { get; init; }
+
     /// <summary>Access to this node's own server.</summary>
     public required ServerAccess Agent { get; init; }
 

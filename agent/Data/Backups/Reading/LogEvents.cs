@@ -129,7 +129,14 @@ internal static class LogEvents
     }
 
     /// <summary>Returns the object's DDL about tables, in its order. A part of a large transaction has none.</summary>
-    public static IEnumerable<(BinlogTransaction Transaction, TableStatement Statement)> TableStatements(LogObject log)
+    public static IEnumerable<(BinlogTransaction Transaction, TableStatement Statement)> TableStatements(LogObject log) =>
+        from one in Statements(log)
+        let statement = one.Query.ToStatement().Ddl
+        where statement is not null
+        select (one.Transaction, statement);
+
+    /// <summary>Returns the object's statements, without those that only frame a transaction.</summary>
+    public static IEnumerable<(BinlogTransaction Transaction, BinlogQuery Query)> Statements(LogObject log)
     {
         if (log.Head.Part is not null || log.Events.Length == 0)
         {
@@ -141,7 +148,7 @@ internal static class LogEvents
         using var events = Open(name, log);
         while (events.Next())
         {
-            if (TableStatementAt(events) is not { } statement)
+            if (StatementAt(events) is not { } statement)
             {
                 continue;
             }
@@ -174,17 +181,11 @@ internal static class LogEvents
         return (int)events.End;
     }
 
-    /// <summary>Null: the present event is no DDL about tables.</summary>
-    private static TableStatement? TableStatementAt(BinlogReader events)
-    {
-        if (events.Type != BinlogEvent.Query)
-        {
-            return null;
-        }
-
-        var query = BinlogQuery.Read(events.Body(LongestStatement), LongestStatement);
-        return query is { OnlyFrames: false } ? query.ToStatement().Ddl : null;
-    }
+    /// <summary>Null: the present event is no statement, or only frames a transaction.</summary>
+    private static BinlogQuery? StatementAt(BinlogReader events) =>
+        events.Type == BinlogEvent.Query && BinlogQuery.Read(events.Body(LongestStatement), LongestStatement) is { OnlyFrames: false } query
+            ? query
+            : null;
 
     private static BinlogReader Open(string name, LogObject log) =>
         BinlogReader.Open(new MemoryStream(log.Events, writable: false))

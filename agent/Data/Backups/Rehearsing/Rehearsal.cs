@@ -87,6 +87,7 @@ internal sealed class Rehearsal(IBackupNode node, string program, Action<string>
             DataDirectory = _scratch.Data,
             RunDirectory = _scratch.Run,
             Settings = source.Settings.SetItems(source.DataSettings),
+            Zone = node.Mysqld.Zone,
         };
         var (before, _) = await ReadAsync(options, source.Version, cancellation);
         var upgraded = options with { Command = program };

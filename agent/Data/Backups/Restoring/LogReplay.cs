@@ -34,6 +34,8 @@ internal sealed class LogReplay(
     /// <summary>The work steps back while this is seen; null: there are no clients.</summary>
     public ClientStrain? Strain { get; init; }
 
+    public required RestoredSettings Settings { get; init; }
+
     /// <summary>Is given each object that is replayed.</summary>
     public required NumberedTables Numbered { get; init; }
 
@@ -100,13 +102,15 @@ internal sealed class LogReplay(
             }
 
             cancellation.ThrowIfCancellationRequested();
-            _isPending = !batch.Takes(objects.Current.Log.Head);
+            var settings = Settings.Of(objects.Current.Log.Head);
+            _isPending = !batch.Takes(objects.Current.Log.Head, settings);
             if (_isPending)
             {
                 break;
             }
 
-            batch.Add(objects.Current.Name, objects.Current.Log);
+            Settings.Replays(objects.Current.Log);
+            batch.Add(objects.Current.Name, objects.Current.Log, settings);
             Numbered.Add(objects.Current.Log);
         }
 

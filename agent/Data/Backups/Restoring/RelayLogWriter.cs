@@ -38,22 +38,22 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
     /// <summary>True: only a part of a large transaction was written, and the next object continues it.</summary>
     public bool IsMidTransaction => _large is not null;
 
-    /// <summary>See <see cref="LogHead.Settings"/>.</summary>
+    /// <summary>See <see cref="RestoredSettings.Of"/>.</summary>
     public ImmutableSortedDictionary<string, string>? Settings { get; private set; }
 
     /// <summary>False: the object needs a server with other settings than the transactions so far.</summary>
-    public bool Takes(LogHead head) =>
+    public bool Takes(LogHead head, ImmutableSortedDictionary<string, string>? settings) =>
         Length == 0
         || head.PartAt > 0
-        || head.Settings is null
-        || Settings?.SequenceEqual(head.Settings) == true;
+        || settings is null
+        || Settings?.SequenceEqual(settings) == true;
 
     /// <summary>Adds the wanted transactions of the next object. Throws <see cref="BackupDamagedException"/>.</summary>
-    public void Add(string name, LogObject log)
+    public void Add(string name, LogObject log, ImmutableSortedDictionary<string, string>? settings = null)
     {
         if (Length == 0)
         {
-            Settings = log.Head.Settings;
+            Settings = settings;
         }
 
         if (log.Events.Length > 0)

@@ -46,11 +46,17 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// </summary>
     public IReadOnlyList<string>? ForStandby { get; init; }
 
+    /// <summary>The time zone of the former cluster's machines, for backups that record none; null: it is not known.</summary>
+    public string? AssumedZone { get; init; }
+
     /// <summary>The rate limit in MiB per second for writing the base copy; 0: no limit.</summary>
     public int Rate { get; init; }
 
     /// <summary>The work steps back while this is seen; null: there are no clients.</summary>
     public ClientStrain? Strain { get; init; }
+
+    /// <summary>Why the text cannot be the <see cref="AssumedZone"/>; null: it can.</summary>
+    public static string? AgainstZone(string zone) => ServerZone.IsKnown(zone) ? null : $"is no time zone; use {ServerZone.Allowed}";
 
     /// <summary>Whether a restore into this directory would go on with what an earlier one has fetched.</summary>
     public static bool CanResume(string directory) => RestoreFolder.IsUnfinished(directory);
@@ -112,6 +118,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         var settings = SettingsOf(plan.Copy.Copy);
         var binary = await MysqldBinary.InspectAsync(mysqld, cancellation);
         var advice = RequireVersion(plan, binary.Version);
+        var restored = await RestoredSettings.ReadAsync(archive, plan, AssumedZone, cancellation);
         using var folder = RestoreFolder.Take(directory);
         var options = new MysqldOptions
         {
@@ -139,7 +146,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         try
         {
             await FetchAsync(plan, folder, progress, cancellation);
-            notes = await ServeAsync(plan, folder, options, advice, visit, progress, cancellation);
+            notes = await ServeAsync(plan, folder, options, restored, advice, visit, progress, cancellation);
         }
         catch (Exception e)
             when (MayPass(e) && visit is null && !cancellation.IsCancellationRequested)
@@ -153,7 +160,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             DataDirectory.ForgetServerUuid(folder.Data);
             if (ForStandby is null)
             {
-                notes = notes.AddRange(RestoredSettings.Write(folder.Data, plan));
+                notes = notes.AddRange(await restored.WriteAsync(options, cancellation));
             }
 
             folder.Finish();
@@ -193,6 +200,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         RestorePlan plan,
         RestoreFolder folder,
         MysqldOptions options,
+        RestoredSettings settings,
         string advice,
         Func<ServerAccess, Task>? visit,
         IProgress<RestoreProgress> progress,
@@ -216,12 +224,13 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         try
         {
             var (id, copy, _) = plan.Copy;
-            var server = await host.WithAsync(copy.DataSettings, cancellation);
+            var server = await host.WithAsync(settings.OfCopy, cancellation);
             await RequireAsync(server, copy.Transactions, $"the base copy {id}", cancellation);
             var numbered = new NumberedTables(plan.Replayed);
             var logReplay = new LogReplay(archive, host, folder, progress, BatchLength)
             {
                 Strain = Strain,
+                Settings = settings,
                 Numbered = numbered,
             };
             await logReplay.RunAsync(plan, cancellation);

@@ -267,10 +267,10 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     {
         var source = await ServerProfile.ReadAsync(_sessions.Source);
         var cluster = await ServerProfile.ReadAsync(_sessions.Cluster);
-        var zone = source.Zone == cluster.Zone ? SystemZone.Keyword : source.Zone.Name();
+        var zone = source.Zone.IsLike(cluster.Zone) ? ZoneOffsets.Keyword : source.ZoneName();
         var accounts = await CopyAccountsAsync(source, link.Accounts);
         var inZone = code.Select(
-            one => one.TimeZone == SystemZone.Keyword ? one with { TimeZone = zone } : one);
+            one => one.TimeZone == ZoneOffsets.Keyword ? one with { TimeZone = zone } : one);
         await _sessions.Cluster.CreateAllAsync(inZone);
         await RunningEvents.ClearAsync(_sessions.Cluster);
         await ScheduledEvents.ObserveAsync(_sessions, source);

@@ -1,3 +1,4 @@
+using MySqlHa.Administration;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
@@ -9,7 +10,11 @@ internal sealed class ServerProfile(
     /// <summary>The way back uses CHANGE REPLICATION SOURCE.</summary>
     private static readonly Version FirstWithChangeSource = new(8, 0, 23);
 
-    public SystemZone Zone { get; private init; } = new("0");
+    /// <summary>What SYSTEM means.</summary>
+    public ZoneOffsets Zone { get; private init; } = new("0");
+
+    /// <summary>The zone with which sessions begin.</summary>
+    public ZoneOffsets SessionZone { get; private init; } = new("0");
 
     public IEnumerable<string> Variables => variables.Keys;
 
@@ -40,11 +45,19 @@ internal sealed class ServerProfile(
         var global = lines.Select(Grant.Read).OfType<Grant>().Where(g => g.Schema is null).ToList();
         var routines = await server.ColumnAsync(
             "SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'mysql'");
+        var zone = ZoneOffsets.Of(await server.RowAsync(ZoneOffsets.OfSystem));
         return new ServerProfile(values, global, routines)
         {
-            Zone = await SystemZone.OfAsync(server),
+            Zone = zone,
+            SessionZone = values["time_zone"] == ZoneOffsets.Keyword
+                ? zone
+                : ZoneOffsets.Of(await server.RowAsync(ZoneOffsets.OfSessions)),
         };
     }
+
+    /// <summary>The name of <see cref="Zone"/>. Refuses the step if this machine knows no such zone.</summary>
+    public string ZoneName() => Zone.Name()
+        ?? throw LinkSessions.Refused("the leader's machine does not know the source's time zone; install the package tzdata on all nodes");
 
     public bool May(string privilege) => grants.Exists(g => g.Privileges.Contains(privilege));
 

@@ -1,22 +1,19 @@
 using System.Globalization;
 using System.IO.Enumeration;
+using MySqlHa.Administration;
+using MySqlHa.Model;
 
 namespace MySqlHa.Linking;
 
 /// <summary>Compares all global variables of both sides, except those that are known to change no answer.</summary>
 internal static class SettingDifferences
 {
-    /// <summary>A replayed statement uses the applier's values of these.</summary>
-    private static readonly string[] Unlogged =
-    [
-        "div_precision_increment", "default_week_format", "group_concat_max_len", "max_sort_length", "block_encryption_mode",
-        "windowing_use_high_precision",
-    ];
+    private const string TimeZone = "time_zone";
 
     /// <summary>Identity, files, logs, replication, transport, memory and speed, and what has a check of its own.</summary>
     private static readonly string[] Harmless =
         """
-        version* build_id license have_* hostname server_* report_* port socket bind_address system_time_zone *dir *_file *_path
+        version* build_id license have_* hostname server_* report_* port socket bind_address *dir *_file *_path
         log_* *_log long_query_time min_examined_row_limit slow_* expire_logs_days performance_schema* profiling* max_digest_length
         binlog_* max_binlog_* *relay_log* *gtid* replica* slave_* master_* source_* rpl_* sync_* skip_*_start clone_* group_replication_*
         transaction_write_set_extraction terminology_use_previous *read_only offline_mode event_scheduler persist* partial_revokes
@@ -33,18 +30,51 @@ internal static class SettingDifferences
         innodb_directories innodb_online_alter_log_max_size innodb_ft_aux_table
         """.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The source's values that the cluster does not have, like <c>name=value</c>.</summary>
-    public static IEnumerable<string> Of(ServerProfile source, ServerProfile cluster) =>
+    /// <summary>The source's values that the cluster does not have, and that decide no result, like <c>name=value</c>.</summary>
+    public static IEnumerable<string> Others(ServerProfile source, ServerProfile cluster) =>
         from name in source.Variables
+        where !SettingsRecord.DecidesResults(name)
         where !Array.Exists(Harmless, pattern => FileSystemName.MatchesSimpleExpression(pattern, name))
-        let value = Effective(source, name)
-        where value != Effective(cluster, name) && !IsLowerLimit(name, value, cluster[name])
-        select $"{name}={value}";
+        where source[name] != cluster[name] && !IsLowerLimit(name, source[name], cluster[name])
+        select $"{name}={source[name]}";
 
-    /// <summary>Whether both sides compute the same rows from a statement, unless its session had settings of its own.</summary>
-    public static bool ReplayAlike(ServerProfile source, ServerProfile cluster) =>
-        source.Zone == cluster.Zone
-        && Array.TrueForAll(Unlogged, name => source[name] == cluster[name]);
+    /// <summary>Whether a full-text index keeps the value of this setting with which it was built.</summary>
+    public static bool ShapesIndexes(string name) => name is "ngram_token_size" or "innodb_ft_min_token_size" or "innodb_ft_max_token_size";
+
+    /// <summary>The settings with which the cluster would give the source's results.</summary>
+    public static List<KeyValuePair<string, string>> Deciding(ServerProfile source, ServerProfile cluster) =>
+    [
+        .. OfZones(source, cluster),
+        .. from name in source.Variables.Intersect(cluster.Variables).Except([TimeZone, SettingsRecord.ZoneKey])
+           where SettingsRecord.DecidesResults(name) && Effective(source, name) != Effective(cluster, name)
+           select KeyValuePair.Create(name, Effective(source, name)),
+    ];
+
+    /// <summary>Why a switch has to wait for these differences; empty: there are none.</summary>
+    public static IEnumerable<string> Obstacles(IEnumerable<KeyValuePair<string, string>> differences)
+    {
+        foreach (var alike in differences.GroupBy(one => one.Key is "autocommit" or "completion_type" or "explicit_defaults_for_timestamp"))
+        {
+            var values = alike.Select(one => $"{one.Key}={one.Value}").ToArray();
+            var remedy = alike.Key
+                ? $"add {string.Join(", ", values)} to 'settings' in each node's agent.yaml and restart its agent and mysqld"
+                : $"run 'mysqlha config set {ShellWords.Of(values)}'";
+            var accepted = string.Join(' ', alike.Select(one => $"--accept-difference {one.Key}"));
+            yield return $"applications would get other results than on the source; {remedy}, or switch with {accepted}";
+        }
+    }
+
+    /// <summary>The log names the machines' zone only as SYSTEM, so a source in that zone needs no time_zone in the cluster.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> OfZones(ServerProfile source, ServerProfile cluster)
+    {
+        if (source.SessionZone.IsLike(cluster.SessionZone))
+        {
+            return [];
+        }
+
+        return source[TimeZone] != ZoneOffsets.Keyword ? [new(TimeZone, source[TimeZone])]
+            : [new(cluster[TimeZone] == ZoneOffsets.Keyword ? SettingsRecord.ZoneKey : TimeZone, source.ZoneName())];
+    }
 
     private static bool IsLowerLimit(string name, string value, string other) =>
         name is "max_connections" or "max_allowed_packet"
@@ -53,12 +83,11 @@ internal static class SettingDifferences
 
     private static string Effective(ServerProfile server, string name) => (name, server[name]) switch
     {
-        ("time_zone", SystemZone.Keyword) => server.Zone.Name(),
-        ("time_zone", "UTC") => "+00:00",
+        // The cluster lacks this part of MySQL's default on purpose, so that MyISAM tables become InnoDB.
+        ("sql_mode", var mode) => string.Join(',', mode.Split(',').Except(["NO_ENGINE_SUBSTITUTION"])),
 
-        // The cluster lacks this part of MySQL's default on purpose, because it has only InnoDB.
-        ("sql_mode", var mode) =>
-            string.Join(',', mode.Split(',').Except(["NO_ENGINE_SUBSTITUTION"])),
+        // MySQL has another name for it before 8.0.30.
+        (SettingsRecord.CharacterSetKey or SettingsRecord.CollationKey, var old) when old.Split('_')[0] == "utf8" => old.Insert(4, "mb3"),
         (_, var value) => value,
     };
 }

@@ -1,3 +1,4 @@
+using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tables;
@@ -28,11 +29,18 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
     public static string NotEmpty(List<string> content) =>
         $"the cluster is not empty ({NewNames.List(content)}); drop your schemas there, or use a new cluster";
 
-    /// <summary>What would be left running on the source, or be refused by the cluster.</summary>
+    /// <summary>What would be left running on the source, be refused by the cluster, or have another result there.</summary>
+    /// <param name="accepted">See <see cref="LinkRequest.AcceptDifferences"/>.</param>
     public static async Task<List<string>> BeforeSwitchAsync(
-        LinkSessions both, ServerProfile source, ServerProfile cluster)
+        LinkSessions both, ServerProfile source, ServerProfile cluster, IReadOnlyCollection<string> accepted)
     {
-        var found = new List<string>();
+        var differences = SettingDifferences.Deciding(source, cluster).Where(one => !accepted.Contains(one.Key));
+        var found = SettingDifferences.Obstacles(differences).ToList();
+        if (source["binlog_format"] != "ROW")
+        {
+            found.Add($"{OtherFormat(source)} on the source, and let its clients reconnect");
+        }
+
         if (source.RunsEvents && !source.CanNameDefiners)
         {
             var enabled = await ScheduledEvents.EnabledAsync(both.Source);
@@ -40,14 +48,14 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
                 "set event_scheduler=OFF on the source just before the switch");
         }
 
-        if (source.Zone != cluster.Zone)
+        if (!source.Zone.IsLike(cluster.Zone))
         {
             var events = await both.Cluster.ColumnAsync(
                 "SELECT CONCAT(EVENT_SCHEMA, '.', EVENT_NAME) FROM information_schema.EVENTS"
-                + $" WHERE TIME_ZONE = '{SystemZone.Keyword}'");
+                + $" WHERE TIME_ZONE = '{ZoneOffsets.Keyword}'");
             Add(found, events,
                 "these events use the time zone of the source's machine, which the cluster's is not",
-                $"on the source, run SET time_zone = '{source.Zone.Name()}' and create them again");
+                $"on the source, run SET time_zone = '{source.ZoneName()}' and create them again");
         }
 
         if (cluster["require_secure_transport"] == "ON")
@@ -121,6 +129,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         }
 
         CheckSettings();
+        await FullTextAsync();
         await ReplicationAsync();
         await RdsRetentionAsync();
         await LogNotesAsync();
@@ -137,10 +146,10 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
 
         Add(
             _notes,
-            SettingDifferences.Of(source, cluster),
+            SettingDifferences.Others(source, cluster),
             "the cluster has other values than these of the source",
             "if applications rely on them, use 'mysqlha config set'");
-        var beforeSwitch = await BeforeSwitchAsync(both, source, cluster);
+        var beforeSwitch = await BeforeSwitchAsync(both, source, cluster, accepted: []);
         var noWayBack = await WayBack.ObstaclesAsync(both, source);
         return new LinkFindings([.. _obstacles], [.. beforeSwitch], [.. noWayBack], [.. _notes]);
     }
@@ -149,6 +158,23 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
     public static void Add(
         List<string> list, IEnumerable<string> names, string what, string remedy) =>
         list.AddRange(names.Chunk(NamesInSentence).Select(some => $"{what}: {NewNames.List(some)}; {remedy}"));
+
+    private static string OtherFormat(ServerProfile source) =>
+        $"with binlog_format={source["binlog_format"]} a statement may have another result in the cluster; set binlog_format=ROW";
+
+    /// <summary>Taking these settings over after the copy would not change the indexes that it has built.</summary>
+    private async Task FullTextAsync()
+    {
+        var differences = SettingDifferences.Deciding(source, cluster).FindAll(one => SettingDifferences.ShapesIndexes(one.Key));
+        if (differences.Count > 0
+            && await both.Source.RunAsync("SELECT 1 FROM information_schema.STATISTICS WHERE INDEX_TYPE = 'FULLTEXT' LIMIT 1") is [_])
+        {
+            _obstacles.Add(
+                "the cluster would build other full-text indexes than the source has;"
+                + $" run 'mysqlha config set {string.Join(' ', differences.Select(one => $"{one.Key}={one.Value}"))}'"
+                + " and 'mysqlha restart-mysqld --rolling'");
+        }
+    }
 
     private void CheckVersionAndPrivileges()
     {
@@ -182,12 +208,9 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
                 "the source writes no binary log; switch it on (on RDS: enable automated backups)");
         }
 
-        var format = source["binlog_format"];
-        if (format != "ROW")
+        if (source["binlog_format"] == "STATEMENT")
         {
-            var list = format == "MIXED" ? _notes : _obstacles;
-            list.Add(
-                $"with binlog_format={format} a statement may have another result in the cluster; set binlog_format=ROW");
+            _obstacles.Add(OtherFormat(source));
         }
 
         if (source["lower_case_table_names"] != cluster["lower_case_table_names"])

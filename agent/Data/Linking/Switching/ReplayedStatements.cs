@@ -15,10 +15,6 @@ internal sealed class ReplayedStatements(LinkPosition start)
     /// <summary>Bounds the memory. With more names, everything is compared.</summary>
     private const int MostNames = 1000;
 
-    /// <summary>These depend on settings of the session that the log does not have.</summary>
-    private static readonly string[] Unlogged =
-        ["/", "AVG", "STD", "STDDEV", "STDDEV_POP", "STDDEV_SAMP", "VARIANCE", "VAR_POP", "VAR_SAMP", "WEEK", "GROUP_CONCAT"];
-
     private readonly Lock _gate = new();
     private readonly LogCursor _log = new(start);
     private Doubts _open = new();
@@ -29,12 +25,12 @@ internal sealed class ReplayedStatements(LinkPosition start)
     /// <summary>The number of the last statement that wrote rows.</summary>
     public long LastWrite { get; private set; }
 
-    public async Task AdvanceAsync(TableReader writable, bool replayAlike)
+    public async Task AdvanceAsync(TableReader writable)
     {
         var end = await SourceLog.EndAsync(writable);
         try
         {
-            await _log.AdvanceAsync(writable, end, found => See(SourceLog.StatementIn(found), replayAlike));
+            await _log.AdvanceAsync(writable, end, found => See(SourceLog.StatementIn(found)));
         }
         catch (RefusedException)
         {
@@ -54,7 +50,7 @@ internal sealed class ReplayedStatements(LinkPosition start)
         }
     }
 
-    private void See(LoggedStatement? statement, bool replayAlike)
+    private void See(LoggedStatement? statement)
     {
         if (statement is null || statement.Tokens[0] is "DROP" or "TRUNCATE" or "OPTIMIZE")
         {
@@ -72,9 +68,9 @@ internal sealed class ReplayedStatements(LinkPosition start)
         {
             Add(doubts => doubts.Code = true);
         }
-        else if (statement.Kind == StatementKind.Rows
-            && (!replayAlike || Array.Exists(Unlogged, t.Has)))
+        else if (statement.Kind == StatementKind.Rows)
         {
+            // Its result may depend on settings of its session that the log lacks, also in a trigger or function.
             Add(doubts => doubts.All = true);
             LastWrite = Count;
         }

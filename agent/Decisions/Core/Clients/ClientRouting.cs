@@ -206,7 +206,7 @@ internal sealed class ClientRouting(NodeContext node)
     {
         var follows = report is { CatchingUp: false, Leading: false, Status.Writable: false };
         var isSound = report is { Defect: null, CannotReceive: null }
-            && report.Settings?.AreRefused() != true;
+            && report.Settings?.AreLacking() != true;
         var isCurrent = report.Status is { ReceiverRunning: true, ApplierRunning: true }
             && report.Status.LagSeconds <= node.Options.MostLag.TotalSeconds;
         return follows && isSound && !IsWithdrawn(report) && (unbounded || isCurrent);

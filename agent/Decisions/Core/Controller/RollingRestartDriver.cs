@@ -19,7 +19,9 @@ internal sealed class RollingRestartDriver(NodeContext node)
         if (node.State.Rolling is not { EndedAt: 0 } rolling)
         {
             var matters = node.State.Rolling?.NotReturned() is not null || node.Reports.Fresh.Any(r => r.Value.Machine?.Need is not null);
-            return matters ? RebootSchedule.Decide(node.Observer.Observe()) : null;
+            var hasOtherZones = node.Reports.Fresh.Any(r => r.Value.Settings is { HasOtherZone: true });
+            return (matters ? RebootSchedule.Decide(node.Observer.Observe()) : null)
+                ?? (hasOtherZones ? ZoneRestarts.Decide(node.Observer.Observe()) : null);
         }
 
         if (_step.Term != node.Controller.Term || _step.Revision != rolling.Revision)

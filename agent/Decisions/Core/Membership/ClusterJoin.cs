@@ -94,7 +94,11 @@ internal sealed class ClusterJoin(NodeContext node)
 
                 break;
             case FoundingPledged given when node.Raft is null:
-                _founding.Pledged(from, local, given.ClusterId);
+                if (_founding.Pledged(from, local, given) is var completed && !ReferenceEquals(completed, local))
+                {
+                    node.KeepLocal(completed);
+                }
+
                 break;
             case FoundingDone done when node.Raft is null && done.Pledge.Members.Any(m => m.Id == node.Self)
                 && done.Pledge.Members.Min(m => m.Id) == from:
@@ -181,6 +185,8 @@ internal sealed class ClusterJoin(NodeContext node)
             ClusterId = welcome.ClusterId,
             ClusterSecret = welcome.Secret,
             Joined = true,
+            Zone = welcome.Zone,
+            Collation = welcome.Collation,
             Group = node.Options.Group.Group,
         });
         node.Log.Start(RaftPersistent.Initial);
@@ -246,6 +252,8 @@ internal sealed class ClusterJoin(NodeContext node)
             Pledge = pledge,
             ClusterId = pledge.ClusterId,
             ClusterSecret = pledge.Secret,
+            Zone = pledge.Zone is { } zone ? new ClusterZone(0, zone) : null,
+            Collation = pledge.Zone is null ? null : SettingsRecord.UsualCollation,
             Group = node.Options.Group.Group,
         });
         node.Log.Found(ClusterState.Founded(pledge));
@@ -290,7 +298,7 @@ internal sealed class ClusterJoin(NodeContext node)
             ? new JoinRefused(node.Local.ClusterId, new Reason(
                 "vote-without-record", "this member votes, but its record of the cluster, with its "
                 + "votes and acknowledgements, is lost: empty its data directory, including node-id, and it joins as a new node"))
-        : new JoinAccepted(node.Local.ClusterId, node.Local.ClusterSecret);
+        : new JoinAccepted(node.Local.ClusterId, node.Local.ClusterSecret) { Zone = node.Local.Zone, Collation = node.Local.Collation };
 
     private Reason? Refusal(Newcomer newcomer) => ControllerPolicy.JoinRefusal(node.Observer.Observe(), newcomer);
 }

@@ -23,8 +23,17 @@ internal sealed class Founding(CoreOptions options)
     private Instant _began = Instant.Never;
     private bool _disagrees;
 
+    /// <summary>A member's agent would found the cluster without the settings of the adopted data.</summary>
+    private bool _hasOlderAgent;
+
     /// <summary>What the node waits for.</summary>
-    public Reason Waiting { get; private set; } = new("waiting-for-quorum", "this node is looking for the other members");
+    public Reason Waiting
+    {
+        get => _hasOlderAgent
+            ? new("founding", "the adopted data has settings that an older agent cannot begin with; upgrade the agents of all nodes")
+            : field;
+        private set;
+    } = new("waiting-for-quorum", "this node is looking for the other members");
 
     public Instant NextDeadline => _nextTry;
 
@@ -93,6 +102,8 @@ internal sealed class Founding(CoreOptions options)
             Adopter = adopters.Count == 1 ? adopters[0].Id : null,
             Group = options.Group.Group,
             StandbyOf = options.StandbyOf,
+            Zone = options.Zone,
+            Settings = options.AdoptedSettings,
         };
         _began = now;
         _pledged = [options.Self];
@@ -115,17 +126,33 @@ internal sealed class Founding(CoreOptions options)
             return (local, null);
         }
 
+        if (pledge.Zone is null && !options.AdoptedSettings.IsEmpty)
+        {
+            _hasOlderAgent = true;
+            return (local, null);
+        }
+
         // A newer set by the same founder replaces its older one: it asks for one set at a time.
-        return (local with { Pledge = pledge }, new FoundingPledged(pledge.ClusterId));
+        var answer = new FoundingPledged(pledge.ClusterId) { Zone = options.Zone, Settings = options.AdoptedSettings };
+        return (local with { Pledge = pledge }, answer);
     }
 
-    public void Pledged(NodeId from, LocalRecord local, string clusterId)
+    /// <summary>R28: returns the record with what the member adds to the pledge. The adopter's data decides zone and settings.</summary>
+    public LocalRecord Pledged(NodeId from, LocalRecord local, FoundingPledged given)
     {
-        if (local.Pledge?.ClusterId == clusterId)
+        if (local.Pledge is not { } pledge || pledge.ClusterId != given.ClusterId)
         {
-            _pledged = _pledged.Add(from);
-            _nextTry = Instant.Zero;
+            return local;
         }
+
+        _pledged = _pledged.Add(from);
+        _nextTry = Instant.Zero;
+        var adopts = from == pledge.Adopter;
+        var zone = pledge.Zone is null || given.Zone is null ? null : adopts ? given.Zone : pledge.Zone;
+        var settings = adopts ? given.Settings : pledge.Settings;
+        return zone == pledge.Zone && SettingValues.Same(settings, pledge.Settings)
+            ? local
+            : local with { Pledge = pledge with { Zone = zone, Settings = settings } };
     }
 
     private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) CollectPledges(
@@ -135,7 +162,8 @@ internal sealed class Founding(CoreOptions options)
         _began = _began == Instant.Never ? now : _began;
         var others = pledge.Members.Where(m => m.Id != options.Self).ToList();
         var missing = others.Where(m => !_pledged.Contains(m.Id)).ToList();
-        if (missing.Count == 0)
+        _hasOlderAgent = pledge is { Zone: null, Settings.IsEmpty: false };
+        if (missing.Count == 0 && !_hasOlderAgent)
         {
             return (local, [.. others.Select(m => (m.Id, (PeerMessage)new FoundingDone(pledge)))], pledge);
         }

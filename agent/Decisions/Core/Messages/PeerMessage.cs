@@ -76,7 +76,14 @@ public sealed record FoundingRequest(Pledge Pledge) : PeerMessage;
 /// <summary>
 /// The node has pledged, and pledges to no other set until this one is decided. The pledge is durable before this is sent.
 /// </summary>
-public sealed record FoundingPledged(string ClusterId) : PeerMessage;
+public sealed record FoundingPledged(string ClusterId) : PeerMessage
+{
+    /// <summary>See <see cref="CoreOptions.Zone"/>.</summary>
+    public string? Zone { get; init; }
+
+    /// <summary>See <see cref="CoreOptions.AdoptedSettings"/>.</summary>
+    public ImmutableSortedDictionary<string, string> Settings { get => field ?? SettingValues.Empty; init; }
+}
 
 /// <summary>Second half of founding: all members have pledged.</summary>
 public sealed record FoundingDone(Pledge Pledge) : PeerMessage;
@@ -93,7 +100,14 @@ public sealed record JoinRequest(string ClusterId, Newcomer Newcomer) : PeerMess
 /// <summary>
 /// The node is a member; that is committed. The message contains the secret from which the accounts' passwords are derived.
 /// </summary>
-public sealed record JoinAccepted(string ClusterId, string Secret) : PeerMessage;
+public sealed record JoinAccepted(string ClusterId, string Secret) : PeerMessage
+{
+    /// <summary>See <see cref="LocalRecord.Zone"/>.</summary>
+    public ClusterZone? Zone { get; init; }
+
+    /// <summary>See <see cref="LocalRecord.Collation"/>.</summary>
+    public string? Collation { get; init; }
+}
 
 public sealed record JoinRefused(string ClusterId, Reason Why) : PeerMessage;
 

@@ -19,9 +19,14 @@ internal sealed class SettingsReconciler(NodeContext node)
     public Instant NextDeadline =>
         node.Mysqld.State == MysqldState.Running && _tracker.RetryAt > node.Now ? _tracker.RetryAt : Instant.Never;
 
-    /// <summary>For this node's report; null: the cluster has no settings.</summary>
-    public SettingsReport? Report => node.State.Settings.Version == 0 ? null : new SettingsReport(VersionHere)
+    public ClusterDefaults Defaults { get; } = new(node);
+
+    /// <summary>For this node's report; null: the cluster has neither settings nor a time zone.</summary>
+    public SettingsReport? Report => node.State.Settings.Version == 0 && node.Local.Zone is null ? null : new SettingsReport(VersionHere)
     {
+        Zone = node.Local.Zone,
+        RunsIn = Defaults.RunsIn,
+        HasOtherZone = Defaults.NeedsRestart && !IsRefusedHere,
         PendingRestart = PendingRestart,
         Own = [.. node.State.Settings.Values.Keys.Where(node.Options.OwnSettings.Contains)],
         Problems = [.. Problems().Where(p => p.Code != "restart-pending")],
@@ -52,7 +57,9 @@ internal sealed class SettingsReconciler(NodeContext node)
 
     private ImmutableArray<string> PendingRestart => node.Mysqld.State != MysqldState.Running ? []
         : IsRefusedHere ? [.. Changed(Wanted, node.Local.Settings.Begun)]
-        : _tracker.PendingRestart;
+        : !Defaults.IsMeasured ? _tracker.PendingRestart
+        : Defaults.NeedsRestart ? [.. _tracker.PendingRestart.Union([SettingsRecord.ZoneKey])]
+        : _tracker.PendingRestart.Remove(SettingsRecord.ZoneKey);
 
     /// <summary>The settings for the next start of mysqld; stored before that.</summary>
     public SettingsTaken ToStartWith()
@@ -94,7 +101,7 @@ internal sealed class SettingsReconciler(NodeContext node)
     /// <summary>Nothing is changed during a change of leader, because others wait for this mysqld then.</summary>
     public void Advance()
     {
-        PinCollation();
+        Defaults.Advance();
         var wanted = Wanted;
         var local = node.Local.Settings;
         _tracker.ResetIfRestarted(node.Mysqld.Stops);
@@ -187,6 +194,11 @@ internal sealed class SettingsReconciler(NodeContext node)
                     + $"{node.Local.Settings.Begun.Version}: {node.Local.Settings.RefusedBecause}");
         }
 
+        if (Defaults.Problem is { } noZone)
+        {
+            yield return noZone;
+        }
+
         foreach (var problem in _tracker.Problems)
         {
             yield return problem;
@@ -211,23 +223,4 @@ internal sealed class SettingsReconciler(NodeContext node)
     private static ImmutableSortedSet<string> Changed(SettingsTaken one, SettingsTaken other) =>
         one.SameValues(other) ? [] : one.Values.Keys.Union(other.Values.Keys)
             .Where(k => one.Values.GetValueOrDefault(k) != other.Values.GetValueOrDefault(k)).ToImmutableSortedSet(StringComparer.Ordinal);
-
-    /// <summary>
-    /// Builds of MySQL have different defaults. With another one, new schemas would differ, and no clone would be possible.
-    /// </summary>
-    private void PinCollation()
-    {
-        if (node.Local.Collation is not null || node.Reports.Leader is not { } leader)
-        {
-            return;
-        }
-
-        var isBuildsDefault = leader.Node == node.Self && !node.Options.OwnSettings.Concat(node.State.Settings.Values.Keys)
-            .Concat(node.Local.Settings.Begun.Values.Keys).Concat(node.Local.Settings.Touched)
-            .Any(name => name is "character_set_server" or "collation_server");
-        if ((isBuildsDefault ? leader.Status?.ForClone?.Collation : leader.Collation) is { } collation)
-        {
-            node.KeepLocal(node.Local with { Collation = collation });
-        }
-    }
 }

@@ -26,9 +26,10 @@ internal sealed class MemberViewBuilder(NodeContext node)
         return new ConfigurationView
         {
             Version = known.Version,
-            ChangedAt = known.Version == 0 ? null : ClusterViewBuilder.Time(known.At),
+            ChangedAt = known.At == 0 ? null : ClusterViewBuilder.Time(known.At),
             ChangedBy = known.By,
             Settings = known.Values,
+            Defaults = node.Settings.Defaults.Values,
             Members = [.. members.Where(m => node.IsMember(m.Id)).Select(m =>
             {
                 var report = m.Mysqld == MysqldState.Unknown ? null : node.Reports.Of(m.Id);
@@ -39,6 +40,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
                     Name = m.Name,
                     Version = report is null ? null : report.Settings?.Version ?? 0,
                     PendingRestart = report?.Settings?.PendingRestart ?? [],
+                    TimeZone = report?.Settings?.RunsIn,
                     Own = report?.Settings?.Own ?? [],
                     Problems = report?.Settings?.Problems ?? [],
                 };

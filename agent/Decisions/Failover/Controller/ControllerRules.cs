@@ -68,6 +68,9 @@ public sealed record ControllerRules
     /// <summary>R13: a node that runs without the cluster's settings leads only if no other node can.</summary>
     public bool RequireClusterSettings { get; internal init; } = true;
 
+    /// <summary>R28: members whose mysqld runs in another time zone are restarted.</summary>
+    public bool RestartForZone { get; internal init; } = true;
+
     /// <summary>R13: while the cluster is paused, only an operator's request changes the leader.</summary>
     public bool HonourPause { get; internal init; } = true;
 

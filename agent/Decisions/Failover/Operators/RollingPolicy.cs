@@ -216,7 +216,7 @@ public static class RollingPolicy
                 : End(input, rolling, OperatorOutcome.Refused, why);
         }
 
-        var order = Order(input, rolling.All, [.. rolling.Done]);
+        var order = rolling.ForZone ? [.. ZoneRestarts.Order(input)] : Order(input, rolling.All, [.. rolling.Done]);
         if (order is not [var node, ..])
         {
             return Finish(input, rolling, progress);

@@ -34,6 +34,7 @@ public sealed record ClusterState
         Adopter = pledge.Adopter,
         Standby = pledge.StandbyOf is { } root ? StandbyRecord.OfNewStandby(root) : null,
         VotersTarget = pledge.Members.Length,
+        Settings = pledge.Settings.IsEmpty ? ClusterSettings.None : new() { Version = 1, Values = pledge.Settings },
     };
 
     public string ClusterId { get; init; } = "";

@@ -54,6 +54,12 @@ public sealed record Pledge(string ClusterId, string Secret, ImmutableArray<Memb
     /// <summary>The cluster begins as a standby with this <see cref="StandbyRecord.Root"/>; null: it does not.</summary>
     public string? StandbyOf { get; init; }
 
+    /// <summary>R28: the cluster's time zone; null: the agent of a member cannot give one to its mysqld.</summary>
+    public string? Zone { get; init; }
+
+    /// <summary>R28: the settings that came with the adopter's data.</summary>
+    public ImmutableSortedDictionary<string, string> Settings { get => field ?? SettingValues.Empty; init; }
+
     /// <summary>The service group of all members; empty: an older agent's pledge.</summary>
     public string Group { get => field ?? ""; init; }
 }
@@ -157,8 +163,11 @@ public sealed record LocalRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ReinitAsked { get; init; }
 
-    /// <summary>The default collation of the cluster's first leader, which stays when the program changes; null: not known yet.</summary>
+    /// <summary>R28: the cluster's default collation, which stays when the program changes; null: not known yet.</summary>
     public string? Collation { get; init; }
+
+    /// <summary>Null: not known yet.</summary>
+    public ClusterZone? Zone { get; init; }
 
     /// <summary>R22: the program that may open this node's data, stored before it does; null: the configured one.</summary>
     public ProgramOrder? Program { get; init; }

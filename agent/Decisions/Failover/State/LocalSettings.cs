@@ -78,6 +78,15 @@ public sealed record LocalSettings
             : this with { Refused = 0, RefusedBecause = "", Failures = 0 };
 }
 
+/// <summary>R28: the cluster's time zone. If members have recorded different ones, that of the earliest epoch counts.</summary>
+/// <param name="Epoch">The epoch on whose leader it was found; 0: the cluster was founded with it.</param>
+public sealed record ClusterZone(long Epoch, string Name)
+{
+    /// <summary>Within an epoch, both names are of the same zone. A name such as Asia/Tokyo precedes an offset.</summary>
+    public bool Precedes(ClusterZone? other) =>
+        other is null || Epoch < other.Epoch || (Epoch == other.Epoch && string.CompareOrdinal(Name, other.Name) > 0);
+}
+
 /// <summary>How far a member uses the cluster's settings, for its report.</summary>
 /// <param name="Version">The version that its mysqld uses, except for settings that need a restart or have failed.</param>
 public sealed record SettingsReport(long Version)
@@ -90,6 +99,18 @@ public sealed record SettingsReport(long Version)
 
     /// <summary>The settings that did not work, and why.</summary>
     public ImmutableArray<MySqlHa.Model.Reason> Problems { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>See <see cref="LocalRecord.Zone"/>.</summary>
+    public ClusterZone? Zone { get; init; }
+
+    /// <summary>The zone that SYSTEM means on the running mysqld; null: not known.</summary>
+    public string? RunsIn { get; init; }
+
+    /// <summary>R28: mysqld runs in another time zone than the cluster's, and a restart corrects that.</summary>
+    public bool HasOtherZone { get; init; }
+
+    /// <summary>Whether its mysqld may give other results than the cluster's other servers.</summary>
+    public bool AreLacking() => HasOtherZone || AreRefused();
 
     /// <summary>Whether mysqld did not start with the cluster's settings, and runs with earlier ones.</summary>
     public bool AreRefused() => Problems.Any(p => p.Code == "configuration-refused");

@@ -22,6 +22,9 @@ public sealed record RollingRestart
     /// <summary>Also restart members that need no restart.</summary>
     public bool All { get; init; }
 
+    /// <summary>R28: the controller has begun it, for the members that run in another time zone.</summary>
+    public bool ForZone { get; init; }
+
     /// <summary>Null: only the mysqlds are restarted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RebootRun? Reboot { get; init; }

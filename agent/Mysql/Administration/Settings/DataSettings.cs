@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MySqlHa.Connections;
+using MySqlHa.Model;
 
 namespace MySqlHa.Administration;
 
@@ -26,7 +27,8 @@ public static class DataSettings
     public static string Columns { get; } =
         string.Join(", ", Defaults.Select(s => $"CONCAT({s.Value.Variable}) AS {s.Key}"));
 
-    public static bool Has(string name) => Defaults.ContainsKey(name);
+    /// <summary>The log says SYSTEM, so the zone is one of them. No variable shows it: see <see cref="ZoneOffsets"/>.</summary>
+    public static bool Has(string name) => Defaults.ContainsKey(name) || name == SettingsRecord.ZoneKey;
 
     /// <summary>Returns those that differ from MySQL's defaults.</summary>
     public static ImmutableSortedDictionary<string, string> Of(Row row)

@@ -37,7 +37,7 @@ public static class ChildProcess
             Check(Libc.posix_spawnattr_setsigdefault(attributes, signals), "posix_spawn");
             Check(Libc.posix_spawnattr_setflags(attributes, SpawnSetSid | SpawnSetSigDef | SpawnSetSigMask), "posix_spawn");
             using var argv = new NativeStrings([path, .. arguments]);
-            using var envp = new NativeStrings([.. ChildEnvironment(ours), .. variables ?? []]);
+            using var envp = new NativeStrings([.. (variables ?? []).Concat(ChildEnvironment(ours)).DistinctBy(one => one.Split('=')[0])]);
             var pid = stackalloc int[1];
             int Start() => Libc.posix_spawn(pid, path, actions, attributes, argv.Pointer, envp.Pointer);
             Check(grants is null ? Start() : Landlock.Run(grants, Start), $"starting '{path}'");

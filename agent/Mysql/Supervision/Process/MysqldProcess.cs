@@ -120,7 +120,8 @@ public static class MysqldProcess
         MysqldOptions options, IReadOnlyList<string> arguments, MysqldErrorLog log, bool isPrivate = true, bool endsWithUs = false)
     {
         var grants = options.Confinement?.GrantsFor(options, isPrivate);
-        var pid = ChildProcess.Spawn(options.Command, arguments, options.ErrorLog, grants: grants, variables: options.Variables);
+        var variables = options.Variables.AddRange(ServerZone.VariablesFor(options));
+        var pid = ChildProcess.Spawn(options.Command, arguments, options.ErrorLog, grants: grants, variables: variables);
         var lifeline = endsWithUs ? Lifeline.To(pid) : null;
         OomScore.Unprotect(pid);
         var mysqld = RunningMysqld.Open(pid, child: true, log)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MySqlHa.Linux;
+using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
@@ -69,6 +70,9 @@ public sealed record MysqldOptions
 
     /// <summary>Null: the server may use all files of the agent's user.</summary>
     public Confinement? Confinement { get; init; } = Confinement.OfProcess;
+
+    /// <summary>See <see cref="ServerZone"/>; null: the machine's.</summary>
+    public string? Zone => new SettingsRecord(Defaults, Settings).Zone();
 
     /// <summary>The socket's path for this process; another process may need another path to the same socket.</summary>
     public string Socket => SocketPath.ForUs(RunDirectory, SocketName);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
@@ -182,7 +183,7 @@ public static partial class MysqldSettings
         // mysqld does not start if the two do not match, so a configured one replaces both defaults.
         string[] text = ["character_set_server", "collation_server"];
         var defaults = options.Settings.Keys.Select(Plain).Intersect(text).Any() ? options.Defaults.RemoveRange(text) : options.Defaults;
-        lines.AddRange(SmallDefaults.SetItems(defaults).Where(s => options.Settings.Keys.All(k => Plain(k) != Plain(s.Key)))
+        lines.AddRange(SmallDefaults.SetItems(defaults).Where(s => IsOption(s) && options.Settings.Keys.All(k => Plain(k) != Plain(s.Key)))
             .Select(s => $"{s.Key} = {s.Value}"));
         lines.AddRange(
         [
@@ -196,7 +197,7 @@ public static partial class MysqldSettings
             "plugin_load_add = semisync_replica.so",
             "plugin_load_add = mysql_clone.so",
         ]);
-        lines.AddRange(options.Settings.Select(Line));
+        lines.AddRange(options.Settings.Where(IsOption).Select(Line));
         if (options.Certificate is { } shown && !ShownCertificate.IsOwners(options))
         {
             // These lines follow the settings and override them. A CA that the settings name is included in this CA file.
@@ -249,7 +250,7 @@ public static partial class MysqldSettings
     [
         .. Common(options), "skip_log_bin",
         .. Scratch.Where(s => settings.Keys.All(k => Plain(k) != Plain(s.Key))).Select(s => $"{s.Key} = {s.Value}"),
-        .. settings.Select(Line),
+        .. settings.Where(IsOption).Select(Line),
     ]);
 
     /// <summary>For the one run that makes the data directory: no plugin is loaded then, and no engine may be missing.</summary>
@@ -275,7 +276,7 @@ public static partial class MysqldSettings
     internal static string RenderForReplay(MysqldOptions options, ReplaySettings replay) => Text(
     [
         .. Common(options),
-        .. options.Settings.Select(Line),
+        .. options.Settings.Where(IsOption).Select(Line),
         "skip_networking = ON", "mysqlx = OFF", "skip_log_bin", "event_scheduler = OFF", "persisted_globals_load = OFF",
         "partial_revokes = ON", "performance_schema = OFF", "gtid_mode = ON", "enforce_gtid_consistency = ON",
         // What the cluster accepted has the same result here. The log says which SQL mode each statement had.
@@ -293,7 +294,7 @@ public static partial class MysqldSettings
 
     /// <summary>Renders these settings, plus the minimum that mysqld needs to validate them.</summary>
     internal static string RenderAlone(MysqldOptions options, IEnumerable<KeyValuePair<string, string>> settings) =>
-        Text([Temporary(options), NoFilePriv, .. settings.Select(Line), "log_error_verbosity = 2"]);
+        Text([Temporary(options), NoFilePriv, .. settings.Where(IsOption).Select(Line), "log_error_verbosity = 2"]);
 
     private static string Temporary(MysqldOptions options) => $"tmpdir = {Quoted(options.TemporaryDirectory)}";
 
@@ -325,6 +326,8 @@ public static partial class MysqldSettings
 
         return text.ToString();
     }
+
+    private static bool IsOption(KeyValuePair<string, string> setting) => setting.Key != SettingsRecord.ZoneKey;
 
     private static string Line(KeyValuePair<string, string> setting) => $"{OptionOf(setting.Key)} = {Quoted(setting.Value)}";
 

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Text.Json;
+using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
@@ -9,34 +11,31 @@ public static class PersistedSettings
 {
     public const string File = "mysqld-auto.cnf";
 
-    /// <summary>The names of the settings, sorted; empty if the file is missing or invalid.</summary>
-    public static IReadOnlyList<string> NamesIn(string directory)
+    /// <summary>Empty if the file is missing or invalid.</summary>
+    public static ImmutableSortedDictionary<string, string> In(string directory)
     {
         try
         {
-            return NamesOf(System.IO.File.ReadAllBytes(Path.Combine(directory, File)));
+            return Of(System.IO.File.ReadAllBytes(Path.Combine(directory, File)));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException)
         {
-            return [];
+            return SettingValues.Empty;
         }
     }
 
     /// <summary>
     /// Throws <see cref="JsonException"/> for invalid JSON, and <see cref="InvalidOperationException"/> if a name is not valid text.
     /// </summary>
-    internal static IReadOnlyList<string> NamesOf(ReadOnlySpan<byte> file)
+    internal static ImmutableSortedDictionary<string, string> Of(ReadOnlySpan<byte> file)
     {
         var reader = new Utf8JsonReader(file);
         using var document = JsonDocument.ParseValue(ref reader);
-        return document.RootElement.ValueKind != JsonValueKind.Object ? [] :
-        [
-            .. from kind in document.RootElement.EnumerateObject()
-               where kind.Value.ValueKind == JsonValueKind.Object
-               from setting in kind.Value.EnumerateObject()
-               where setting.Value.ValueKind == JsonValueKind.Object
-               orderby setting.Name
-               select setting.Name,
-        ];
+        return document.RootElement.ValueKind != JsonValueKind.Object ? SettingValues.Empty : SettingValues.Empty.SetItems(
+            from kind in document.RootElement.EnumerateObject()
+            where kind.Value.ValueKind == JsonValueKind.Object
+            from setting in kind.Value.EnumerateObject()
+            where setting.Value.ValueKind == JsonValueKind.Object
+            select KeyValuePair.Create(setting.Name, setting.Value.TryGetProperty("Value", out var value) ? value.ToString() : ""));
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
@@ -19,6 +20,9 @@ public sealed record ScratchOptions
     /// </summary>
     public ImmutableSortedDictionary<string, string> Settings { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
+    /// <summary>See <see cref="MysqldOptions.Zone"/>.</summary>
+    public string? Zone { get; init; }
+
     public string ErrorLog => Path.Combine(RunDirectory, "mysqld.log");
 
     /// <summary>Null: the server may use all files of the agent's user.</summary>
@@ -28,5 +32,6 @@ public sealed record ScratchOptions
     {
         Command = Command, DataDirectory = DataDirectory, RunDirectory = RunDirectory, ErrorLog = ErrorLog,
         Host = "127.0.0.1", ServerId = 1, Confinement = Confinement,
+        Defaults = Zone is null ? SettingValues.Empty : SettingValues.Empty.Add(SettingsRecord.ZoneKey, Zone),
     }.Validated();
 }

@@ -1,3 +1,5 @@
+using static MySqlHa.Model.SettingsRecord;
+
 namespace MySqlHa.Supervision;
 
 /// <summary>
@@ -5,10 +7,7 @@ namespace MySqlHa.Supervision;
 /// </summary>
 public static class ServerCharacters
 {
-    private const string CharacterSet = "character_set_server";
-    private const string Collation = "collation_server";
-
-    public static bool Include(string setting) => MysqldSettings.Plain(setting) is CharacterSet or Collation;
+    public static bool Include(string setting) => MysqldSettings.Plain(setting) is CharacterSetKey or CollationKey;
 
     /// <summary>
     /// The assignments, in their order, that give a running server what it would have after a start with these options. Throws
@@ -19,14 +18,15 @@ public static class ServerCharacters
         var configured = options.Settings.Where(setting => Include(setting.Key))
             .Select(setting => KeyValuePair.Create(MysqldSettings.Plain(setting.Key), setting.Value))
             .DistinctBy(setting => setting.Key)
-            .OrderBy(setting => setting.Key == Collation)
+            .OrderBy(setting => setting.Key == CollationKey)
             .ToList();
         if (configured.Count > 0)
         {
             return configured;
         }
 
-        var collation = options.Defaults.GetValueOrDefault(Collation) ?? await MysqldBinary.CollationAsync(options.Command, cancellation);
-        return [KeyValuePair.Create(Collation, collation)];
+        var collation = options.Defaults.GetValueOrDefault(CollationKey)
+            ?? await MysqldBinary.CollationAsync(options.Command, cancellation);
+        return [KeyValuePair.Create(CollationKey, collation)];
     }
 }

@@ -45,6 +45,7 @@ internal sealed record BodyProperty(
             "certificates as PEM, at most 12,000 characters") with { MayBeSecret = true },
         Optional("transaction", text => IsLine(text, longest: 300), "the link's stoppedAt"),
         Flag("force"),
+        SettingNames("acceptDifferences"),
     ];
 
     /// <summary>The properties of a <see cref="StandbyRequest"/>.</summary>
@@ -160,11 +161,7 @@ internal sealed record BodyProperty(
         + "as texts of at most 500 characters: {\"max_connections\":\"500\"}",
         """{"type":["object","null"],"additionalProperties":{"type":"string","maxLength":500},"maxProperties":100}""");
 
-    public static BodyProperty Unset { get; } = new(
-        "unset",
-        OrNull(IsSettingNames),
-        "a list of at most 100 names of settings",
-        """{"type":["array","null"],"items":{"type":"string"},"maxItems":100}""");
+    public static BodyProperty Unset { get; } = SettingNames("unset");
 
     public static BodyProperty IfVersion { get; } = new(
         "ifVersion",
@@ -299,6 +296,12 @@ internal sealed record BodyProperty(
         IsText(setting.Value)
         && setting.Name.Length is > 0 and <= 64
         && setting.Value.GetString()!.Length <= 500;
+
+    private static BodyProperty SettingNames(string name) => new(
+        name,
+        OrNull(IsSettingNames),
+        "a list of at most 100 names of settings",
+        """{"type":["array","null"],"items":{"type":"string"},"maxItems":100}""");
 
     private static bool IsSettingNames(JsonElement element) =>
         element.ValueKind == JsonValueKind.Array

@@ -45,7 +45,10 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
 
     public LinkRequest Link => new(
         SeenEpoch, Action<LinkAction>(), Text("from"), Text("password"), Text("ca"), Force,
-        Text("transaction"));
+        Text("transaction"))
+    {
+        AcceptDifferences = Given("acceptDifferences") is { } names ? [.. names.EnumerateArray().Select(name => name.GetString()!)] : null,
+    };
 
     public StandbyRequest Standby => Checked(
         new StandbyRequest(SeenEpoch, Action<StandbyAction>(), AcceptDataLoss, Force, Text("cluster")));

@@ -237,13 +237,13 @@ internal sealed class DataEffects(
 
         RequireFit((await MysqldBinary.InspectAsync(setup.Options.Command, host.AgentEnded)).Version);
         EffectLog.TakingOver(logger, Directory);
-        if (PersistedSettings.NamesIn(Directory) is { Count: > 0 } persisted)
+        if (PersistedSettings.In(Directory).Keys.Except(local().Pledge!.Settings.Keys).ToList() is [_, ..] persisted)
         {
             Note($"persisted settings are not read any more: {string.Join(", ", persisted)}. Remedy: give them under 'settings'");
         }
 
-        await host.ReplayAsync(setup.Options, host.AgentEnded);
-        var mysqld = await PrivateMysqld.StartAsync(setup.Options, host.AgentEnded);
+        await host.ReplayAsync(setup.ForAdoption(), host.AgentEnded);
+        var mysqld = await PrivateMysqld.StartAsync(setup.ForAdoption(), host.AgentEnded);
         Outcome<Nothing> outcome;
         ExitReport exit;
         try

@@ -54,6 +54,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
         ProxyAnswers = new ProxyAnswers(options, self, _setup, _host, Upkeep.Notes);
         UpgradeChecks = new UpgradeChecks(options, _setup, Backups, loop);
+        Record = new RecordUpkeep(node, loop);
     }
 
     /// <summary>Regular work on the running server that the core does not request.</summary>
@@ -68,6 +69,8 @@ internal sealed class EffectRunner : IAsyncDisposable
     public OomKills OomKills => _host.OomKills;
 
     public UpgradeChecks UpgradeChecks { get; }
+
+    public RecordUpkeep Record { get; }
 
     public BackupKeeper Backups { get; }
 

@@ -12,7 +12,8 @@ internal static class SettingRules
     public static bool IsForAll(string name) => ClusterWideSettings.IsForAll(name) && MysqldSettings.MayBeSet(name);
 
     /// <summary>Why the setting is refused; null: it is not.</summary>
-    public static Reason? Refusal(string name, string value) => IsForAll(name) ? CheckLimits(name, value) : NotTaken(
+    public static Reason? Refusal(string name, string value) =>
+        IsForAll(name) ? CheckLimits(name, value) ?? CheckZone(name, value) : NotTaken(
         name,
         Configuration.SettingNames.IsOwned(name)
             ? "only the agents set this, because the cluster's safety depends on their value"
@@ -29,4 +30,8 @@ internal static class SettingRules
             : null;
 
     public static Reason NotTaken(string name, string why) => new("bad-value", $"{name}: {why}");
+
+    private static Reason? CheckZone(string name, string value) => name == SettingsRecord.ZoneKey && !ServerZone.IsKnown(value)
+        ? NotTaken(name, $"{Quoted.Of(value)} is no time zone of this machine; allowed: {ServerZone.Allowed}")
+        : null;
 }

@@ -68,9 +68,17 @@ internal sealed class MysqldSetup(
     };
 
     /// <summary>The values of settings that nobody has set.</summary>
-    public ImmutableSortedDictionary<string, string> Defaults => local().Collation is { } collation
-        ? Sized.SetItem("character_set_server", collation.Split('_')[0]).SetItem("collation_server", collation)
-        : Sized;
+    public ImmutableSortedDictionary<string, string> Defaults
+    {
+        get
+        {
+            var record = local();
+            var defaults = record.Zone is { } zone ? Sized.SetItem(SettingsRecord.ZoneKey, zone.Name) : Sized;
+            return record.Collation is { } collation
+                ? defaults.SetItem(SettingsRecord.CharacterSetKey, collation.Split('_')[0]).SetItem(SettingsRecord.CollationKey, collation)
+                : defaults;
+        }
+    }
 
     /// <summary>Defaults for the memory that mysqld may use, as it was when the agent started.</summary>
     private ImmutableSortedDictionary<string, string> Sized => field ??= ServerDefaults.For(
@@ -82,15 +90,10 @@ internal sealed class MysqldSetup(
     /// normally refused before. If one is there because an older or newer agent has another list, it is ignored, so that it keeps no mysqld
     /// down.
     /// </summary>
-    public MysqldOptions WithCluster()
-    {
-        var taken = (Taken ?? local().Settings.Begun).Values.Where(s => SettingRules.IsForAll(s.Key));
-        return Options with
-        {
-            Defaults = Defaults.SetItems(Backups.RestoredSettings.Read(options.MysqldDirectory)),
-            Settings = options.Settings.AddRange(taken.Where(s => !options.Settings.ContainsKey(s.Key))),
-        };
-    }
+    public MysqldOptions WithCluster() => With((Taken ?? local().Settings.Begun).Values);
+
+    /// <summary>For the servers that open adopted data, before mysqld has been started with any settings.</summary>
+    public MysqldOptions ForAdoption() => With(local().Pledge?.Settings ?? SettingValues.Empty);
 
     /// <summary>The same, with the agent's rights and the certificate.</summary>
     public MysqldOptions ToStart() =>
@@ -98,6 +101,12 @@ internal sealed class MysqldSetup(
         {
             StartStatements = [.. BootstrapSql.AgentRights(Accounts.Agent), .. BootstrapSql.AdminAccount(Accounts.Agent)],
         });
+
+    private MysqldOptions With(ImmutableSortedDictionary<string, string> cluster) => Options with
+    {
+        Defaults = Defaults,
+        Settings = options.Settings.AddRange(cluster.Where(s => SettingRules.IsForAll(s.Key) && !options.Settings.ContainsKey(s.Key))),
+    };
 
     private MysqldOptions WithCertificate(MysqldOptions wanted)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
@@ -27,9 +28,13 @@ public sealed record LinkRequest(
 {
     public const int LongestCa = 12_000;
 
+    /// <summary>For a switch: the settings that may differ from the source's, although they decide results.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableArray<string>? AcceptDifferences { get; init; }
+
     /// <summary>Leaves the password out.</summary>
     public override string ToString() => $"link {Action.ToString().ToLowerInvariant()} {From ?? Transaction}".TrimEnd()
-        + (Force ? ", forced" : "");
+        + (Force ? ", forced" : "") + (AcceptDifferences is { } names ? $", accepting other values of {string.Join(", ", names)}" : "");
 }
 
 /// <summary>An administrator's account on the source, and its address.</summary>

@@ -17,13 +17,8 @@ public static class PromotionRisks
             return $"the standby lacks settings of the primary: {Named(missing)}; {remedy}";
         }
 
-        if (With(differences, DifferenceCause.Restart) is [_, ..] waiting)
-        {
-            return $"{Named(waiting)}; run 'mysqlha restart-mysqld --rolling' on the standby";
-        }
-
-        return With(differences, DifferenceCause.Default) is [_, ..] defaults
-            ? $"the two sides have other defaults: {Named(defaults)}; set a value on the primary with 'mysqlha config set'"
+        return With(differences, DifferenceCause.Restart) is [_, ..] waiting
+            ? $"{Named(waiting)}; run 'mysqlha restart-mysqld --rolling' on the standby"
             : null;
     }
 
@@ -66,7 +61,11 @@ public static class PromotionRisks
         var noWayBack = LacksWayBack(primary, standby)
             ? $"there is no way back, because MySQL {primary.Server} cannot follow {standby.Server}; upgrade the older side too"
             : null;
-        return Joined(noWayBack, own);
+        var noZone = new SettingsRecord(primary.Defaults, primary.Values).Zone() is null
+            && standby.Defaults.GetValueOrDefault(SettingsRecord.ZoneKey) is { } zone
+                ? $"the primary has not sent its time zone, and the standby's is {zone}; upgrade the primary's agents"
+                : null;
+        return Joined(noWayBack, own, noZone);
     }
 
     /// <summary>The sentence that follows the result of a promotion with this caveat; empty without one.</summary>

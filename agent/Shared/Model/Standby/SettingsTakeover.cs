@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.IO.Enumeration;
 
 namespace MySqlHa.Model;
 
@@ -10,22 +9,12 @@ namespace MySqlHa.Model;
 /// <param name="inherited">The values that both sides had in common; null: the standby is from a release that took nothing over.</param>
 public sealed class SettingsTakeover(SideSettings primary, SideSettings standby, ImmutableSortedDictionary<string, string>? inherited)
 {
-    /// <summary>Memory, disk, threads and limits of a whole server. A session's buffers decide whether its statements fail.</summary>
-    private static readonly string[] Sizes =
-    [
-        "innodb_buffer_pool_size", "innodb_buffer_pool_instances", "innodb_buffer_pool_chunk_size", "innodb_dedicated_server",
-        "innodb_redo_log_capacity", "innodb_log_file*", "innodb_log_buffer_size", "innodb_io_capacity*", "innodb_*_threads",
-        "innodb_page_cleaners", "innodb_thread_concurrency", "innodb_open_files", "open_files_limit", "max_connections", "back_log",
-        "table_open_cache*", "table_definition_cache", "thread_cache_size", "key_buffer_size", "temptable_max_*",
-        "replica_parallel_workers", "clone_*",
-    ];
-
     /// <summary>An older standby changes nothing until an operator has decided each missing setting.</summary>
     public bool IsOn => inherited is not null || !Missing.Any();
 
     public IEnumerable<SettingDifference> Missing => Unequal.Where(difference => difference.Cause == DifferenceCause.Missing);
 
-    public ImmutableArray<SettingDifference> Differences => [.. Unequal.Concat(Restarts).Concat(Defaults)];
+    public ImmutableArray<SettingDifference> Differences => [.. Unequal.Concat(Restarts)];
 
     /// <summary>The values to remember from now on; null: the takeover is not on.</summary>
     public ImmutableSortedDictionary<string, string>? Inherited
@@ -45,22 +34,14 @@ public sealed class SettingsTakeover(SideSettings primary, SideSettings standby,
 
     private IEnumerable<SettingDifference> Restarts =>
         from name in standby.PendingRestart.Except(primary.PendingRestart)
-        where IsEqual(name) && !IsSize(name)
+        where IsEqual(name) && !SettingsRecord.IsSize(name)
         select new SettingDifference(name, DifferenceCause.Restart, primary.Values.GetValueOrDefault(name));
-
-    private IEnumerable<SettingDifference> Defaults =>
-        from theirs in primary.Defaults
-        let own = standby.Defaults.GetValueOrDefault(theirs.Key)
-        where own is not null && own != theirs.Value
-        select new SettingDifference(theirs.Key, DifferenceCause.Default, theirs.Value, own);
-
-    private static bool IsSize(string name) => Array.Exists(Sizes, pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
 
     private bool IsEqual(string name) => primary.Values.GetValueOrDefault(name) == standby.Values.GetValueOrDefault(name);
 
     private DifferenceCause CauseOf(string name)
     {
-        if (IsSize(name))
+        if (SettingsRecord.IsSize(name))
         {
             return DifferenceCause.Size;
         }

@@ -8,7 +8,7 @@ namespace MySqlHa.Model;
 /// <param name="Values">The cluster's settings, and above them those of its leader's agent.yaml.</param>
 public sealed record SideSettings(string Server, ImmutableSortedDictionary<string, string> Values)
 {
-    /// <summary>The values of variables whose defaults depend on the machine or on the build of MySQL.</summary>
+    /// <summary>See <see cref="SettingsRecord.Defaults"/>.</summary>
     public ImmutableSortedDictionary<string, string> Defaults { get => field ?? SettingValues.Empty; init; }
 
     /// <summary>Settings that a server of this side applies only at its next start.</summary>
@@ -32,9 +32,6 @@ public enum DifferenceCause
 
     /// <summary>The standby has it, but its servers have to restart.</summary>
     Restart,
-
-    /// <summary>Neither side sets it, and their machines or builds have other defaults.</summary>
-    Default,
 }
 
 /// <param name="Primary">Its value there; null: it is not set.</param>

@@ -8,7 +8,7 @@ public sealed record ConfigurationView
     /// <summary>Grows by one with each change; 0: nothing was ever set.</summary>
     public long Version { get; init; }
 
-    /// <summary>The time of the last change, by the controller's wall clock; null: there was none.</summary>
+    /// <summary>The time of the last change, by the controller's wall clock; null: there was none since the cluster was founded.</summary>
     public DateTimeOffset? ChangedAt { get; init; }
 
     /// <summary>The owner of the token that requested it; empty: no token was needed.</summary>
@@ -19,6 +19,9 @@ public sealed record ConfigurationView
         get => field ?? ImmutableSortedDictionary<string, string>.Empty;
         init;
     }
+
+    /// <summary>The cluster's time zone and collation, unless a setting replaces them.</summary>
+    public ImmutableSortedDictionary<string, string> Defaults { get => field ?? SettingValues.Empty; init; }
 
     /// <summary>By member number.</summary>
     public ImmutableArray<MemberConfigurationView> Members { get => field.IsDefault ? [] : field; init; }
@@ -41,6 +44,9 @@ public sealed record MemberConfigurationView
 
     /// <summary>Settings of the cluster that this member's own configuration file overrides.</summary>
     public ImmutableArray<string> Own { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The zone that SYSTEM means on its mysqld; null: not known.</summary>
+    public string? TimeZone { get; init; }
 
     /// <summary>Settings that did not work, and why.</summary>
     public ImmutableArray<Reason> Problems { get => field.IsDefault ? [] : field; init; }

@@ -72,7 +72,19 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
         }
     }
 
-    private protected Task<LinkView> ReadyAsync() => UntilAsync("nothing is in the way", link => link.WaitsFor.IsEmpty);
+    /// <summary>Takes the source's settings over, with the command that the link names.</summary>
+    private protected async Task<LinkView> ReadyAsync()
+    {
+        const string Advice = "applications would get other results than on the source; run 'mysqlha ";
+        var link = await UntilAsync(
+            "at most settings are in the way", link => link.WaitsFor.All(why => why.StartsWith(Advice, StringComparison.Ordinal)));
+        foreach (var why in link.WaitsFor)
+        {
+            await SandboxProgram.RunAsync(why[Advice.Length..why.IndexOf("', or", StringComparison.Ordinal)].Split(' '));
+        }
+
+        return await UntilAsync("nothing is in the way", link => link.WaitsFor.IsEmpty);
+    }
 
     /// <summary>On a busy machine a change of direction may be refused or undone because of its time limit.</summary>
     private protected async Task<string> ChangeAsync(string verb, Customers? customers = null)

@@ -28,6 +28,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         await NewClusterAsync("--backup", Path.Combine(Path.GetDirectoryName(Old.PasswordFile)!, "backups"));
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("backup", "now")).Exit);
         await CheckAsync(otherFolder);
+        await Old.DoAsync("SET GLOBAL binlog_format = ROW");
         await Old.DoAsync("CREATE USER app IDENTIFIED BY 'old app' DEFAULT ROLE rds_superuser_role");
 
         await using var customers = new Customers(perSecond: 20);

@@ -46,9 +46,7 @@ public sealed class StandbyDrillTests
         await RegionPair.OpenShopAsync(pair.Primary);
         _ = await pair.Standby.RunAsync("up", "--nodes", "1", "--standby-of", pair.Folder, "--mysqld", Programs.NewestMysql!);
 
-        // The two builds have other default character sets.
-        await pair.Primary.UntilViewAsync("it names the default", view => view.Standby?.Problem?.Contains("other defaults") == true);
-        _ = await pair.Primary.RunAsync("config", "set", "character_set_server=utf8mb4", "collation_server=utf8mb4_bin");
+        // The two builds have other default character sets, but the clusters have the same.
         await pair.Primary.UntilViewAsync(
             "it names only the series", view => view.Standby is { Problem: null, Standbys: [{ LacksWayBack: true, Settings: null }] });
         await pair.Standby.RefusesAsync("there is no way back", "promote", "--dry-run");

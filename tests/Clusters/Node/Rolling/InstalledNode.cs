@@ -39,6 +39,9 @@ internal sealed class InstalledNode
 
     public AgentNode Agent { get; }
 
+    /// <summary>The command that runs the program in a release's folder.</summary>
+    public static string[] CommandIn(string folder) => ["env", $"DOTNET_ROOT={DotnetRoot}", Path.Combine(folder, "mysqlha")];
+
     public void Configure(params string[] lines) => Agent.Configure(["guard: service", .. lines]);
 
     /// <summary>Starts guard and agent, as at boot.</summary>
@@ -51,7 +54,7 @@ internal sealed class InstalledNode
         var start = new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", program, "guard", "--data", Agent.Data]);
         start.Environment["DOTNET_ROOT"] = DotnetRoot;
         _guard = Process.Start(start)!;
-        Agent.Program = ["env", $"DOTNET_ROOT={DotnetRoot}", program];
+        Agent.Program = CommandIn(version.FullName);
         Agent.Start();
     }
 

@@ -12,7 +12,11 @@ namespace MySqlHa.Tests.Servers.Linking;
 /// <summary>A link from a server whose machine is nine hours ahead.</summary>
 public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>, IAsyncLifetime
 {
-    private static readonly LinkRequest Switch = new(0, LinkAction.Switch, Force: true);
+    private static readonly LinkRequest Switch = new(0, LinkAction.Switch, Force: true)
+    {
+        AcceptDifferences = ["system_time_zone", "block_encryption_mode", "default_week_format", "innodb_ft_enable_stopword"],
+    };
+
     private TestNode _cluster = null!;
 
     private OldServer Source { get; } = new() { BindAddress = template.NodeOptions(155).Host, MachineZone = "JST-9" };
@@ -38,11 +42,8 @@ public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<Mysql
     [Trait(Tier.Name, Tier.Full)]
     public async Task Settings_are_named_and_no_switch_trusts_a_comparison_from_before_a_statement()
     {
-        string[] settings =
-        [
-            "block_encryption_mode=aes-256-ecb", "default_week_format=3", "innodb_ft_enable_stopword=OFF",
-            "restrict_fk_on_non_standard_key=OFF",
-        ];
+        const string Deciding =
+            "system_time_zone=+09:00 block_encryption_mode=aes-256-ecb default_week_format=3 innodb_ft_enable_stopword=OFF";
         await Source.DoAsync(
             "SET GLOBAL block_encryption_mode = 'aes-256-ecb', default_week_format = 3, innodb_ft_enable_stopword = OFF",
             "SET GLOBAL activate_all_roles_on_login = ON", "CREATE ROLE r", "CREATE USER u", "GRANT r TO u",
@@ -52,7 +53,8 @@ public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<Mysql
         var findings = await Link.StartAsync();
         Assert.Contains("time zone in: s.days; drop it", Assert.Single(findings.Obstacles), StringComparison.Ordinal);
         var notes = string.Join('\n', findings.Notes);
-        Assert.True(notes.Contains($"the source: {string.Join(", ", settings)}, time_zone=+09:00;", StringComparison.Ordinal), notes);
+        Assert.True(notes.Contains("the source: restrict_fk_on_non_standard_key=OFF;", StringComparison.Ordinal), notes);
+        Assert.Contains($"run 'mysqlha config set {Deciding}', or", findings.BeforeSwitch[0], StringComparison.Ordinal);
         Assert.All(HiddenStateSchema.Notes, note => Assert.Matches(note, notes));
 
         await Source.DoAsync("DROP INDEX day ON s.days");
@@ -64,6 +66,13 @@ public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<Mysql
             await HiddenStateSchema.ReadAsync(await Source.ConnectAsync()),
             await HiddenStateSchema.ReadAsync(await _cluster.ClientAsync()));
         await Source.DoAsync("INSERT s.t () VALUES ()", "BEGIN", "INSERT s.t () VALUES (), (), ()", "ROLLBACK");
+        var withoutZone = Switch with { AcceptDifferences = Switch.AcceptDifferences?.RemoveAt(0) };
+        var partly = (await Link.StepAsync(LinkStep.PrepareSwitch, withoutZone)).Answer!.Reason.Text;
+        Assert.EndsWith("=+09:00', or switch with --accept-difference system_time_zone", partly, StringComparison.Ordinal);
+        await Source.DoAsync("SET GLOBAL binlog_format = MIXED");
+        var mixed = await Link.StepAsync(LinkStep.PrepareSwitch, Switch);
+        Assert.Contains("set binlog_format=ROW on the source", mixed.Answer!.Reason.Text, StringComparison.Ordinal);
+        await Source.DoAsync("SET GLOBAL binlog_format = ROW");
         Assert.NotNull((await Link.StepAsync(LinkStep.PrepareSwitch, Switch)).Link);
         await using var cluster = await _cluster.AgentAsync();
         var facts = await cluster.RowAsync(

@@ -165,8 +165,8 @@ public sealed class ForeignDataTests : IAsyncLifetime
                 "the event shop_one.purge cannot run: its definer gone@% does not exist",
             ],
             _notes.Select(n => n.Split(". Remedy: ")[0]));
-        Assert.Equal(["innodb_read_io_threads", "max_connections"], PersistedSettings.NamesIn(Data));
-        Assert.Empty(PersistedSettings.NamesIn(_home));
+        Assert.Equal(["innodb_read_io_threads", "max_connections"], PersistedSettings.In(Data).Keys);
+        Assert.Empty(PersistedSettings.In(_home));
     }
 
     private async Task<Outcome<Nothing>> AdoptAsync()

@@ -29,6 +29,12 @@ internal sealed class ArchivedServer : IAsyncDisposable
     /// <summary>The parent of the directories that <see cref="RestoreAsync"/> creates.</summary>
     public string Restored => Path.Combine(Home, "restored");
 
+    /// <summary>Null: the log is written as by 0.6.0, which recorded no time zone.</summary>
+    public SettingsRecord? Record { get; set; }
+
+    /// <summary>See <see cref="RestoreRun.AssumedZone"/>.</summary>
+    public string? AssumedZone { get; set; } = "UTC";
+
     public TestNode Node { get; private set; }
 
     public static async Task<ArchivedServer> StartAsync(MysqldTemplate template, int number)
@@ -79,7 +85,8 @@ internal sealed class ArchivedServer : IAsyncDisposable
     {
         await using var server = new ExecutedTransactions(TestNode.Access(Node.Options));
         var executed = (await server.ReadAsync(TestNode.Within(60))).OrThrow();
-        await _archiver!.ArchiveAsync(executed with { Purged = GtidSet.Empty }, DateTimeOffset.UtcNow, TestNode.Within(300));
+        _archiver!.Record = Record;
+        await _archiver.ArchiveAsync(executed with { Purged = GtidSet.Empty }, DateTimeOffset.UtcNow, TestNode.Within(300));
         return executed.All;
     }
 
@@ -112,7 +119,11 @@ internal sealed class ArchivedServer : IAsyncDisposable
         RestorePlan plan, string? store = null, long batchLength = 20_000)
     {
         var directory = Path.Combine(Restored, $"{Random.Shared.Next():x8}");
-        var run = new RestoreRun(new ArchiveReader(Vault(store)), MysqldOnThisMachine.Mysqld, directory) { BatchLength = batchLength };
+        var run = new RestoreRun(new ArchiveReader(Vault(store)), MysqldOnThisMachine.Mysqld, directory)
+        {
+            BatchLength = batchLength,
+            AssumedZone = AssumedZone,
+        };
         return (directory, await run.RunAsync(plan, new Progress<RestoreProgress>(), TestNode.Within(600)));
     }
 
@@ -123,7 +134,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
         {
             Command = MysqldOnThisMachine.Mysqld, DataDirectory = directory, RunDirectory = $"{directory}-run",
             ErrorLog = $"{directory}.log",
-            Settings = RestoredSettings.Read(directory),
+            Settings = CarriedSettings.Read(directory),
             Host = "127.0.41.99", ServerId = 99,
         };
         var mysqld = await PrivateMysqld.StartAsync(options, TestNode.Within(300));

@@ -1,0 +1,55 @@
+using MySqlHa.Core;
+using MySqlHa.Failover;
+using MySqlHa.Tests.Simulator;
+
+namespace MySqlHa.Tests.Simulation.Scenarios;
+
+/// <summary>R28: a cluster of a release that recorded no time zone gets one.</summary>
+internal static class ZoneScenarios
+{
+    public static readonly string[] Machines = ["Asia/Tokyo", "America/Denver", "Europe/Berlin"];
+
+    public static readonly Scenario TwoZones = new("the zone that was recorded first counts", 3, s =>
+    {
+        s.CutControl(s[2]);
+        s[2].Step(new LeaderZoneMeasured(new ClusterZone(1, Machines[0])));
+        s[1].Step(new LeaderZoneMeasured(new ClusterZone(2, Machines[1])));
+        s.For(0.3);
+        s.HealControl(s[2]);
+        var agree = s.Within("all agree", () => s.World.Nodes.All(node => node.Disk.Local.Zone?.Name == Machines[0]), seconds: 10);
+        s.Demand("Answered", agree, "the members keep different time zones");
+    });
+
+    public static readonly Scenario OtherZones = new("servers in another zone are restarted in turn, and the leader is not", 3, s =>
+    {
+        var lives = s.World.Nodes.Select(node => node.Mysqld.Life).ToList();
+        Measure(s, isInstalled: true);
+        var areRestarted = s.Within(
+            "both followers are restarted",
+            () =>
+            {
+                s.Demand("Answered", s[1].Mysqld.Running || s[2].Mysqld.Running, "both followers are down");
+                return s.AllBut(0).All(node => node.Mysqld.Life != lives[node.Number] && Script.Follows(node, s[0]));
+            },
+            seconds: 60);
+        s.Demand("Answered", areRestarted && s.Leads(s[0], 1), "a follower stays in its machine's time zone");
+    });
+
+    public static readonly RuleRow[] Rows =
+    [
+        new("R28", TwoZones, "each member keeps its first zone", new() { Core = new() { TakeEarliestZone = false } }, "Answered"),
+        new("R28", OtherZones, "no server is restarted for its zone", new() { Controller = new() { RestartForZone = false } }, "Answered"),
+    ];
+
+    /// <summary>Each server runs in the zone of its machine, and the leader's becomes the cluster's.</summary>
+    public static void Measure(Script s, bool isInstalled)
+    {
+        s[0].Step(new LeaderZoneMeasured(new ClusterZone(1, Machines[0])));
+        s.Until("all have the zone", () => s.World.Nodes.All(node => node.Disk.Local.Zone is not null));
+        foreach (var node in s.World.Nodes)
+        {
+            var pid = node.Core!.View(node.LocalNow).Member(node.Id)!.MysqldPid;
+            node.Step(new OwnZoneMeasured(pid, Machines[0], Machines[node.Number], isInstalled));
+        }
+    }
+}
