@@ -5,7 +5,8 @@ namespace MySqlHa.Sandbox;
 /// <summary>The backups of another sandbox, with which a new one begins.</summary>
 /// <param name="Folder">Absolute path.</param>
 /// <param name="To">As in 'mysqlha restore --to'; null: latest.</param>
-internal sealed record RestoreFrom(string Folder, string? To)
+/// <param name="Zone">As in 'mysqlha restore --time-zone'.</param>
+internal sealed record RestoreFrom(string Folder, string? To, string? Zone = null)
 {
     /// <summary>Runs 'mysqlha restore', which shows its progress. Throws <see cref="SandboxException"/> if it fails.</summary>
     public async Task RunAsync(SandboxPlace place, TextWriter output, CancellationToken cancellation)
@@ -13,7 +14,7 @@ internal sealed record RestoreFrom(string Folder, string? To)
         string[] words =
         [
             "restore", "--backups", Folder, "--key", place.BackupKeyFile, "--data", Path.Combine(place.Nodes[0].DataDirectory, "mysql"),
-            "--mysqld", place.Settings!.Mysqld, "--to", To ?? "latest",
+            "--mysqld", place.Settings!.Mysqld, "--to", To ?? "latest", .. Zone is null ? [] : new[] { "--time-zone", Zone },
         ];
         var code = await OwnCommand.RunAsync(words, output, cancellation);
         if (code != 0)

@@ -97,9 +97,13 @@ public static class SandboxCommand
             Description = "With --restore-from: latest, a time (2026-12-31T23:59:00Z) or a GTID (UUID:NUMBER). Default: latest",
             HelpName = "WHEN",
         };
+        var zone = new Option<string?>("--time-zone")
+        {
+            Description = "With --restore-from: time zone of the cluster's machines, for backups that record none", HelpName = "ZONE",
+        };
         var oneFlush = Switch("--one-flush", "Let a commit wait for one disk flush instead of two (default: unchanged, else two)");
         var twoFlushes = Switch("--no-one-flush", "Return to two disk flushes for a commit");
-        var command = new Command("up", Purpose) { nodes, timing, mysqld, group, ringOf, backup, from, to, oneFlush, twoFlushes, Json };
+        var command = new Command("up", Purpose) { nodes, timing, mysqld, group, ringOf, backup, from, to, zone, oneFlush, twoFlushes, Json };
         StandbyOptions.AddTo(command);
         command.Validators.Add(result =>
         {
@@ -108,9 +112,9 @@ public static class SandboxCommand
                 result.AddError("--one-flush and --no-one-flush: pass only one of them");
             }
 
-            if (result.GetValue(to) is not null && result.GetValue(from) is null)
+            if (Array.Find([to, zone], option => result.GetValue(option) is not null) is { } given && result.GetValue(from) is null)
             {
-                result.AddError("--to: requires --restore-from");
+                result.AddError($"{given.Name}: requires --restore-from");
             }
         });
         return WithAction(
@@ -127,7 +131,9 @@ public static class SandboxCommand
                     Standby = StandbyOptions.Read(parsed),
                     OneFlush = parsed.GetValue(oneFlush) ? true : parsed.GetValue(twoFlushes) ? false : null,
                     Backup = parsed.GetValue(backup) is { } folder ? Path.GetFullPath(folder) : null,
-                    Restore = parsed.GetValue(from) is { } copies ? new RestoreFrom(Path.GetFullPath(copies), parsed.GetValue(to)) : null,
+                    Restore = parsed.GetValue(from) is { } copies
+                        ? new RestoreFrom(Path.GetFullPath(copies), parsed.GetValue(to), parsed.GetValue(zone))
+                        : null,
                 },
                 cancellation));
 

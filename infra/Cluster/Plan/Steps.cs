@@ -108,6 +108,7 @@ internal static class Steps
                 ("CREDENTIALS", service.GetValueOrDefault("credentials", "")),
                 ("FROM", restore.From),
                 ("TO", restore.To),
+                ("ZONE", plan.Settings.MysqlSettings.GetValueOrDefault("system_time_zone", "")),
                 ("KEY", restore.Key),
             ]);
     }

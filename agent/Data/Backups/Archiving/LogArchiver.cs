@@ -149,7 +149,7 @@ internal sealed class LogArchiver(
         }
 
         // A restore of the latest moment takes its settings from the last object.
-        if (read - _lastWrite >= Idle || (Record is not null && _writtenRecord?.SameAs(Record) == false))
+        if (read - _lastWrite >= Idle || (Record is not null && _writtenRecord?.SameAs(Record) != true))
         {
             _ = await WriteAsync(end, Head(end), [], cancellation);
         }

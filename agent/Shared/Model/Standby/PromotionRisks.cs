@@ -61,10 +61,12 @@ public static class PromotionRisks
         var noWayBack = LacksWayBack(primary, standby)
             ? $"there is no way back, because MySQL {primary.Server} cannot follow {standby.Server}; upgrade the older side too"
             : null;
-        var noZone = new SettingsRecord(primary.Defaults, primary.Values).Zone() is null
-            && standby.Defaults.GetValueOrDefault(SettingsRecord.ZoneKey) is { } zone
-                ? $"the primary has not sent its time zone, and the standby's is {zone}; upgrade the primary's agents"
-                : null;
+
+        // A primary of 0.6.0 sends only the abbreviation of its zone, which cannot be taken over.
+        var zone = standby.Defaults.GetValueOrDefault(SettingsRecord.ZoneKey);
+        var noZone = zone is not null && primary.Defaults.GetValueOrDefault("time_zone", zone) is var theirs && theirs != zone
+            ? $"the primary's time zone is {Quoted.Of(theirs)}, and the standby's {zone}; upgrade the primary's agents"
+            : null;
         return Joined(noWayBack, own, noZone);
     }
 

@@ -32,6 +32,9 @@ public enum DifferenceCause
 
     /// <summary>The standby has it, but its servers have to restart.</summary>
     Restart,
+
+    /// <summary>Only read. Standbys of 0.6.0 wrote it if neither side set the value, and their defaults differed.</summary>
+    Default,
 }
 
 /// <param name="Primary">Its value there; null: it is not set.</param>

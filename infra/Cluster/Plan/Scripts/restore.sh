@@ -19,6 +19,7 @@ main() {
     sync -f "$DATA"
     [ -z "$ENDPOINT" ] || service+=(--endpoint "$ENDPOINT")
     [ -z "$CREDENTIALS" ] || service+=(--credentials "$CREDENTIALS")
+    [ -z "$ZONE" ] || service+=(--time-zone "$ZONE")
     runuser -u mysqlha -- "$mysqlha" restore --backups "$FROM" "${service[@]}" --key "$key" --data "$DATA/mysql" --mysqld /usr/sbin/mysqld --to "$TO" ||
         good=no
     rm -f "$key"

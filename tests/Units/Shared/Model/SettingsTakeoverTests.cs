@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MySqlHa.Model;
+using MySqlHa.Standby;
 using Xunit;
 
 namespace MySqlHa.Tests.Units.Model;
@@ -40,14 +41,30 @@ public sealed class SettingsTakeoverTests
     }
 
     [Fact]
-    public void A_file_a_pending_restart_and_a_default_of_the_machine_are_named()
+    public void A_file_and_a_pending_restart_are_named()
     {
-        var primary = Side("a=1 b=1 c=1") with { PendingRestart = ["c"], Defaults = Values("time_zone=UTC") };
-        var standby = Side("a=2 b=1 c=1") with { PendingRestart = ["b", "c"], Defaults = Values("time_zone=JST"), FromFile = ["a"] };
+        var primary = Side("a=1 b=1 c=1") with { PendingRestart = ["c"] };
+        var standby = Side("a=2 b=1 c=1") with { PendingRestart = ["b", "c"], FromFile = ["a"] };
 
         var differences = new SettingsTakeover(primary, standby, Values("a=2")).Differences;
 
-        Assert.Equal(["a Own", "b Restart", "time_zone Default"], differences.Select(one => $"{one.Name} {one.Cause}"));
+        Assert.Equal(["a Own", "b Restart"], differences.Select(one => $"{one.Name} {one.Cause}"));
+    }
+
+    [Theory]
+    [InlineData("collation_server=a system_time_zone=UTC", "", "")]
+    [InlineData("collation_server=b system_time_zone=Asia/Tokyo", "", "collation_server=b system_time_zone=Asia/Tokyo")]
+    [InlineData("collation_server=b system_time_zone=Asia/Tokyo", "character_set_server=c system_time_zone=UTC", "character_set_server=c")]
+    [InlineData("collation_server=a time_zone=JST", "", "")]
+    public void A_default_of_the_primary_becomes_a_setting_if_the_standby_has_another(string defaults, string settings, string taken)
+    {
+        var primary = Side(settings) with { Defaults = Values(defaults) };
+        var standby = Side("") with { Defaults = Values("collation_server=a system_time_zone=UTC") };
+
+        var plan = SettingsFollower.Plan(primary, standby, SettingValues.Empty, SettingsFollower.InForce(primary, standby));
+
+        Assert.Equal(taken, string.Join(' ', plan.Missing.Select(one => $"{one.Name}={one.Primary}")));
+        Assert.Equal(defaults.Contains("JST", StringComparison.Ordinal), PromotionRisks.Caveat(primary, standby, []) is not null);
     }
 
     [Fact]
