@@ -10,6 +10,9 @@ internal static class SettingDifferences
 {
     private const string TimeZone = "time_zone";
 
+    /// <summary>They decide results, but could break the agents' own sessions, so the cluster's configuration refuses them.</summary>
+    private static readonly string[] OnlyInFile = ["autocommit", "completion_type", "explicit_defaults_for_timestamp"];
+
     /// <summary>Identity, files, logs, replication, transport, memory and speed, and what has a check of its own.</summary>
     private static readonly string[] Harmless =
         """
@@ -51,9 +54,16 @@ internal static class SettingDifferences
     ];
 
     /// <summary>Why a switch has to wait for these differences; empty: there are none.</summary>
-    public static IEnumerable<string> Obstacles(IEnumerable<KeyValuePair<string, string>> differences)
+    public static IEnumerable<string> Obstacles(IEnumerable<KeyValuePair<string, string>> differences, ClusterView? view)
     {
-        foreach (var alike in differences.GroupBy(one => one.Key is "autocommit" or "completion_type" or "explicit_defaults_for_timestamp"))
+        var restarts = view?.Configuration?.Member(view.Self)?.PendingRestart ?? [];
+        var isTaken = differences.ToLookup(one => restarts.Contains(one.Key) && view!.Configuration!.Settings.Contains(one));
+        if (isTaken[true].Select(one => one.Key).ToList() is [_, ..] pending)
+        {
+            yield return SettingValues.RestartAdvice(pending, isSingleNode: view!.Members.Length == 1);
+        }
+
+        foreach (var alike in isTaken[false].GroupBy(one => OnlyInFile.Contains(one.Key)))
         {
             var values = alike.Select(one => $"{one.Key}={one.Value}").ToArray();
             var remedy = alike.Key

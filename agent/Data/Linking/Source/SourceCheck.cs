@@ -35,7 +35,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         LinkSessions both, ServerProfile source, ServerProfile cluster, IReadOnlyCollection<string> accepted)
     {
         var differences = SettingDifferences.Deciding(source, cluster).Where(one => !accepted.Contains(one.Key));
-        var found = SettingDifferences.Obstacles(differences).ToList();
+        var found = SettingDifferences.Obstacles(differences, both.Node.View).ToList();
         if (source["binlog_format"] != "ROW")
         {
             found.Add($"{OtherFormat(source)} on the source, and let its clients reconnect");

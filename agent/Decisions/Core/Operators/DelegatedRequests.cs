@@ -122,9 +122,7 @@ internal sealed class DelegatedRequests(NodeContext node)
         var unset = (ImmutableArray<string>)[.. config.Unset ?? []];
         var what = $"version {node.State.Settings.Version + 1} of the configuration: {SettingValues.Describe(set, unset)}"
             + (call.Held.IsEmpty ? "" : $"; already as requested: {string.Join(", ", call.Held)}")
-            + (tried.AtStartOnly.IsEmpty
-                ? ""
-                : $"; {string.Join(", ", tried.AtStartOnly)}: mysqld applies that at its next start ('mysqlha restart-mysqld --rolling')");
+            + (tried.AtStartOnly.IsEmpty ? "" : $"; {SettingValues.RestartAdvice(tried.AtStartOnly, node.State.Members.Count == 1)}");
         if (config.DryRun)
         {
             Answer(call, OperatorRequestHandler.Done("can-be-set", $"nothing is in the way of {what}. Nothing was changed"));

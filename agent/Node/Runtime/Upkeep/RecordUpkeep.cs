@@ -13,7 +13,7 @@ namespace MySqlHa.Runtime;
 /// <summary>R28: measures the servers' time zones for the core, and keeps the node's <see cref="CarriedSettings"/>.</summary>
 internal sealed class RecordUpkeep(IBackupNode node, DeferredLoop loop)
 {
-    private static readonly TimeSpan Every = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private (int Pid, string? Wanted)? _measured;

@@ -24,6 +24,13 @@ public static class SettingValues
         return all.Count > MaxShown ? $"{text} and {all.Count - MaxShown} more" : text;
     }
 
+    /// <summary>Says how settings come into force that mysqld reads only when it starts.</summary>
+    public static string RestartAdvice(IReadOnlyList<string> names, bool isSingleNode) =>
+        $"{string.Join(", ", names)}: mysqld applies that at its next start (" + (
+            isSingleNode ? "'mysqlha restart-mysqld 1 --interrupt-writes')"
+            : names is [SettingsRecord.ZoneKey] ? "the servers restart in turn by themselves)"
+            : "'mysqlha restart-mysqld --rolling')");
+
     public static bool Same(
         ImmutableSortedDictionary<string, string> one,
         ImmutableSortedDictionary<string, string> other) =>
