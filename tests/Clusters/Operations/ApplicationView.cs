@@ -13,18 +13,34 @@ internal static partial class ApplicationView
 {
     public const string Schema = "app";
 
-    private static readonly string[] Probes =
-    [
-        "SET timestamp = 1700000000",
-        "SELECT CONCAT(NOW()), DAYNAME(NOW()), CONCAT(1 / 3), WEEK('2027-01-03'), @@transaction_isolation, @@ngram_token_size",
-        "SELECT LENGTH(GROUP_CONCAT(REPEAT('x', 3000))), @@lock_wait_timeout",
-        "CREATE TEMPORARY TABLE app.probe (word CHAR(2), day DATE, at DATETIME DEFAULT CURRENT_TIMESTAMP)",
-        "INSERT app.probe (word) VALUES ('too long')",
-        "INSERT app.probe (day) VALUES ('0000-00-00')",
-        "SELECT word, CONCAT(day), CONCAT(at) FROM app.probe ORDER BY 1, 2",
-        "SELECT word, COUNT(*) FROM app.probe WHERE FALSE",
-        "DROP TEMPORARY TABLE app.probe",
-    ];
+    public const string Clock = "clock";
+
+    /// <summary>Statements by topic. Each topic is a check of its own, so that one difference hides no other.</summary>
+    private static readonly Dictionary<string, string[]> Probes = new()
+    {
+        [Clock] =
+        [
+            "SELECT TIMESTAMPDIFF(MINUTE, UTC_TIMESTAMP(), NOW())",
+            "SELECT CONCAT(FROM_UNIXTIME(1700000000)), UNIX_TIMESTAMP('2025-07-01 12:00:00')",
+        ],
+        ["character set"] = ["SELECT @@character_set_server, @@collation_server"],
+        ["settings of agent.yaml"] =
+        [
+            "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1500) SELECT COUNT(*) FROM n",
+            "SELECT HEX(AES_ENCRYPT('tea', 'key'))",
+        ],
+        ["settings"] =
+        [
+            "SELECT DAYNAME('2027-01-03'), CONCAT(1 / 3), WEEK('2027-01-03'), @@transaction_isolation, @@ngram_token_size",
+            "SELECT LENGTH(GROUP_CONCAT(REPEAT('x', 3000))), @@lock_wait_timeout",
+            "CREATE TEMPORARY TABLE app.probe (word CHAR(2), day DATE)",
+            "INSERT app.probe (word) VALUES ('too long')",
+            "INSERT app.probe (day) VALUES ('0000-00-00')",
+            "SELECT word, CONCAT(day) FROM app.probe ORDER BY 1, 2",
+            "SELECT word, COUNT(*) FROM app.probe WHERE FALSE",
+            "DROP TEMPORARY TABLE app.probe",
+        ],
+    };
 
     /// <summary>The rows and the definitions.</summary>
     public static async Task<List<string>> ContentsAsync(DbConnection connection)
@@ -39,11 +55,28 @@ internal static partial class ApplicationView
         return lines;
     }
 
-    /// <summary>The answers of a new session to statements that depend on the server's settings.</summary>
-    public static async Task<List<string>> BehaviourAsync(DbConnection connection)
+    /// <summary>The tables without generated columns.</summary>
+    public static Task<List<string>> PlainTablesAsync(DbConnection connection) => Region.QueryAsync(
+        connection,
+        "SELECT TABLE_NAME FROM information_schema.TABLES JOIN information_schema.COLUMNS USING (TABLE_SCHEMA, TABLE_NAME)"
+            + $" WHERE TABLE_SCHEMA = '{Schema}' AND TABLE_TYPE = 'BASE TABLE' GROUP BY 1 HAVING SUM(GENERATION_EXPRESSION <> '') = 0");
+
+    /// <summary>The answers of a new session to statements that depend on the server's settings, by topic.</summary>
+    public static async Task<Dictionary<string, List<string>>> BehaviourAsync(DbConnection connection)
+    {
+        var answers = new Dictionary<string, List<string>>();
+        foreach (var topic in Probes.Keys)
+        {
+            answers[topic] = await BehaviourAsync(connection, topic);
+        }
+
+        return answers;
+    }
+
+    public static async Task<List<string>> BehaviourAsync(DbConnection connection, string topic)
     {
         var lines = new List<string>();
-        foreach (var probe in Probes)
+        foreach (var probe in Probes[topic])
         {
             try
             {

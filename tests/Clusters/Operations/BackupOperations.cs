@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MySqlHa.Connections;
@@ -27,41 +28,35 @@ internal static class BackupOperations
         _ = await year.RunAsync(year.Primary, "undo", (string)newest["gtid"]!, "--apply", "--yes");
     }
 
-    /// <summary>As after a disaster, the command knows only the place of the backups.</summary>
+    /// <summary>As after a disaster, a new cluster begins on another machine, and knows only the place of the backups.</summary>
     public static async Task RestoreAsync(Year year, Random random)
     {
         var moment = await ChooseMomentAsync(year, random);
-        var home = Directory.CreateDirectory(year.NewPath("restored")).FullName;
-        string[] words =
-        [
-            "restore", "--backups", year.Backups, "--key", year.Primary.Place.BackupKeyFile, "--to", TextOf(moment),
-            "--mysqld", MysqldOnThisMachine.Mysqld, "--data", $"{home}/data",
-        ];
-        year.Note($"mysqlha {string.Join(' ', words)}");
-        var (exit, output, errors) = await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), words);
+        var (exit, output, errors) = await year.TryOnAsync(
+            year.NewMachine(), year.Restore,
+            "up", "--nodes", "1", "--restore-from", year.Backups, "--to", TextOf(moment), "--mysqld", MysqldOnThisMachine.Mysqld);
         if (exit == 0)
         {
-            year.Compare("restore", moment.Contents.FindAll(IsExact), (await ReadRestoredAsync(home)).FindAll(IsExact));
+            await CompareRestoredAsync(year, moment);
         }
         else
         {
             year.Found("restore's refusal", $"{moment.Situation}: {output}{errors}");
         }
 
-        Directory.Delete(home, recursive: true);
-
-        // A row begins with its table's name. Its number may differ only if the command has said so.
-        bool IsExact(string line) =>
-            !$"{output}{errors}".Contains($"numbers the rows of app.{line.Split(' ')[0]} (", StringComparison.Ordinal);
+        _ = await year.RunAsync(year.Restore, "down", "--yes");
     }
 
     public static async Task RestoreSchemaAsync(Year year, Random random)
     {
         var moment = await ChooseMomentAsync(year, random);
-        var (exit, output, errors) = await year.TryAsync(
-            year.Primary,
-            "restore-schema", "app", "--table", "entries", "--to", TextOf(moment),
-            "--temp", year.NewPath("temp"), "--mysqld", MysqldOnThisMachine.Mysqld);
+        var tables = random.Next(4) == 0 ? ["entries"] : moment.PlainTables;
+        string[] words =
+        [
+            "restore-schema", "app", .. tables.SelectMany(table => new[] { "--table", table }), "--to", TextOf(moment),
+            "--temp", year.NewPath("temp"), "--mysqld", MysqldOnThisMachine.Mysqld,
+        ];
+        var (exit, output, errors) = await year.TryAsync(year.Primary, words);
         if (exit != 0)
         {
             year.Found("restore-schema's refusal", $"{moment.Situation}: {output}{errors}");
@@ -69,11 +64,12 @@ internal static class BackupOperations
         }
 
         await using var connection = await year.Primary.ConnectAsync();
-        year.Compare("restore-schema", Entries(moment.Contents), Entries(await SchemaContents.ReadAsync(connection, "app_restored")));
+        year.Compare("restore-schema", OfTables(moment.Contents), OfTables(await SchemaContents.ReadAsync(connection, "app_restored")));
         await connection.ExecuteAsync("DROP DATABASE app_restored");
 
-        static List<string> Entries(List<string> lines) =>
-            lines.FindAll(line => line.StartsWith("entries 3", StringComparison.Ordinal)); // the digits of an id, in hex
+        // A row or a column begins with its table's name, and so does a definition, which has several lines.
+        List<string> OfTables(List<string> lines) =>
+            lines.FindAll(line => line.Split(' ') is [var table, _, ..] && tables.Contains(table) && !line.Contains('\n', StringComparison.Ordinal));
     }
 
     private static string TextOf(Moment moment) =>
@@ -94,22 +90,19 @@ internal static class BackupOperations
     private static Task UntilArchivedAsync(Year year, DateTimeOffset time) =>
         year.Primary.UntilViewAsync("the log is archived", view => view.Backups?.ArchivedUntil > time);
 
-    private static async Task<List<string>> ReadRestoredAsync(string home)
+    private static async Task CompareRestoredAsync(Year year, Moment moment)
     {
-        var socket = $"{home}/plain.sock";
-        using var server = PlainServer.Run(
-            home, $"--datadir={home}/data", $"--socket={socket}",
-            "--skip-grant-tables", "--performance-schema=OFF", "--event-scheduler=OFF");
-        try
-        {
-            await using var root = MysqlDriver.Local(socket, "root", "");
-            await PlainServer.OpenAsync(root, server, home);
-            return await ApplicationView.ContentsAsync(root);
-        }
-        finally
-        {
-            server.Kill();
-            await server.WaitForExitAsync();
-        }
+        const string Where = "after a restore";
+        await using var connection = await year.Restore.ConnectAsync();
+        await connection.ExecuteAsync(EventView.RemoveMarks(except: moment.Events.Off));
+        var marksRemoved = Stopwatch.GetTimestamp();
+        await new YearChecks(year).CompareBehaviourAsync(Where, moment, connection);
+        year.Compare($"rows {Where}", moment.Contents, await ApplicationView.ContentsAsync(connection));
+        var logins = await ApplicationView.LoginsAsync(year.Restore.Place.BaseIp, ClusterNode.LeaderPort, moment.Accounts);
+        year.Compare($"logins {Where}", moment.Logins.FindAll(IsKept), logins.FindAll(IsKept));
+        await moment.Events.CompareAsync(year, Where, connection, marksRemoved);
+
+        // The new cluster makes the application's account anew.
+        bool IsKept(string login) => !login.Contains($" of {year.Application.User}:", StringComparison.Ordinal);
     }
 }

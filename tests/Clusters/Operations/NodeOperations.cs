@@ -11,21 +11,8 @@ namespace MySqlHa.Tests.Clusters.Operations;
 /// <summary>Operations on the nodes of one region, which may be the primary or its standby.</summary>
 internal static class NodeOperations
 {
-    public static async Task CrashAsync(Year year, Random random)
-    {
-        var region = year.Running[random.Next(year.Running.Length)];
-        var leader = await region.LeaderAsync();
-        var epoch = (await region.ViewAsync()).Epoch;
-        var part = random.Next(2) == 0 ? "--mysqld" : "--machine";
-        _ = await year.RunAsync(region, "kill-node", leader.Name, part);
-        if (part == "--machine")
-        {
-            _ = await year.RunAsync(region, "start", leader.Name, "--no-wait");
-        }
-
-        await region.UntilViewAsync("a new epoch is established", view => view.Epoch > epoch && view.Established);
-        await region.UntilWholeAsync();
-    }
+    public static Task CrashAsync(Year year, Random random) =>
+        LeaderCrash.AfterAsync(year, year.Running[random.Next(year.Running.Length)], random, () => Task.CompletedTask);
 
     public static async Task SwitchOverAsync(Year year, Random random)
     {
@@ -51,7 +38,9 @@ internal static class NodeOperations
     public static async Task ReplaceAsync(Year year, Random random)
     {
         var region = WithThreeNodes(year);
-        _ = await year.RunAsync(region, "replace", (await FollowerAsync(region, random)).Name, "--yes", "--wait");
+        var follower = await FollowerAsync(region, random);
+        _ = year.Machines.Remove(follower.Host);
+        await year.RunOnAsync(year.MachineOf(follower.Host), region, "replace", follower.Name, "--yes");
 
         // The old member leaves and the new one begins to acknowledge. Each of these changes closes the connections to port 6446.
         await region.UntilViewAsync("the new node has the old one's place", HasOnlyAckers);

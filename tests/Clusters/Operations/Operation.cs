@@ -6,10 +6,12 @@ internal sealed record Operation(string Name, Func<Year, bool> IsPossible, Func<
     public static IReadOnlyList<Operation> All { get; } =
     [
         new("create", IsEmpty, DataOperations.CreateAsync),
-        new("link", IsEmpty, DataOperations.LinkAsync),
+        new("link", IsEmpty, LinkOperations.LinkAsync),
         new("ddl", IsInUse, DataOperations.DefineAsync),
-        new("number-rows", IsInUse, DataOperations.NumberRowsAsync),
+        new("number-rows", IsInUse, NumberingOperations.NumberAsync),
         new("import", IsInUse, DataOperations.ImportAsync),
+        new("event", IsInUse, EventOperations.ChangeAsync),
+        new("reload-events", IsInUse, EventOperations.ReloadAsync),
         new("account", IsInUse, SettingOperations.ChangeAccountAsync),
         new("rotate", IsInUse, SettingOperations.RotateAsync),
         new("set", IsInUse, SettingOperations.SetAsync),

@@ -4,6 +4,7 @@ using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.ServerHarness;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 
@@ -12,6 +13,13 @@ internal sealed class PlainJudge : IAsyncDisposable
 {
     public const string Host = "127.0.6.41";
     public const int Port = 3306;
+
+    /// <summary>What the first primary has in the agent.yaml of each node. No operation changes these.</summary>
+    public static readonly string[] FileSettings = ["cte_max_recursion_depth=2000", "block_encryption_mode=aes-256-ecb"];
+
+    /// <summary>The options that a link's source has too.</summary>
+    public static readonly string[] CommonOptions =
+        ["--character-set-server=utf8mb4", "--collation-server=utf8mb4_0900_ai_ci", .. FileSettings.Select(setting => $"--{setting}")];
 
     /// <summary>The defaults that the manual names for a cluster.</summary>
     private static readonly string[] Defaults =
@@ -23,9 +31,17 @@ internal sealed class PlainJudge : IAsyncDisposable
     private readonly OldServer _server = new() { BindAddress = Host };
     private readonly List<string> _settings = [];
 
-    public async Task StartAsync(ClientAccount application)
+    /// <param name="founder">The machine of the cluster's first leader.</param>
+    public async Task StartAsync(ClientAccount application, Machine founder)
     {
-        await _server.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: true, Defaults);
+        _server.MachineZone = founder.Zone;
+        await _server.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: true, [.. Defaults, .. CommonOptions]);
+        var converter = Path.Combine(Path.GetDirectoryName(MysqldOnThisMachine.Mysqld)!, "mysql_tzinfo_to_sql");
+        foreach (var zone in Machine.All.Select(machine => machine.Zone))
+        {
+            await _server.DoAsync("USE mysql", await new ProgramCall(converter, $"/usr/share/zoneinfo/{zone}", zone).RunAsync());
+        }
+
         await _server.DoAsync(
             $"CREATE USER {application.User} IDENTIFIED BY {Sql.Quoted(application.Password)}",
             $"GRANT ALL ON *.* TO {application.User} WITH GRANT OPTION");

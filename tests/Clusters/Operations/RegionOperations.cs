@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using MySqlHa.Model;
+using MySqlHa.Tests.Fixtures.Standbys;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 
@@ -12,7 +14,12 @@ internal static class RegionOperations
     /// <summary>One of the two regions has three nodes.</summary>
     public static async Task CreateStandbyAsync(Year year, Random random)
     {
-        await year.UpAsync(year.Other, year.Primary.Nodes.Count > 1 ? 1 : 3, "--standby-of");
+        var (standby, nodes) = (year.Other, year.Primary.Nodes.Count > 1 ? "1" : "3");
+
+        // All nodes begin with the settings of the first one's machine, and get those of their own at their next start.
+        await year.RunOnAsync(
+            year.MachineOf(standby.Place.BaseIp), standby,
+            "up", "--nodes", nodes, "--timing", Region.Timing, "--mysqld", Programs.Mysql840!, "--standby-of", year.ReachBackups(standby));
         await UntilFollowsAsync(year, copiedAfter: default);
     }
 
@@ -21,8 +28,7 @@ internal static class RegionOperations
         _ = await year.RunAsync(year.Other, "stop");
         await year.SqlAsync("UPDATE app.prices SET price = price + 1");
         await year.Writers!.PauseAsync(attempts => new YearChecks(year).RecordMomentAsync(attempts, "the standby is down"));
-        year.Note($"all nodes of {year.Other} start");
-        await year.Other.StartAsync();
+        await year.StartAsync(year.Other);
         await year.Other.UntilWholeAsync();
     }
 
@@ -60,9 +66,9 @@ internal static class RegionOperations
     {
         var lost = year.Other;
         File.Delete(year.PathToBackups(lost));
-        _ = Directory.CreateSymbolicLink(year.PathToBackups(lost), year.Backups);
-        year.Note($"all nodes of {lost} start, and reach the backups");
-        await lost.StartAsync();
+        _ = year.ReachBackups(lost);
+        year.Note($"{lost} reaches the backups");
+        await year.StartAsync(lost);
         await lost.UntilViewAsync("it lists the lost transactions", view => view.Standby?.Lost is not null);
         var needsCopy = (await lost.ViewAsync()).Standby?.Lost?.Transactions.IsEmpty == false;
         var copiedAfter = needsCopy ? DateTimeOffset.UtcNow : default;

@@ -1,6 +1,5 @@
 using MySqlHa.Connections;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Fixtures.Standbys;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 
@@ -9,7 +8,7 @@ internal static class SettingOperations
 {
     private static readonly (string Name, string[] Values)[] Dynamic =
     [
-        ("time_zone", ["+09:00", "-03:30"]),
+        ("time_zone", ["+09:00", "-03:30", "Europe/Berlin"]),
         ("sql_mode", ["NO_ENGINE_SUBSTITUTION", "STRICT_ALL_TABLES,ONLY_FULL_GROUP_BY"]),
         ("transaction_isolation", ["READ-COMMITTED"]),
         ("require_secure_transport", ["OFF"]),
@@ -20,11 +19,20 @@ internal static class SettingOperations
         ("default_week_format", ["3"]),
     ];
 
+    /// <summary>A few settings that a running server takes, with values that are not their defaults.</summary>
+    public static Dictionary<string, string> Choose(Random random) =>
+        random.GetItems(Dynamic, random.Next(1, 4)).DistinctBy(setting => setting.Name)
+            .ToDictionary(setting => setting.Name, setting => setting.Values[random.Next(setting.Values.Length)]);
+
     public static async Task SetAsync(Year year, Random random)
     {
-        var chosen = random.GetItems(Dynamic, random.Next(1, 4)).DistinctBy(setting => setting.Name)
-            .ToDictionary(setting => setting.Name, setting => setting.Values[random.Next(setting.Values.Length)]);
-        await ConfigureAsync(year, ["set", .. chosen.Select(setting => $"{setting.Key}={setting.Value}")]);
+        var chosen = Choose(random);
+        await ConfigureAsync(year, random, ["set", .. chosen.Select(setting => $"{setting.Key}={setting.Value}")]);
+        await SetOnJudgeAsync(year, chosen);
+    }
+
+    public static async Task SetOnJudgeAsync(Year year, Dictionary<string, string> chosen)
+    {
         foreach (var (name, value) in chosen)
         {
             _ = year.Defaults.TryAdd(name, await year.Judge.ValueOfAsync(name));
@@ -35,7 +43,7 @@ internal static class SettingOperations
     public static async Task UnsetAsync(Year year, Random random)
     {
         var (name, usual) = year.Defaults.ElementAt(random.Next(year.Defaults.Count));
-        await ConfigureAsync(year, "unset", name);
+        await ConfigureAsync(year, random, "unset", name);
         await year.Judge.SetAsync(name, usual);
         _ = year.Defaults.Remove(name);
     }
@@ -44,8 +52,8 @@ internal static class SettingOperations
     public static async Task SetAndRestartAsync(Year year, Random random)
     {
         var (name, value) = random.Next(2) == 0 ? ("mysql_native_password", "ON") : ("ngram_token_size", $"{random.Next(2, 5)}");
-        await ConfigureAsync(year, "set", $"{name}={value}");
-        await RestartAsync(year, year.Primary);
+        await ConfigureAsync(year, random, "set", $"{name}={value}");
+        await year.RestartIfPendingAsync(year.Primary);
         await year.Judge.RestartWithAsync(name, value);
         if (value == "ON")
         {
@@ -63,7 +71,7 @@ internal static class SettingOperations
         {
             await year.Other.UntilAsync("the standby follows without a pending restart", async () =>
             {
-                await RestartAsync(year, year.Other);
+                await year.RestartIfPendingAsync(year.Other);
                 return (await year.Other.ViewAsync()).Standby is { Standbys: [var own] } && own.Until > now;
             });
         }
@@ -74,13 +82,14 @@ internal static class SettingOperations
         var last = year.Logins.FindLast(login => login.User.StartsWith("person", StringComparison.Ordinal));
         if (last is null || random.Next(3) == 0)
         {
-            await CreateAccountAsync(year, "");
+            await LeaderCrash.PerhapsAfterAsync(year, random, () => CreateAccountAsync(year, ""));
             return;
         }
 
         var changed = last with { Password = year.NewName("Password-") };
         string[] changes = ["", " RETAIN CURRENT PASSWORD", " ACCOUNT LOCK", " ACCOUNT UNLOCK"];
-        await year.SqlAsync($"ALTER USER {last.User} IDENTIFIED BY '{changed.Password}'{changes[random.Next(changes.Length)]}");
+        var change = $"ALTER USER {last.User} IDENTIFIED BY '{changed.Password}'{changes[random.Next(changes.Length)]}";
+        await LeaderCrash.PerhapsAfterAsync(year, random, () => year.SqlAsync(change));
         year.Logins.Add(changed);
     }
 
@@ -89,12 +98,12 @@ internal static class SettingOperations
         var user = year.Application.User;
         if (year.RotationIsOpen)
         {
-            _ = await year.RunAsync(year.Primary, "user", "rotate", "--finish");
+            await LeaderCrash.PerhapsAfterAsync(year, random, () => year.RunAsync(year.Primary, "user", "rotate", "--finish"));
             await year.Judge.DoAsync($"ALTER USER {user} DISCARD OLD PASSWORD");
         }
         else
         {
-            _ = await year.RunAsync(year.Primary, "user", "rotate");
+            await LeaderCrash.PerhapsAfterAsync(year, random, () => year.RunAsync(year.Primary, "user", "rotate"));
             await year.Primary.UntilAsync("client.cnf is new", () => Task.FromResult(year.Primary.Account != year.Application));
             year.Application = year.Primary.Account;
             year.Logins.Add(year.Application);
@@ -112,22 +121,11 @@ internal static class SettingOperations
         year.Logins.Add(account);
     }
 
-    private static async Task ConfigureAsync(Year year, params string[] words)
+    private static async Task ConfigureAsync(Year year, Random random, params string[] words)
     {
-        _ = await year.RunAsync(year.Primary, ["config", .. words]);
+        await LeaderCrash.PerhapsAfterAsync(year, random, () => year.RunAsync(year.Primary, ["config", .. words]));
         await year.Primary.UntilViewAsync(
             "all nodes have the settings",
             view => view.Configuration is { } now && now.Members.All(member => member.Version == now.Version));
-    }
-
-    private static async Task RestartAsync(Year year, Region region)
-    {
-        var view = await region.ViewAsync();
-        if (view.Configuration?.Members.Any(member => !member.PendingRestart.IsEmpty) == true)
-        {
-            string[] how = region.Nodes.Count > 1 ? ["--rolling"] : ["1", "--interrupt-writes", "--yes"];
-            _ = await year.RunAsync(region, ["restart-mysqld", .. how]);
-            await region.UntilWholeAsync();
-        }
     }
 }

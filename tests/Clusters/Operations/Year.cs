@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Standbys;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -16,10 +18,6 @@ internal enum OtherRegion
     Lost,
 }
 
-/// <summary>What the judge had at a time when nobody wrote.</summary>
-/// <param name="Situation">Which region was the primary, and what the other one did.</param>
-internal sealed record Moment(DateTimeOffset Time, string Situation, List<string> Contents);
-
 /// <summary>Two regions, their judge, and what an operator knows about them. It records each command.</summary>
 internal sealed partial class Year(Action<string> say) : IAsyncDisposable
 {
@@ -27,12 +25,22 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
 
     public static readonly ClientAccount Writer = new("writer", "Writes-all-year-1");
 
+    /// <summary>For a command that is refused until something has happened, such as a comparison or a base copy.</summary>
+    private static readonly TimeSpan RefusalsLast = TimeSpan.FromMinutes(2);
+
     private readonly TemporaryDirectory _home = new();
     private int _lastNumber;
+    private int _machines;
 
     public Region Primary { get; private set; } = new("127.0.6.11");
 
     public Region Other { get; private set; } = new("127.0.6.21");
+
+    /// <summary>Exists only while a restore is checked.</summary>
+    public Region Restore { get; } = new("127.0.6.31");
+
+    /// <summary>The machine at each address of a node.</summary>
+    public Dictionary<string, Machine> Machines { get; } = [];
 
     /// <summary>The region to which the application's name points.</summary>
     public Region? Named { get; set; }
@@ -59,6 +67,9 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
 
     public List<Moment> Moments { get; } = [];
 
+    /// <summary>The events that were off at the last comparison.</summary>
+    public List<string> EventsOff { get; set; } = [];
+
     /// <summary>A situation whose moment was restored, and the primary at the time of the restore.</summary>
     public HashSet<(string Situation, Region Primary)> Restored { get; } = [];
 
@@ -82,25 +93,62 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
     /// <summary>Each region reaches the backups by a symbolic link of its own, which can be removed.</summary>
     public string PathToBackups(Region region) => _home.File(region.Place.BaseIp);
 
+    /// <summary>Creates that link, and returns it.</summary>
+    public string ReachBackups(Region region) => Directory.CreateSymbolicLink(PathToBackups(region), Backups).FullName;
+
+    public Machine NewMachine() => Machine.All[_machines++ % Machine.All.Count];
+
+    public Machine MachineOf(string host) => Machines.TryGetValue(host, out var known) ? known : Machines[host] = NewMachine();
+
     public void ExchangeRoles() => (Primary, Other) = (Other, Primary);
 
+    /// <summary>Starts the nodes one by one, because 'up' would give them the same environment, and write agent.yaml anew.</summary>
     public async Task BeginAsync(int nodes)
     {
+        await SandboxProgram.BuildAsync();
         await DownAsync();
         _ = Directory.CreateDirectory(Backups);
-        await UpAsync(Primary, nodes, "--backup");
+        Note($"{Primary} gets {nodes} nodes with backups, and {string.Join(' ', PlainJudge.FileSettings)} in agent.yaml");
+        Primary.Place.Prepare(new SandboxSettings(nodes, Region.Timing, Programs.Mysql840!, Backup: ReachBackups(Primary)));
+        var settings = PlainJudge.FileSettings.Select(setting => $"  {setting.Replace("=", ": ", StringComparison.Ordinal)}");
+        foreach (var node in Primary.Nodes)
+        {
+            await File.AppendAllLinesAsync(node.ConfigFile, settings.Prepend("settings:"));
+        }
+
+        await StartAsync(Primary);
+        await Primary.UntilWholeAsync();
+        _ = await RunAsync(Primary, "wait");
+        await Primary.UntilAsync("the application has its account", () => Task.FromResult(Primary.Account.User != ""));
         Named = Primary;
         Application = Primary.Account;
         Logins.Add(Application);
-        await Judge.StartAsync(Application);
+        var founder = await Primary.LeaderAsync();
+        Note($"{founder.Name} has founded the cluster");
+        await Judge.StartAsync(Application, MachineOf(founder.Host));
         _ = await RunAsync(Primary, "backup", "now", "--queue");
     }
 
-    public async Task UpAsync(Region region, int nodes, string placeOption)
+    public async Task StartAsync(Region region)
     {
-        var place = Directory.CreateSymbolicLink(PathToBackups(region), Backups).FullName;
-        _ = await RunAsync(
-            region, "up", "--nodes", $"{nodes}", "--timing", Region.Timing, "--mysqld", Programs.Mysql840!, placeOption, place);
+        foreach (var node in region.Nodes)
+        {
+            await StartAsync(region, node);
+        }
+    }
+
+    public Task StartAsync(Region region, ClusterNode node) => RunOnAsync(MachineOf(node.Host), region, "start", node.Name, "--no-wait");
+
+    /// <summary>Restarts the servers if they have settings that need it.</summary>
+    public async Task RestartIfPendingAsync(Region region)
+    {
+        var view = await region.ViewAsync();
+        if (view.Configuration?.Members.Any(member => !member.PendingRestart.IsEmpty) == true)
+        {
+            string[] how = region.Nodes.Count > 1 ? ["--rolling"] : ["1", "--interrupt-writes", "--yes"];
+            _ = await RunAsync(region, ["restart-mysqld", .. how]);
+            await region.UntilWholeAsync();
+        }
     }
 
     public void OpenApplication()
@@ -131,12 +179,13 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
         static string Few(IEnumerable<string> lines) => string.Join(" | ", lines.Take(5));
     }
 
-    /// <summary>Runs statements on the primary and on the judge.</summary>
-    public async Task SqlAsync(string sql)
+    /// <summary>Runs statements on the judge, and then on the primary. It returns as soon as they are acknowledged there.</summary>
+    public async Task SqlAsync(string sql, int port = ClusterNode.LeaderPort)
     {
-        Note($"{sql};");
-        await Primary.DoAsync(sql);
+        Note(port == ClusterNode.LeaderPort ? $"{sql};" : $"on port {port}: {sql};");
         await JudgeSqlAsync(sql);
+        await using var connection = await Primary.ConnectAsync(Primary.Nodes[0], port);
+        _ = await SqlClient.DoAsync(connection, sql, within: 300);
     }
 
     public async Task JudgeSqlAsync(string sql)
@@ -145,19 +194,34 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
         await judge.ExecuteAsync(sql);
     }
 
-    public Task<(int Exit, string Output, string Errors)> TryAsync(Region region, params string[] words)
+    public Task<(int Exit, string Output, string Errors)> TryAsync(Region region, params string[] words) =>
+        TryOnAsync(Machine.OfOperator, region, words);
+
+    /// <summary>The agents that the command starts run on the same machine.</summary>
+    public Task<(int Exit, string Output, string Errors)> TryOnAsync(Machine machine, Region region, params string[] words)
     {
-        Note($"./sandbox {string.Join(' ', words)} --base-ip {region.Place.BaseIp}");
-        return region.TryAsync(words);
+        Note($"{(machine == Machine.OfOperator ? "" : $"{machine} ")}./sandbox {string.Join(' ', words)} --base-ip {region.Place.BaseIp}");
+
+        // Otherwise the script would sort the sources in each locale, take them for changed, and build again.
+        var variables = new Dictionary<string, string>(machine.Variables) { [TestedAgent.Variable] = TestedAgent.OfSandbox };
+        return SandboxProgram.TryAtAsync(region.Place.BaseIp, words, region.CommandSeconds, variables);
     }
 
+    public Task<string> RunAsync(Region region, params string[] words) => RunAsync(Machine.OfOperator, region, words, heed: null);
+
+    /// <param name="heed">Gets each refusal, for advice that is no command.</param>
+    public Task<string> RunAsync(Region region, string[] words, Func<string, Task> heed) =>
+        RunAsync(Machine.OfOperator, region, words, heed);
+
+    public Task RunOnAsync(Machine machine, Region region, params string[] words) => RunAsync(machine, region, words, heed: null);
+
     /// <summary>Runs a command as an operator would: after a refusal, runs the commands that it advises, and tries again.</summary>
-    public async Task<string> RunAsync(Region region, params string[] words)
+    private async Task<string> RunAsync(Machine machine, Region region, string[] words, Func<string, Task>? heed)
     {
-        const int Attempts = 12;
-        for (var attempt = 1; ; attempt++)
+        var clock = Stopwatch.StartNew();
+        while (true)
         {
-            var (exit, output, errors) = await TryAsync(region, words);
+            var (exit, output, errors) = await TryOnAsync(machine, region, words);
             if (exit == 0)
             {
                 return output;
@@ -165,21 +229,31 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
 
             var said = $"./sandbox {string.Join(' ', words)} ended with {exit}: {output}{errors}";
             say($"  {said.TrimEnd()}");
-            Assert.True(exit == Refused && attempt < Attempts, said);
-            await FollowAdviceAsync(output + errors);
+            Assert.True(exit == Refused && clock.Elapsed < RefusalsLast, said);
+            await (heed?.Invoke(output + errors) ?? Task.CompletedTask);
+            clock.Stop();
+            await FollowAdviceAsync(region, output + errors);
+            clock.Start();
+            await Task.Delay(TimeSpan.FromSeconds(3));
         }
     }
 
-    private async Task FollowAdviceAsync(string text)
+    /// <param name="asked">Gets the commands that name no side.</param>
+    private async Task FollowAdviceAsync(Region asked, string text)
     {
         foreach (var advice in Advice().Matches(text).DistinctBy(match => match.Value))
         {
-            var region = advice.Groups["side"].Value == "primary" ? Primary : Other;
-            var (exit, output, errors) = await TryAsync(region, advice.Groups["command"].Value.Split(' '));
+            var region = advice.Groups["side"].Value switch { "primary" => Primary, "standby" => Other, _ => asked };
+            var words = advice.Groups["command"].Value.Split(' ');
+            if (words[0] == "restart-mysqld")
+            {
+                await RestartIfPendingAsync(region);
+                continue;
+            }
+
+            var (exit, output, errors) = await TryAsync(region, words);
             say($"  ended with {exit}: {output}{errors}".TrimEnd());
         }
-
-        await Task.Delay(TimeSpan.FromSeconds(5));
     }
 
     /// <summary>Returns when the standby has all that the primary has committed until now.</summary>
@@ -199,9 +273,11 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
         _home.Dispose();
     }
 
-    private async Task DownAsync() =>
-        await Task.WhenAll(new[] { Primary, Other }.Where(region => region.Nodes.Count > 0).Select(region => region.RunAsync("down")));
+    private async Task DownAsync() => await Task.WhenAll(
+        new[] { Primary, Other, Restore }.Where(region => region.Nodes.Count > 0).Select(region => region.RunAsync("down", "--yes")));
 
-    [GeneratedRegex("'(?:mysqlha|\\S*sandbox) (?<command>(?:backup|standby recopy|restart-mysqld)[^']*)' on the (?<side>primary|standby)")]
+    [GeneratedRegex(
+        "'(?:mysqlha|\\S*sandbox) (?<command>(?:backup|standby recopy|restart-mysqld|config set \\S+=)[^']*)'"
+        + "(?: on the (?<side>primary|standby))?")]
     private static partial Regex Advice();
 }

@@ -1,3 +1,5 @@
+using System.Data.Common;
+using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Standbys;
@@ -11,7 +13,8 @@ internal sealed class YearChecks(Year year)
     /// <summary>After a failure of this check the judge has other data, so the year ends.</summary>
     public const string Rows = "rows";
 
-    private const int ReadersPort = 6447;
+    public const int ReadersPort = 6447;
+
     private static readonly TimeSpan WritersPatience = TimeSpan.FromSeconds(45);
 
     /// <param name="withStandby">False: the next step begins while the standby may still be behind.</param>
@@ -23,10 +26,11 @@ internal sealed class YearChecks(Year year)
         }
 
         await AwaitWritersAsync(writers);
+        var marksRemoved = await RemoveMarksAsync();
         await writers.PauseAsync(async attempts =>
         {
             await RecordMomentAsync(attempts);
-            await ComparePrimaryAsync();
+            await ComparePrimaryAsync(year.Moments[^1], marksRemoved);
         });
         if (withStandby && year.OtherRole == OtherRegion.Follows)
         {
@@ -48,8 +52,25 @@ internal sealed class YearChecks(Year year)
         }
 
         await using var judge = await PlainJudge.ConnectAsync(year.Application);
-        var contents = await ApplicationView.ContentsAsync(judge);
-        year.Moments.Add(new Moment(DateTimeOffset.UtcNow, $"{year.Primary}: {situation ?? $"{year.OtherRole}"}", contents));
+        var moment = new Moment(DateTimeOffset.UtcNow, $"{year.Primary}: {situation ?? $"{year.OtherRole}"}")
+        {
+            Behaviour = await ApplicationView.BehaviourAsync(judge), // first, because reading the contents sets the session's zone
+            Contents = await ApplicationView.ContentsAsync(judge),
+            PlainTables = await ApplicationView.PlainTablesAsync(judge),
+            Accounts = [.. year.Logins],
+            Logins = await ApplicationView.LoginsAsync(PlainJudge.Host, PlainJudge.Port, year.Logins),
+            Events = await EventView.AfterRunsAsync(judge),
+        };
+        year.Moments.Add(moment);
+    }
+
+    /// <summary>Compares the answers of a new session with those of the judge.</summary>
+    public async Task CompareBehaviourAsync(string where, Moment moment, DbConnection connection)
+    {
+        foreach (var (topic, answers) in await ApplicationView.BehaviourAsync(connection))
+        {
+            year.Compare($"{topic} {where}", moment.Behaviour[topic], answers);
+        }
     }
 
     private static bool IsKept(Write entry) => entry.Outcome == WriteOutcome.Acknowledged;
@@ -74,20 +95,37 @@ internal sealed class YearChecks(Year year)
         }
     }
 
-    private async Task ComparePrimaryAsync()
+    /// <summary>An event that was off throughout the step keeps its mark, so that one run is enough to show. Returns the time.</summary>
+    private async Task<long> RemoveMarksAsync()
+    {
+        await using var judge = await PlainJudge.ConnectAsync(year.Application);
+        var off = (await EventView.ReadAsync(judge)).Off;
+        var removal = EventView.RemoveMarks(except: off.Intersect(year.EventsOff));
+        year.EventsOff = off;
+        await year.Judge.DoAsync(removal);
+        await year.Primary.DoAsync(removal);
+        return Stopwatch.GetTimestamp();
+    }
+
+    private async Task ComparePrimaryAsync(Moment moment, long marksRemoved)
     {
         var node = year.Primary.Nodes[year.Moments.Count % year.Primary.Nodes.Count];
-        await using var judge = await PlainJudge.ConnectAsync(year.Application);
-        var behaviour = await ApplicationView.BehaviourAsync(judge);
-        var logins = await ApplicationView.LoginsAsync(PlainJudge.Host, PlainJudge.Port, year.Logins);
         foreach (var port in PooledWriters.Ports)
         {
             await using var connection = await year.Primary.ConnectAsync(node, port);
-            year.Compare($"behaviour on port {port}", behaviour, await ApplicationView.BehaviourAsync(connection));
-            year.Compare(Rows, year.Moments[^1].Contents, await ApplicationView.ContentsAsync(connection));
+            await CompareBehaviourAsync($"on port {port}", moment, connection);
+            year.Compare(Rows, moment.Contents, await ApplicationView.ContentsAsync(connection));
         }
 
-        year.Compare("logins", logins, await ApplicationView.LoginsAsync(node.Host, ClusterNode.LeaderPort, year.Logins));
+        await using (var reader = await year.Primary.ConnectAsync(node, ReadersPort))
+        {
+            var clock = await ApplicationView.BehaviourAsync(reader, ApplicationView.Clock);
+            year.Compare($"{ApplicationView.Clock} on port {ReadersPort}", moment.Behaviour[ApplicationView.Clock], clock);
+        }
+
+        year.Compare("logins", moment.Logins, await ApplicationView.LoginsAsync(node.Host, ClusterNode.LeaderPort, moment.Accounts));
+        await using var leader = await year.Primary.ConnectAsync();
+        await moment.Events.CompareAsync(year, "on the primary", leader, marksRemoved);
     }
 
     private async Task ReadStandbyAsync()

@@ -44,9 +44,10 @@ internal sealed class YearRun(int nodes, Action<string> say)
             say($"step {_steps.Count + 1}: {step}");
             _steps.Add(step);
             goesOn = await TryAsync(year, step);
-            foreach (var (check, what) in year.Findings.ExceptBy(_findings.Select(finding => finding.Check), found => found.Key).ToList())
+            var fresh = year.Findings.ExceptBy(_findings.Select(finding => finding.Check), found => found.Key).ToList();
+            _findings.AddRange(fresh.Select(found => new Finding(found.Key, found.Value, nodes, [.. _steps], [.. year.Commands])));
+            if (fresh.Count > 0)
             {
-                _findings.Add(new Finding(check, what, nodes, [.. _steps], [.. year.Commands]));
                 say(string.Join('\n', year.Running.Select(region => region.LogTails())));
             }
         }

@@ -29,12 +29,20 @@ internal static class SandboxProgram
         TryAtAsync(SandboxCluster.BaseIp, words, within);
 
     /// <summary>Runs <c>./sandbox</c> for the sandbox at the given address.</summary>
-    internal static async Task<(int Exit, string Output, string Errors)> TryAtAsync(string baseIp, string[] words, int within)
+    /// <param name="variables">Further ones for its environment, which the agents that it starts inherit.</param>
+    internal static async Task<(int Exit, string Output, string Errors)> TryAtAsync(
+        string baseIp, string[] words, int within, Dictionary<string, string>? variables = null)
     {
         // Use a login's limit of open files. The .NET runtime has raised this process's limit, which a child would inherit.
         string[] login = ["-c", "ulimit -S -n 1024; exec \"$0\" \"$@\" </dev/null", Path.Combine(Repository.Root, "sandbox")];
         string[] arguments = [.. login, words[0], "--base-ip", baseIp, .. words.Skip(1)];
-        return await new ProgramCall("/bin/sh", arguments) { Within = TimeSpan.FromSeconds(within) }.TryAsync();
+        var call = new ProgramCall("/bin/sh", arguments) { Within = TimeSpan.FromSeconds(within) };
+        foreach (var (name, value) in variables ?? [])
+        {
+            call.Variables[name] = value;
+        }
+
+        return await call.TryAsync();
     }
 
     /// <summary>Runs the code of <c>./sandbox status --json</c> in this process, because tests poll it.</summary>
