@@ -15,6 +15,9 @@ internal static partial class ApplicationView
 
     public const string Clock = "clock";
 
+    /// <summary>The name of each column that is searched.</summary>
+    public const string Words = "words";
+
     /// <summary>Statements by topic. Each topic is a check of its own, so that one difference hides no other.</summary>
     private static readonly Dictionary<string, string[]> Probes = new()
     {
@@ -48,8 +51,22 @@ internal static partial class ApplicationView
         var lines = await SchemaContents.ReadAsync(connection, Schema);
         foreach (var table in await Region.QueryAsync(connection, $"SHOW TABLES FROM {Schema}"))
         {
-            var definition = await Region.QueryAsync(connection, $"SHOW CREATE TABLE {Schema}.{table}");
+            var definition = await Region.QueryAsync(connection, $"SHOW CREATE TABLE {Schema}.{Sql.Name(table)}");
             lines.Add(NextNumber().Replace(definition[0], ""));
+        }
+
+        return lines;
+    }
+
+    /// <summary>The rows that a full-text search finds, for words that some lists of stop words have.</summary>
+    public static async Task<List<string>> SearchesAsync(DbConnection connection)
+    {
+        var lines = new List<string>();
+        var tables = $"SELECT TABLE_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = '{Schema}' AND COLUMN_NAME = '{Words}'";
+        foreach (var table in await Region.QueryAsync(connection, $"{tables} ORDER BY 1"))
+        {
+            var search = $"SELECT {Words} FROM {Schema}.{table} WHERE MATCH ({Words}) AGAINST ('about teapot saucer' IN BOOLEAN MODE)";
+            lines.Add($"{table} finds {string.Join(", ", await Region.QueryAsync(connection, $"{search} ORDER BY id"))}");
         }
 
         return lines;
@@ -64,7 +81,7 @@ internal static partial class ApplicationView
     /// <summary>The answers of a new session to statements that depend on the server's settings, by topic.</summary>
     public static async Task<Dictionary<string, List<string>>> BehaviourAsync(DbConnection connection)
     {
-        var answers = new Dictionary<string, List<string>>();
+        var answers = new Dictionary<string, List<string>> { ["searches"] = await SearchesAsync(connection) };
         foreach (var topic in Probes.Keys)
         {
             answers[topic] = await BehaviourAsync(connection, topic);

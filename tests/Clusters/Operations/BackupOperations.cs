@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
@@ -5,6 +6,7 @@ using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Fixtures.ServerHarness;
+using MySqlHa.Tests.Fixtures.Standbys;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 
@@ -34,10 +36,11 @@ internal static class BackupOperations
         var moment = await ChooseMomentAsync(year, random);
         var (exit, output, errors) = await year.TryOnAsync(
             year.NewMachine(), year.Restore,
-            "up", "--nodes", "1", "--restore-from", year.Backups, "--to", TextOf(moment), "--mysqld", MysqldOnThisMachine.Mysqld);
+            "up", "--nodes", "1", "--timing", Region.Timing, "--mysqld", MysqldOnThisMachine.Mysqld,
+            "--restore-from", year.Backups, "--to", TextOf(moment));
         if (exit == 0)
         {
-            await CompareRestoredAsync(year, moment);
+            await CompareRestoredAsync(year, moment, output + errors);
         }
         else
         {
@@ -51,12 +54,13 @@ internal static class BackupOperations
     {
         var moment = await ChooseMomentAsync(year, random);
         var tables = random.Next(4) == 0 ? ["entries"] : moment.PlainTables;
-        string[] words =
-        [
-            "restore-schema", "app", .. tables.SelectMany(table => new[] { "--table", table }), "--to", TextOf(moment),
-            "--temp", year.NewPath("temp"), "--mysqld", MysqldOnThisMachine.Mysqld,
-        ];
-        var (exit, output, errors) = await year.TryAsync(year.Primary, words);
+        var (exit, output, errors) = await TryAsync();
+        if (exit != 0 && errors.Contains("--accept-new-ids", StringComparison.Ordinal))
+        {
+            tables = [.. tables.Except(NumberingOperations.UnprovedAt(year, moment))];
+            (exit, output, errors) = await TryAsync();
+        }
+
         if (exit != 0)
         {
             year.Found("restore-schema's refusal", $"{moment.Situation}: {output}{errors}");
@@ -67,10 +71,21 @@ internal static class BackupOperations
         year.Compare("restore-schema", OfTables(moment.Contents), OfTables(await SchemaContents.ReadAsync(connection, "app_restored")));
         await connection.ExecuteAsync("DROP DATABASE app_restored");
 
-        // A row or a column begins with its table's name, and so does a definition, which has several lines.
         List<string> OfTables(List<string> lines) =>
-            lines.FindAll(line => line.Split(' ') is [var table, _, ..] && tables.Contains(table) && !line.Contains('\n', StringComparison.Ordinal));
+            lines.FindAll(line => !IsDefinition(line) && tables.Exists(table => IsOf(table, line)));
+
+        Task<(int, string, string)> TryAsync() => year.TryAsync(
+            year.Primary,
+            [
+                "restore-schema", "app", .. tables.SelectMany(table => (string[])["--table", table]), "--to", TextOf(moment),
+                "--temp", year.NewPath("temp"), "--mysqld", MysqldOnThisMachine.Mysqld,
+            ]);
     }
+
+    /// <summary>Each row, column and definition begins with its table's name.</summary>
+    private static bool IsOf(string table, string line) => line.StartsWith($"{table} ", StringComparison.Ordinal);
+
+    private static bool IsDefinition(string line) => line.Contains(" CREATE TABLE ", StringComparison.Ordinal);
 
     private static string TextOf(Moment moment) =>
         moment.Time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
@@ -90,19 +105,31 @@ internal static class BackupOperations
     private static Task UntilArchivedAsync(Year year, DateTimeOffset time) =>
         year.Primary.UntilViewAsync("the log is archived", view => view.Backups?.ArchivedUntil > time);
 
-    private static async Task CompareRestoredAsync(Year year, Moment moment)
+    /// <param name="said">What the restore has printed.</param>
+    private static async Task CompareRestoredAsync(Year year, Moment moment, string said)
     {
         const string Where = "after a restore";
         await using var connection = await year.Restore.ConnectAsync();
         await connection.ExecuteAsync(EventView.RemoveMarks(except: moment.Events.Off));
         var marksRemoved = Stopwatch.GetTimestamp();
         await new YearChecks(year).CompareBehaviourAsync(Where, moment, connection);
-        year.Compare($"rows {Where}", moment.Contents, await ApplicationView.ContentsAsync(connection));
+        await CompareContentsAsync(year, moment, said, connection);
         var logins = await ApplicationView.LoginsAsync(year.Restore.Place.BaseIp, ClusterNode.LeaderPort, moment.Accounts);
         year.Compare($"logins {Where}", moment.Logins.FindAll(IsKept), logins.FindAll(IsKept));
         await moment.Events.CompareAsync(year, Where, connection, marksRemoved);
 
         // The new cluster makes the application's account anew.
         bool IsKept(string login) => !login.Contains($" of {year.Application.User}:", StringComparison.Ordinal);
+    }
+
+    /// <summary>A table that was just numbered has the judge's ids, or is missing under its name, and the restore has said so.</summary>
+    private static async Task CompareContentsAsync(Year year, Moment moment, string said, DbConnection restored)
+    {
+        var withheld = NumberingOperations.UnprovedAt(year, moment)
+            .FindAll(table => said.Contains($"{table}#unproved", StringComparison.Ordinal));
+        var expected = moment.Contents.FindAll(line => !withheld.Exists(table => IsOf(table, line)));
+        var found = await ApplicationView.ContentsAsync(restored);
+        _ = found.RemoveAll(line => withheld.Exists(table => IsOf($"{table}#unproved", line)));
+        year.Compare("rows after a restore", expected, found);
     }
 }

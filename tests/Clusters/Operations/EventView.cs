@@ -6,7 +6,7 @@ using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 
-/// <summary>The states of a server's events, and their effects: each event leaves a mark every second, unless it is there already.</summary>
+/// <summary>The states of a server's events, and their effects: every second, each one leaves its mark if it is missing.</summary>
 /// <param name="States">Each event's name, whether it is on, and its start in UTC.</param>
 /// <param name="Marks">The names of those that have run since their marks were removed.</param>
 internal sealed record EventView(List<string> States, List<string> Marks)
@@ -44,9 +44,11 @@ internal sealed record EventView(List<string> States, List<string> Marks)
     public async Task CompareAsync(Year year, string where, DbConnection product, long removed)
     {
         var found = this;
-        _ = await Eventually.HoldsInTimeAsync(IsSettledAsync, Patience.TotalSeconds, every: TimeSpan.FromMilliseconds(200));
+        var effects = $"events that have run {where}";
+        var patience = year.Findings.ContainsKey(effects) ? TimeSpan.Zero : Patience;
+        _ = await Eventually.HoldsInTimeAsync(IsSettledAsync, patience.TotalSeconds, every: TimeSpan.FromMilliseconds(200));
         year.Compare($"events' states {where}", States, found.States);
-        year.Compare($"events that have run {where}", Marks, found.Marks);
+        year.Compare(effects, Marks, found.Marks);
 
         async Task<bool> IsSettledAsync()
         {

@@ -41,6 +41,7 @@ internal static class LinkOperations
 
         _ = await year.RunAsync(year.Primary, "link", "end", "--yes");
         await year.Primary.UntilViewAsync("the link has ended", view => view.Link is null or { Phase: LinkPhase.Ended });
+        await NoteHowSettingsCameAsync(year, machine);
         await SettingOperations.SettleStandbyAsync(year);
         year.OpenApplication();
 
@@ -52,6 +53,22 @@ internal static class LinkOperations
                 await source.DoAsync("SET GLOBAL binlog_format = ROW");
                 isMixed = false;
             }
+        }
+    }
+
+    /// <summary>The source's zone may have become a setting or the cluster's own zone. Only a setting can be unset later.</summary>
+    private static async Task NoteHowSettingsCameAsync(Year year, Machine source)
+    {
+        await using var leader = await year.Primary.ConnectAsync();
+        if (await Machine.WithZoneOfAsync(leader, [year.Judge.Machine, source]) == source)
+        {
+            await year.Judge.MoveToAsync(source);
+        }
+
+        var configured = (await year.Primary.ViewAsync()).Configuration?.Settings.Keys ?? [];
+        foreach (var name in year.Defaults.Keys.Except(configured).ToList())
+        {
+            _ = year.Defaults.Remove(name);
         }
     }
 }

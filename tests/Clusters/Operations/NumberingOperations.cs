@@ -20,9 +20,17 @@ internal static class NumberingOperations
         "ALTER TABLE {0} ADD n INT NOT NULL DEFAULT 0; ALTER TABLE {0} CHANGE n id INT AUTO_INCREMENT, ADD PRIMARY KEY (id)",
     ];
 
+    /// <summary>A base copy follows the statement within this time.</summary>
+    private static readonly TimeSpan UntilCopied = TimeSpan.FromMinutes(1);
+
+    /// <summary>The tables that a restore of this moment may withhold, because no base copy may have their ids yet.</summary>
+    public static List<string> UnprovedAt(Year year, Moment moment) =>
+        [.. year.Numbered.Where(table => table.Value < moment.Time && moment.Time < table.Value + UntilCopied).Select(table => table.Key)];
+
     public static async Task NumberAsync(Year year, Random random)
     {
-        var table = $"app.{year.NewName("t")}";
+        var name = year.NewName("t");
+        var table = $"app.{name}";
         await year.SqlAsync($"CREATE TABLE {table} (name VARCHAR(20))");
         int[] commits = [.. Enumerable.Range(0, random.Next(2, 5))];
         while (commits.SequenceEqual(commits.Order()))
@@ -30,13 +38,19 @@ internal static class NumberingOperations
             random.Shuffle(commits);
         }
 
-        year.Note($"each session N, from 0: BEGIN; INSERT {table} VALUES ('rN'); they commit in the order {string.Join(", ", commits)}");
+        year.Note($"each session N, from 0: BEGIN; INSERT {table} VALUES ('rN');");
+        year.Note($"the sessions {string.Join(", ", commits)}, in this order: INSERT {table} VALUES ('sN'); COMMIT;");
         await InsertAsync(() => PlainJudge.ConnectAsync(year.Application), table, commits);
         await InsertAsync(year.Primary.ConnectAsync, table, commits);
         var form = Forms[random.Next(Forms.Length)].Replace("{0}", table, StringComparison.Ordinal);
         var port = PooledWriters.Ports[random.Next(PooledWriters.Ports.Length)];
         await LeaderCrash.PerhapsAfterAsync(year, random, () => year.SqlAsync(form, port), () => CompareIdsAsync(year, table));
+        year.Numbered[name] = DateTimeOffset.UtcNow;
         await CompareIdsAsync(year, table);
+
+        // After a crash, the table is set aside until a node with the right ids leads again.
+        await year.Primary.UntilRowAsync($"SELECT COUNT(id) FROM {table}", $"{2 * commits.Length}");
+        await year.Primary.UntilWholeAsync();
     }
 
     private static async Task InsertAsync(Func<Task<DbConnection>> connect, string table, int[] commits)
@@ -52,7 +66,8 @@ internal static class NumberingOperations
 
             foreach (var number in commits)
             {
-                await sessions[number].ExecuteAsync("COMMIT");
+                // Without a statement after the earlier commit, an applier may run both transactions at once, and store either first.
+                await sessions[number].ExecuteAsync($"INSERT {table} VALUES ('s{number}'); COMMIT");
             }
         }
         finally

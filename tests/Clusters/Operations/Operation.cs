@@ -9,6 +9,7 @@ internal sealed record Operation(string Name, Func<Year, bool> IsPossible, Func<
         new("link", IsEmpty, LinkOperations.LinkAsync),
         new("ddl", IsInUse, DataOperations.DefineAsync),
         new("number-rows", IsInUse, NumberingOperations.NumberAsync),
+        new("stop-words", IsInUse, StopWordOperations.CreateAsync),
         new("import", IsInUse, DataOperations.ImportAsync),
         new("event", IsInUse, EventOperations.ChangeAsync),
         new("reload-events", IsInUse, EventOperations.ReloadAsync),

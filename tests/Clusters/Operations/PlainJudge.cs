@@ -31,7 +31,10 @@ internal sealed class PlainJudge : IAsyncDisposable
     private readonly OldServer _server = new() { BindAddress = Host };
     private readonly List<string> _settings = [];
 
-    /// <param name="founder">The machine of the cluster's first leader.</param>
+    /// <summary>Only its zone matters.</summary>
+    public Machine Machine => Machine.All.Single(machine => machine.Zone == _server.MachineZone);
+
+    /// <param name="founder">The machine that has given the cluster its zone.</param>
     public async Task StartAsync(ClientAccount application, Machine founder)
     {
         _server.MachineZone = founder.Zone;
@@ -60,10 +63,16 @@ internal sealed class PlainJudge : IAsyncDisposable
         return DoAsync(_settings[^1]);
     }
 
-    public async Task RestartWithAsync(string option, string value)
+    public async Task RestartWithAsync(params string[] options)
     {
-        await _server.RestartAsync($"--{option}={value}");
+        await _server.RestartAsync(options);
         await _server.DoAsync([.. _settings]);
+    }
+
+    public Task MoveToAsync(Machine machine)
+    {
+        _server.MachineZone = machine.Zone;
+        return RestartWithAsync();
     }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();

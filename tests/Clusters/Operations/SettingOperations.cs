@@ -54,7 +54,7 @@ internal static class SettingOperations
         var (name, value) = random.Next(2) == 0 ? ("mysql_native_password", "ON") : ("ngram_token_size", $"{random.Next(2, 5)}");
         await ConfigureAsync(year, random, "set", $"{name}={value}");
         await year.RestartIfPendingAsync(year.Primary);
-        await year.Judge.RestartWithAsync(name, value);
+        await year.Judge.RestartWithAsync($"--{name}={value}");
         if (value == "ON")
         {
             await CreateAccountAsync(year, "WITH mysql_native_password ");

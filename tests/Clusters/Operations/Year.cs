@@ -70,6 +70,9 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
     /// <summary>The events that were off at the last comparison.</summary>
     public List<string> EventsOff { get; set; } = [];
 
+    /// <summary>When the rows of a table were numbered.</summary>
+    public Dictionary<string, DateTimeOffset> Numbered { get; } = [];
+
     /// <summary>A situation whose moment was restored, and the primary at the time of the restore.</summary>
     public HashSet<(string Situation, Region Primary)> Restored { get; } = [];
 
@@ -123,9 +126,10 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
         Named = Primary;
         Application = Primary.Account;
         Logins.Add(Application);
-        var founder = await Primary.LeaderAsync();
-        Note($"{founder.Name} has founded the cluster");
-        await Judge.StartAsync(Application, MachineOf(founder.Host));
+        await using var leader = await Primary.ConnectAsync();
+        var founder = await Machine.WithZoneOfAsync(leader, [.. Machines.Values]);
+        Note($"the cluster has begun in {founder.Zone}");
+        await Judge.StartAsync(Application, founder);
         _ = await RunAsync(Primary, "backup", "now", "--queue");
     }
 
@@ -165,8 +169,10 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
 
     public void Found(string check, string what)
     {
-        say($"FOUND {check}: {what}");
-        _ = Findings.TryAdd(check, what);
+        if (Findings.TryAdd(check, what))
+        {
+            say($"FOUND {check}: {what}");
+        }
     }
 
     public void Compare(string check, List<string> expected, List<string> found)
@@ -244,7 +250,7 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
         foreach (var advice in Advice().Matches(text).DistinctBy(match => match.Value))
         {
             var region = advice.Groups["side"].Value switch { "primary" => Primary, "standby" => Other, _ => asked };
-            var words = advice.Groups["command"].Value.Split(' ');
+            string[] words = [.. advice.Groups["word"].Captures.Select(word => word.Value.Replace("'", "", StringComparison.Ordinal))];
             if (words[0] == "restart-mysqld")
             {
                 await RestartIfPendingAsync(region);
@@ -276,8 +282,9 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
     private async Task DownAsync() => await Task.WhenAll(
         new[] { Primary, Other, Restore }.Where(region => region.Nodes.Count > 0).Select(region => region.RunAsync("down", "--yes")));
 
+    /// <summary>A command in quotes. A setting in it, or its value, may have quotes of its own.</summary>
     [GeneratedRegex(
-        "'(?:mysqlha|\\S*sandbox) (?<command>(?:backup|standby recopy|restart-mysqld|config set \\S+=)[^']*)'"
-        + "(?: on the (?<side>primary|standby))?")]
+        @"'(?:mysqlha|\S*sandbox)(?= (?:backup|standby recopy|restart-mysqld|config set '?\w+=))"
+        + @"(?: (?<word>'\w+=[^']*'|\w+='[^']*'|[^ ']+))+'(?: on the (?<side>primary|standby))?")]
     private static partial Regex Advice();
 }

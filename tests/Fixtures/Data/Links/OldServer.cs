@@ -108,6 +108,7 @@ internal sealed class OldServer : IAsyncDisposable
         using var ended = _server!;
         await ended.WaitForExitAsync();
         Array.ForEach(moreFlags, ended.StartInfo.ArgumentList.Add);
+        ended.StartInfo.Environment["TZ"] = MachineZone;
         _server = Process.Start(ended.StartInfo)!;
         await using var root = MysqlDriver.Local(Socket, "rdsadmin", "");
         await PlainServer.OpenAsync(root, _server, _home);

@@ -1,0 +1,55 @@
+using MySqlHa.Tests.Fixtures.Standbys;
+using MySqlHa.Tests.Support;
+
+namespace MySqlHa.Tests.Clusters.Operations;
+
+/// <summary>A full-text index takes its stop words from the session that creates it, and the binary log does not record them.</summary>
+internal static class StopWordOperations
+{
+    /// <summary>For the followers to notice their other stop words and rebuild the index, and for the base copy after that.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    public static async Task CreateAsync(Year year, Random random)
+    {
+        var name = year.NewName("t");
+        var choice = random.Next(2) == 0
+            ? "SET innodb_ft_enable_stopword = OFF"
+            : $"CREATE TABLE app.{name}_list (value VARCHAR(30) PRIMARY KEY); INSERT app.{name}_list VALUES ('teapot');"
+                + $" SET innodb_ft_user_stopword_table = 'app/{name}_list'";
+        var created = DateTimeOffset.UtcNow;
+        await year.SqlAsync(
+            $"{choice}; CREATE TABLE app.{name} (id INT PRIMARY KEY, {ApplicationView.Words} TEXT, FULLTEXT ({ApplicationView.Words}));"
+            + $" INSERT app.{name} VALUES (1, 'about'), (2, 'teapot'), (3, 'saucer')");
+        await using var judge = await PlainJudge.ConnectAsync(year.Application);
+        var searches = await ApplicationView.SearchesAsync(judge);
+        if (!await Eventually.HoldsInTimeAsync(AllFindAlikeAsync, Patience.TotalSeconds, every: TimeSpan.FromSeconds(1)))
+        {
+            year.Found("searches on followers", $"after {Patience.TotalSeconds} s, one still finds other rows in app.{name}");
+            return;
+        }
+
+        await year.Primary.UntilWholeAsync();
+        await year.Primary.UntilViewAsync("a base copy has followed", view => view.Backups?.Copied > created, Patience.TotalSeconds);
+
+        async Task<bool> AllFindAlikeAsync()
+        {
+            try
+            {
+                foreach (var node in year.Primary.Nodes)
+                {
+                    await using var connection = await year.Primary.ConnectAsync(node, node.MysqlPort);
+                    if (!searches.SequenceEqual(await ApplicationView.SearchesAsync(connection)))
+                    {
+                        return false;
+                    }
+                }
+
+                return true;
+            }
+            catch (Exception e) when (Region.IsFailure(e))
+            {
+                return false;
+            }
+        }
+    }
+}
