@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.ServerHarness;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 
 /// <summary>Operations on scheduled events. <see cref="EventView"/> reads what they do.</summary>
-internal static class EventOperations
+internal static partial class EventOperations
 {
     /// <summary>Each event costs a thread a second.</summary>
     private const int MostEvents = 5;
@@ -46,6 +47,11 @@ internal static class EventOperations
         var dump = await new ClientProgram(MysqldOnThisMachine.Mysqldump, host, YearChecks.ReadersPort, year.Application).RunAsync(words);
         await File.WriteAllTextAsync(file, dump);
         await year.SqlAsync($"DROP DATABASE {EventView.Schema}");
+        foreach (var zone in ZoneInDump().Matches(dump).Select(match => match.Groups["zone"].Value))
+        {
+            await year.Judge.LearnZoneAsync(zone);
+        }
+
         var client = new ClientProgram(MysqldOnThisMachine.Mysql, PlainJudge.Host, PlainJudge.Port, year.Application);
         _ = await client.RunAsync([], dump);
         var isPiped = random.Next(2) == 0;
@@ -64,4 +70,7 @@ internal static class EventOperations
         $"CREATE DEFINER = {definer} EVENT jobs.{name} ON SCHEDULE EVERY 1 SECOND STARTS '2025-07-01 12:00:00' {state} {Body(name)}";
 
     private static string Body(string name) => $"DO INSERT IGNORE jobs.marks VALUES ('{name}')";
+
+    [GeneratedRegex("SET time_zone *= '(?<zone>[^']+)'")]
+    private static partial Regex ZoneInDump();
 }

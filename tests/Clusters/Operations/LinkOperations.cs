@@ -7,15 +7,13 @@ namespace MySqlHa.Tests.Clusters.Operations;
 /// <summary>The application moves in from a server with a time zone and settings of its own. From then on the judge has those.</summary>
 internal static class LinkOperations
 {
-    /// <summary>The cluster's transport is its own matter.</summary>
-    private const string Transport = "require_secure_transport";
+    /// <summary>A switch does not wait for the first two, because they decide no result. The zone is chosen apart.</summary>
+    private static readonly string[] LeftOut = ["require_secure_transport", "lock_wait_timeout", "time_zone"];
 
     public static async Task LinkAsync(Year year, Random random)
     {
         var machine = year.NewMachine();
-        var settings = SettingOperations.Choose(random);
-        _ = settings.Remove(Transport);
-        _ = settings.Remove("time_zone");
+        var settings = SettingOperations.Choose(random).ExceptBy(LeftOut, setting => setting.Key).ToDictionary();
         var (zone, isMixed) = (random.Next(2) == 0 ? "SYSTEM" : "+02:00", random.Next(2) == 0);
         string[] flags =
         [
@@ -63,6 +61,7 @@ internal static class LinkOperations
         if (await Machine.WithZoneOfAsync(leader, [year.Judge.Machine, source]) == source)
         {
             await year.Judge.MoveToAsync(source);
+            await year.Judge.SetAsync("time_zone", "SYSTEM");
         }
 
         var configured = (await year.Primary.ViewAsync()).Configuration?.Settings.Keys ?? [];

@@ -18,6 +18,7 @@ internal sealed record Operation(string Name, Func<Year, bool> IsPossible, Func<
         new("set", IsInUse, SettingOperations.SetAsync),
         new("unset", year => year.Defaults.Count > 0, SettingOperations.UnsetAsync),
         new("set-and-restart", IsInUse, SettingOperations.SetAndRestartAsync),
+        new("change-zone", IsInUse, SettingOperations.ChangeZoneAsync),
         new("backup", IsInUse, BackupOperations.CopyAsync),
         new("verify", IsInUse, BackupOperations.VerifyAsync),
         new("undo", IsInUse, BackupOperations.UndoAsync),

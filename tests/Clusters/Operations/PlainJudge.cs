@@ -30,6 +30,7 @@ internal sealed class PlainJudge : IAsyncDisposable
 
     private readonly OldServer _server = new() { BindAddress = Host };
     private readonly List<string> _settings = [];
+    private readonly HashSet<string> _zones = [];
 
     /// <summary>Only its zone matters.</summary>
     public Machine Machine => Machine.All.Single(machine => machine.Zone == _server.MachineZone);
@@ -39,12 +40,6 @@ internal sealed class PlainJudge : IAsyncDisposable
     {
         _server.MachineZone = founder.Zone;
         await _server.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: true, [.. Defaults, .. CommonOptions]);
-        var converter = Path.Combine(Path.GetDirectoryName(MysqldOnThisMachine.Mysqld)!, "mysql_tzinfo_to_sql");
-        foreach (var zone in Machine.All.Select(machine => machine.Zone))
-        {
-            await _server.DoAsync("USE mysql", await new ProgramCall(converter, $"/usr/share/zoneinfo/{zone}", zone).RunAsync());
-        }
-
         await _server.DoAsync(
             $"CREATE USER {application.User} IDENTIFIED BY {Sql.Quoted(application.Password)}",
             $"GRANT ALL ON *.* TO {application.User} WITH GRANT OPTION");
@@ -57,10 +52,26 @@ internal sealed class PlainJudge : IAsyncDisposable
 
     public Task<string> ValueOfAsync(string variable) => _server.AskAsync($"SELECT CONCAT(@@global.{variable})");
 
-    public Task SetAsync(string variable, string value)
+    /// <summary>Loads a value of time_zone, if that is a name. All zones would take many seconds.</summary>
+    public async Task LearnZoneAsync(string zone)
     {
+        var file = $"/usr/share/zoneinfo/{zone}";
+        if (File.Exists(file) && _zones.Add(zone))
+        {
+            var converter = Path.Combine(Path.GetDirectoryName(MysqldOnThisMachine.Mysqld)!, "mysql_tzinfo_to_sql");
+            await _server.DoAsync("USE mysql", await new ProgramCall(converter, file, zone).RunAsync());
+        }
+    }
+
+    public async Task SetAsync(string variable, string value)
+    {
+        if (variable == "time_zone")
+        {
+            await LearnZoneAsync(value);
+        }
+
         _settings.Add($"SET GLOBAL {variable} = {(long.TryParse(value, out _) ? value : Sql.Quoted(value))}");
-        return DoAsync(_settings[^1]);
+        await DoAsync(_settings[^1]);
     }
 
     public async Task RestartWithAsync(params string[] options)

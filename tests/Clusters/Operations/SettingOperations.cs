@@ -63,6 +63,24 @@ internal static class SettingOperations
         await SettleStandbyAsync(year);
     }
 
+    /// <summary>Three nodes restart in turn by themselves.</summary>
+    public static async Task ChangeZoneAsync(Year year, Random random)
+    {
+        var others = Machine.All.Where(machine => machine != year.Judge.Machine).ToList();
+        var next = others[random.Next(others.Count)];
+        await ConfigureAsync(year, random, "set", $"system_time_zone={next.Zone}");
+        await year.Judge.MoveToAsync(next);
+        if (year.Primary.Nodes.Count == 1)
+        {
+            await year.RestartIfPendingAsync(year.Primary);
+        }
+
+        await year.Primary.UntilViewAsync(
+            "all servers have the zone", view => view.Configuration?.Members.All(member => member.TimeZone == next.Zone) == true);
+        await year.Primary.UntilWholeAsync();
+        await SettleStandbyAsync(year);
+    }
+
     /// <summary>Waits until the standby has the primary's commits, and restarts its servers if they wait for that.</summary>
     public static async Task SettleStandbyAsync(Year year)
     {

@@ -204,13 +204,14 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
         TryOnAsync(Machine.OfOperator, region, words);
 
     /// <summary>The agents that the command starts run on the same machine.</summary>
-    public Task<(int Exit, string Output, string Errors)> TryOnAsync(Machine machine, Region region, params string[] words)
+    public async Task<(int Exit, string Output, string Errors)> TryOnAsync(Machine machine, Region region, params string[] words)
     {
         Note($"{(machine == Machine.OfOperator ? "" : $"{machine} ")}./sandbox {string.Join(' ', words)} --base-ip {region.Place.BaseIp}");
 
         // Otherwise the script would sort the sources in each locale, take them for changed, and build again.
         var variables = new Dictionary<string, string>(machine.Variables) { [TestedAgent.Variable] = TestedAgent.OfSandbox };
-        return SandboxProgram.TryAtAsync(region.Place.BaseIp, words, region.CommandSeconds, variables);
+        var (exit, output, errors) = await SandboxProgram.TryAtAsync(region.Place.BaseIp, words, region.CommandSeconds, variables);
+        return (exit, output, MissingLocale().Replace(errors, ""));
     }
 
     public Task<string> RunAsync(Region region, params string[] words) => RunAsync(Machine.OfOperator, region, words, heed: null);
@@ -259,6 +260,10 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
 
             var (exit, output, errors) = await TryAsync(region, words);
             say($"  ended with {exit}: {output}{errors}".TrimEnd());
+            if (words[0] == "config" && output.Contains("restart-mysqld", StringComparison.Ordinal))
+            {
+                await RestartIfPendingAsync(region);
+            }
         }
     }
 
@@ -281,6 +286,9 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
 
     private async Task DownAsync() => await Task.WhenAll(
         new[] { Primary, Other, Restore }.Where(region => region.Nodes.Count > 0).Select(region => region.RunAsync("down", "--yes")));
+
+    [GeneratedRegex(@".*warning: setlocale.*\n")]
+    private static partial Regex MissingLocale();
 
     /// <summary>A command in quotes. A setting in it, or its value, may have quotes of its own.</summary>
     [GeneratedRegex(
