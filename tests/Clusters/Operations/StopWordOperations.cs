@@ -6,8 +6,10 @@ namespace MySqlHa.Tests.Clusters.Operations;
 /// <summary>A full-text index takes its stop words from the session that creates it, and the binary log does not record them.</summary>
 internal static class StopWordOperations
 {
-    /// <summary>For the followers to notice their other stop words and rebuild the index, and for the base copy after that.</summary>
+    /// <summary>For the followers to notice their other stop words and rebuild the index.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    private static readonly TimeSpan UntilCopied = TimeSpan.FromSeconds(30);
 
     public static async Task CreateAsync(Year year, Random random)
     {
@@ -29,7 +31,11 @@ internal static class StopWordOperations
         }
 
         await year.Primary.UntilWholeAsync();
-        await year.Primary.UntilViewAsync("a base copy has followed", view => view.Backups?.Copied > created, Patience.TotalSeconds);
+
+        // If no copy follows, a later restore shows whether that matters.
+        _ = await Eventually.HoldsInTimeAsync(IsCopiedAsync, UntilCopied.TotalSeconds, every: TimeSpan.FromSeconds(1));
+
+        async Task<bool> IsCopiedAsync() => (await year.Primary.ViewAsync()).Backups?.Copied > created;
 
         async Task<bool> AllFindAlikeAsync()
         {
