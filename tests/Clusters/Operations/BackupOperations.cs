@@ -1,9 +1,12 @@
+using System.Data.Common;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Fixtures.ServerHarness;
+using MySqlHa.Tests.Fixtures.Standbys;
 
 namespace MySqlHa.Tests.Clusters.Operations;
 
@@ -27,41 +30,37 @@ internal static class BackupOperations
         _ = await year.RunAsync(year.Primary, "undo", (string)newest["gtid"]!, "--apply", "--yes");
     }
 
-    /// <summary>As after a disaster, the command knows only the place of the backups.</summary>
+    /// <summary>As after a disaster, a new cluster begins on another machine, and knows only the place of the backups.</summary>
     public static async Task RestoreAsync(Year year, Random random)
     {
         var moment = await ChooseMomentAsync(year, random);
-        var home = Directory.CreateDirectory(year.NewPath("restored")).FullName;
-        string[] words =
-        [
-            "restore", "--backups", year.Backups, "--key", year.Primary.Place.BackupKeyFile, "--to", TextOf(moment),
-            "--mysqld", MysqldOnThisMachine.Mysqld, "--data", $"{home}/data",
-        ];
-        year.Note($"mysqlha {string.Join(' ', words)}");
-        var (exit, output, errors) = await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), words);
+        var (exit, output, errors) = await year.TryOnAsync(
+            year.NewMachine(), year.Restore,
+            "up", "--nodes", "1", "--timing", Region.Timing, "--mysqld", MysqldOnThisMachine.Mysqld,
+            "--restore-from", year.Backups, "--to", TextOf(moment));
         if (exit == 0)
         {
-            year.Compare("restore", moment.Contents.FindAll(IsExact), (await ReadRestoredAsync(home)).FindAll(IsExact));
+            await CompareRestoredAsync(year, moment, output + errors);
         }
         else
         {
             year.Found("restore's refusal", $"{moment.Situation}: {output}{errors}");
         }
 
-        Directory.Delete(home, recursive: true);
-
-        // A row begins with its table's name. Its number may differ only if the command has said so.
-        bool IsExact(string line) =>
-            !$"{output}{errors}".Contains($"numbers the rows of app.{line.Split(' ')[0]} (", StringComparison.Ordinal);
+        _ = await year.RunAsync(year.Restore, "down", "--yes");
     }
 
     public static async Task RestoreSchemaAsync(Year year, Random random)
     {
         var moment = await ChooseMomentAsync(year, random);
-        var (exit, output, errors) = await year.TryAsync(
-            year.Primary,
-            "restore-schema", "app", "--table", "entries", "--to", TextOf(moment),
-            "--temp", year.NewPath("temp"), "--mysqld", MysqldOnThisMachine.Mysqld);
+        var tables = random.Next(4) == 0 ? ["entries"] : moment.PlainTables;
+        var (exit, output, errors) = await TryAsync();
+        if (exit != 0 && errors.Contains("--accept-new-ids", StringComparison.Ordinal))
+        {
+            tables = [.. tables.Except(NumberingOperations.UnprovedAt(year, moment))];
+            (exit, output, errors) = await TryAsync();
+        }
+
         if (exit != 0)
         {
             year.Found("restore-schema's refusal", $"{moment.Situation}: {output}{errors}");
@@ -69,12 +68,24 @@ internal static class BackupOperations
         }
 
         await using var connection = await year.Primary.ConnectAsync();
-        year.Compare("restore-schema", Entries(moment.Contents), Entries(await SchemaContents.ReadAsync(connection, "app_restored")));
+        year.Compare("restore-schema", OfTables(moment.Contents), OfTables(await SchemaContents.ReadAsync(connection, "app_restored")));
         await connection.ExecuteAsync("DROP DATABASE app_restored");
 
-        static List<string> Entries(List<string> lines) =>
-            lines.FindAll(line => line.StartsWith("entries 3", StringComparison.Ordinal)); // the digits of an id, in hex
+        List<string> OfTables(List<string> lines) =>
+            lines.FindAll(line => !IsDefinition(line) && tables.Exists(table => IsOf(table, line)));
+
+        Task<(int, string, string)> TryAsync() => year.TryAsync(
+            year.Primary,
+            [
+                "restore-schema", "app", .. tables.SelectMany(table => (string[])["--table", table]), "--to", TextOf(moment),
+                "--temp", year.NewPath("temp"), "--mysqld", MysqldOnThisMachine.Mysqld,
+            ]);
     }
+
+    /// <summary>Each row, column and definition begins with its table's name.</summary>
+    private static bool IsOf(string table, string line) => line.StartsWith($"{table} ", StringComparison.Ordinal);
+
+    private static bool IsDefinition(string line) => line.Contains(" CREATE TABLE ", StringComparison.Ordinal);
 
     private static string TextOf(Moment moment) =>
         moment.Time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
@@ -94,22 +105,31 @@ internal static class BackupOperations
     private static Task UntilArchivedAsync(Year year, DateTimeOffset time) =>
         year.Primary.UntilViewAsync("the log is archived", view => view.Backups?.ArchivedUntil > time);
 
-    private static async Task<List<string>> ReadRestoredAsync(string home)
+    /// <param name="said">What the restore has printed.</param>
+    private static async Task CompareRestoredAsync(Year year, Moment moment, string said)
     {
-        var socket = $"{home}/plain.sock";
-        using var server = PlainServer.Run(
-            home, $"--datadir={home}/data", $"--socket={socket}",
-            "--skip-grant-tables", "--performance-schema=OFF", "--event-scheduler=OFF");
-        try
-        {
-            await using var root = MysqlDriver.Local(socket, "root", "");
-            await PlainServer.OpenAsync(root, server, home);
-            return await ApplicationView.ContentsAsync(root);
-        }
-        finally
-        {
-            server.Kill();
-            await server.WaitForExitAsync();
-        }
+        const string Where = "after a restore";
+        await using var connection = await year.Restore.ConnectAsync();
+        await connection.ExecuteAsync(EventView.RemoveMarks(except: moment.Events.Off));
+        var marksRemoved = Stopwatch.GetTimestamp();
+        await new YearChecks(year).CompareBehaviourAsync(Where, moment, connection);
+        await CompareContentsAsync(year, moment, said, connection);
+        var logins = await ApplicationView.LoginsAsync(year.Restore.Place.BaseIp, ClusterNode.LeaderPort, moment.Accounts);
+        year.Compare($"logins {Where}", moment.Logins.FindAll(IsKept), logins.FindAll(IsKept));
+        await moment.Events.CompareAsync(year, Where, connection, marksRemoved);
+
+        // The new cluster makes the application's account anew.
+        bool IsKept(string login) => !login.Contains($" of {year.Application.User}:", StringComparison.Ordinal);
+    }
+
+    /// <summary>A table that was just numbered has the judge's ids, or is missing under its name, and the restore has said so.</summary>
+    private static async Task CompareContentsAsync(Year year, Moment moment, string said, DbConnection restored)
+    {
+        var withheld = NumberingOperations.UnprovedAt(year, moment)
+            .FindAll(table => said.Contains($"{table}#unproved", StringComparison.Ordinal));
+        var expected = moment.Contents.FindAll(line => !withheld.Exists(table => IsOf(table, line)));
+        var found = await ApplicationView.ContentsAsync(restored);
+        _ = found.RemoveAll(line => withheld.Exists(table => IsOf($"{table}#unproved", line)));
+        year.Compare("rows after a restore", expected, found);
     }
 }
