@@ -55,7 +55,7 @@ public sealed partial class AddedKeysOnMachinesTests(BackedUpStack stack) : ICla
 
         async Task<bool> SwitchAsync()
         {
-            var result = await fixture.SshAsync(node, $"{Link} switch");
+            var result = await fixture.SshAsync(node, $"{Link} switch {string.Join(' ', OldServer.AcceptedDifferences)}");
             said = result.Error;
             return result.Good;
         }

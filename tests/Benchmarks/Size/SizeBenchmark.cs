@@ -80,7 +80,7 @@ public sealed class SizeBenchmark : IAsyncDisposable
         await TimeAsync("link's first copy", _cluster, "link", "start", source, "--password-file", _plain.PasswordFile, "--wait");
         await _figures.TimeAsync(
             "link's comparison", _cluster, () => _cluster.UntilViewAsync("all is equal", view => view.Link?.EqualAt is not null, Day));
-        await TimeAsync("link switch", _cluster, "link", "switch", "--no-way-back");
+        await TimeAsync("link switch", _cluster, ["link", "switch", "--no-way-back", .. OldServer.AcceptedDifferences]);
         _ = await _cluster.RunAsync("link", "end", "--yes");
         await _cluster.UntilViewAsync("it takes writes", view => view.LeaderWritable);
         await _cluster.DoAsync("CREATE TABLE shop.visit (id SERIAL PRIMARY KEY, note CHAR(64))");

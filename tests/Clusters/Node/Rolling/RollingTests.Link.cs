@@ -50,6 +50,7 @@ public sealed partial class RollingTests
         leader = await LeaderAsync();
         using var session = await RawClient.OpenAsync(leader.Agent.Host, SessionWriters.Shop, "my_shop");
         await session.DoAsync("SET @a = 'kept'", "INSERT orders (token, writer) VALUES (1, 1)");
+        _ = await leader.TypeAsync("mysqlha config set time_zone=+02:00");
         await UntilLinkAsync("following", link => link.WaitsFor.IsEmpty);
         _ = await leader.TypeAsync("mysqlha link switch");
         _ = await leader.TypeAsync("mysqlha link end --yes");

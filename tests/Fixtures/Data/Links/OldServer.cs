@@ -59,6 +59,10 @@ internal sealed class OldServer : IAsyncDisposable
 
     public static string Host => SandboxCluster.AddressOf(9);
 
+    /// <summary>The options of a switch to a new cluster that has not taken this server's settings over.</summary>
+    public static string[] AcceptedDifferences { get; } =
+        [.. "time_zone character_set_server collation_server".Split(' ').Select(name => $"--accept-difference={name}")];
+
     public string BindAddress { get; init; } = Host;
 
     public string PasswordFile => Path.Combine(_home, "password");
