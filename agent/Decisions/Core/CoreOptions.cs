@@ -82,6 +82,12 @@ public sealed record CoreOptions
     /// <summary>Settings of mysqld in this node's own configuration. They override the cluster's.</summary>
     public ImmutableSortedSet<string> OwnSettings { get; init; } = [];
 
+    /// <summary>The time zone that this node proposes for a new cluster; null: none.</summary>
+    public string? Zone { get; init; }
+
+    /// <summary>The settings that came with the data which this node adopts. A cluster that begins with that data has them.</summary>
+    public ImmutableSortedDictionary<string, string> AdoptedSettings { get; init; } = SettingValues.Empty;
+
     /// <summary>Applied entries kept in the log before it is replaced by a snapshot.</summary>
     public int SnapshotEvery { get; init; } = 256;
     public MysqldRules MysqldRules { get; init; } = MysqldRules.All;
