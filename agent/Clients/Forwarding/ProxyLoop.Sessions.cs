@@ -11,6 +11,7 @@ internal sealed partial class ProxyLoop
     {
         var announced = routes.Successor is not null && _selector.Routes.Successor != routes.Successor;
         _selector.Routes = routes;
+        _stale.Follow(routes);
         _announcedAt = announced ? _now : _announcedAt;
         foreach (var session in _sessions.All())
         {

@@ -23,6 +23,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
 
     private readonly SessionTable _sessions = new();
     private readonly LostPeers _lostPeers = new();
+    private readonly StaleReaders _stale = new();
     private readonly RouteSelector _selector = new(crew.Loads);
     private readonly OwnServerGate _gate = new(crew.Options);
     private readonly SocketInterest _interest = new(poller);
@@ -77,7 +78,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         _listener.Listen();
         while (!_stopping)
         {
-            var count = poller.Wait(_sessions.Timed.Count > 0 || _listener.IsPaused ? Beat : LostPeers.Interval);
+            var idleWait = _stale.AreAny ? StaleReaders.Interval : LostPeers.Interval;
+            var count = poller.Wait(_sessions.Timed.Count > 0 || _listener.IsPaused ? Beat : idleWait);
             _now = Environment.TickCount64;
             TakeNewest();
             while (_given.TryDequeue(out var given))
@@ -97,6 +99,12 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             foreach (var lost in _lostPeers.In(_sessions, _now))
             {
                 Close(lost);
+            }
+
+            foreach (var idle in _stale.IdleIn(_sessions, _now))
+            {
+                _counters.Add(ProxyCount.ClosedByServing);
+                Close(idle);
             }
 
             CountBytes();
@@ -182,6 +190,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     {
         var client = session.Client;
         var server = session.Server;
+        session.ActiveAt = _now;
         if (session is { ReadWrite: true, Early: null } && _gate.WouldBeLate(session))
         {
             _counters.Add(ProxyCount.ClosedByEpoch);
@@ -230,9 +239,10 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     private bool Carry(Session session, SocketEnd end, SocketEnd other)
     {
         var good = _relay.Take(end, other, out var moved);
+        var asksStaleServer = end == session.Client && !moved.IsEmpty && _stale.RefusesRequest(session);
 
         // This is checked after the reading, so the bytes are older than any promotion, however long the thread was held up.
-        if (_gate.MayReadLeader(session, Volatile.Read(ref _routes) ?? _selector.Routes))
+        if (asksStaleServer || _gate.MayReadLeader(session, Volatile.Read(ref _routes) ?? _selector.Routes))
         {
             _counters.Add(ProxyCount.ClosedByServing);
             return false;

@@ -62,6 +62,9 @@ internal sealed class Session(int slot, uint generation, ClientPort port, int cl
     /// <summary>The last bytes came from the client, so it waits for an answer.</summary>
     public bool Asking { get; set; }
 
+    /// <summary>When one of its sockets was last ready, by the loop's clock in milliseconds.</summary>
+    public long ActiveAt { get; set; } = now;
+
     /// <summary>No request is pending and no bytes are buffered.</summary>
     public bool IsQuiet => !Asking && Client.Held.IsEmpty && Server.Held.IsEmpty;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using MySqlHa.Linux;
 
@@ -69,6 +70,17 @@ internal static unsafe class SocketCalls
         var address = stackalloc byte[128];
         var length = 128U;
         return Libc.getpeername(socket, address, &length) == 0;
+    }
+
+    /// <summary>The address and port by which the peer knows this socket; null: an error.</summary>
+    public static IPEndPoint? OwnEnd(int socket)
+    {
+        var address = new SocketAddress(AddressFamily.InterNetworkV6); // it has room for either family, and the kernel sets that
+        var length = (uint)address.Size;
+        fixed (byte* bytes = address.Buffer.Span)
+        {
+            return Libc.getsockname(socket, bytes, &length) == 0 ? (IPEndPoint)new IPEndPoint(IPAddress.Any, 0).Create(address) : null;
+        }
     }
 
     /// <summary>The error of a connection; 0: none so far.</summary>

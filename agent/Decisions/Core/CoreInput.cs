@@ -47,7 +47,11 @@ public sealed record DiskFills : CoreInput
 public sealed record RoomNoted(DiskRoom Room, string Sentence, DiskSpace? Disk = null) : CoreInput;
 
 /// <summary>The busy sessions of this node's clients, longest first.</summary>
-public sealed record ClientsNoted(ImmutableArray<ClientSession> Sessions) : CoreInput;
+public sealed record ClientsNoted(ImmutableArray<ClientSession> Sessions) : CoreInput
+{
+    /// <summary>See <see cref="MemberReport.OpenReads"/>.</summary>
+    public ImmutableArray<OpenRead> Reads { get; init; } = [];
+}
 
 /// <summary>What the session proxies that are connected to this agent report. Sent at each change.</summary>
 /// <param name="Round">The last step of a drain that all have done; null: none is connected.</param>

@@ -61,7 +61,7 @@ public sealed record CoreOptions
     /// <summary>A follower that lags more than this gets no new readers from the proxy.</summary>
     public TimeSpan MostLag { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>A follower that lags more loses the readers that it has; null: it keeps them.</summary>
+    /// <summary>A follower that lags more loses the readers that it has; null: three times <see cref="MostLag"/>, at least 30 s.</summary>
     public TimeSpan? CloseLag { get; init; }
 
     /// <summary>See <see cref="MemberReport.BinlogPort"/>.</summary>

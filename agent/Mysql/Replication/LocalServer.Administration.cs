@@ -38,6 +38,9 @@ public sealed partial class LocalServer
     public Task<Outcome<ImmutableArray<ServerSession>>> BusyClientsAsync(CancellationToken cancellation) =>
         RunAsync(_busy, ServerSession.BusyAsync, cancellation);
 
+    public Task<Outcome<ImmutableArray<OpenRead>>> OpenReadsAsync(CancellationToken cancellation) =>
+        RunAsync(_busy, OpenReads.AllAsync, cancellation);
+
     public Task<Outcome<ImmutableArray<DiskUser>>> DiskUsersAsync(CancellationToken cancellation) =>
         RunAsync(_busy, DiskUser.AllAsync, cancellation);
 

@@ -27,7 +27,7 @@ public sealed record ProxySettings(string Listen, int ReadWrite, int ReadOnly, i
     /// <summary>How long a command of a session waits for a leader; 0.1 s to an hour.</summary>
     public TimeSpan Wait { get; init; } = UsualWait;
 
-    /// <summary>Readers of a follower that lags more are disconnected; at least <see cref="MaxLag"/>. Null: they stay.</summary>
+    /// <summary>Readers of a follower that lags more are disconnected; at least <see cref="MaxLag"/>. Null: the default.</summary>
     public TimeSpan? CloseLag { get; init; }
 
     /// <summary>A lost named lock closes only the session that held it, and not the others of its job.</summary>

@@ -129,6 +129,9 @@ public static unsafe partial class Libc
     public static partial int getpeername(int socket, byte* address, uint* length);
 
     [LibraryImport(Name, SetLastError = true)]
+    public static partial int getsockname(int socket, byte* address, uint* length);
+
+    [LibraryImport(Name, SetLastError = true)]
     public static partial int getsockopt(int socket, int level, int option, void* value, uint* length);
 
     [LibraryImport(Name, SetLastError = true)]

@@ -49,31 +49,6 @@ public sealed class CatchingUpTests
         Assert.Equal(MemberHealth.Warning, ViewOfN1(script).Health);
     }
 
-    [Fact]
-    public void Readers_leave_a_follower_that_is_far_behind_only_if_their_proxy_is_configured_so()
-    {
-        var script = new Script(3, seed: 1, mutation: null, verbose: false);
-        script[2].CloseLag = TimeSpan.FromSeconds(15);
-        script.Found();
-        bool KeepsReaders(int proxy) => script[proxy].Core!.Routes.Serving.Contains(script[1].Id);
-        void Lags(double seconds)
-        {
-            script[1].Mysqld.ApplierStalled = true;
-            script[1].Mysqld.ShownLag = seconds;
-            _ = script.Write(script[0]);
-            script.For(1);
-        }
-
-        Lags(12);
-        Assert.True(KeepsReaders(proxy: 2));
-        Lags(16);
-        Assert.Equal((true, false), (KeepsReaders(proxy: 0), KeepsReaders(proxy: 2)));
-
-        script[1].Mysqld.ApplierStalled = false;
-        script[1].Mysqld.Apply();
-        script.Until("n1 serves readers again", () => KeepsReaders(proxy: 2));
-    }
-
     /// <summary>n1 as n0 sees it.</summary>
     private static MemberView ViewOfN1(Script script) => script[0].Core!.View(script[0].LocalNow).Member(script[1].Id)!;
 }

@@ -16,6 +16,8 @@ internal sealed class ClientRouting(NodeContext node)
     /// <summary>The present routes.</summary>
     public ClientRoutes Routes { get; private set; } = ClientRoutes.None;
 
+    public FollowerStaleness Staleness { get; } = new(node);
+
     /// <summary>There has been no leader for so long that data on followers is older than the limit allows.</summary>
     private bool LeaderlessForLong =>
         Routes is { Writer: null, Readers.Length: > 0 }
@@ -48,6 +50,7 @@ internal sealed class ClientRouting(NodeContext node)
         _basis = (node.State, reports);
         _membersChanged = false;
         node.Switchover.ChooseSuccessor(reports);
+        Staleness.Observe();
         var routes = IsLinked ? RoutesOf(node.State.Link!) : RoutesBy(reports);
         if (node.State.Standby?.HasData(node.State.ClusterId) == false)
         {
@@ -103,6 +106,7 @@ internal sealed class ClientRouting(NodeContext node)
             Successor = node.Switchover.Successor is { } successor ? Target(successor.Node) : null,
             SuccessorEpoch = node.Switchover.Successor?.Epoch + 1 ?? 0,
             BinlogSources = BinlogSources(),
+            Stale = Staleness.Servers,
         };
     }
 
@@ -186,8 +190,7 @@ internal sealed class ClientRouting(NodeContext node)
             return false;
         }
 
-        var isFarBehind = report.Status?.LagSeconds > node.Options.CloseLag?.TotalSeconds;
-        var hasValidRows = (report.Defect is null && !isFarBehind) || report.Leading;
+        var hasValidRows = report.Defect is null || report.Leading;
         return hasValidRows && IsHeard(member);
     }
 
@@ -209,7 +212,7 @@ internal sealed class ClientRouting(NodeContext node)
             && report.Settings?.AreRefused() != true;
         var isCurrent = report.Status is { ReceiverRunning: true, ApplierRunning: true }
             && report.Status.LagSeconds <= node.Options.MostLag.TotalSeconds;
-        return follows && isSound && !IsWithdrawn(report) && (unbounded || isCurrent);
+        return follows && isSound && !IsWithdrawn(report) && (unbounded || isCurrent) && !Staleness.IsStale(report.Node);
     }
 
     private RouteTarget? Target(NodeId member) =>

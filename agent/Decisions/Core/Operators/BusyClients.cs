@@ -9,15 +9,19 @@ internal sealed class BusyClients(NodeContext node)
 {
     private readonly List<(NodeId From, ForwardedRequest Ask, NodeId Target, Instant Until)> _waiting = [];
     private ImmutableArray<ClientSession> _sessions = [];
+    private ImmutableArray<OpenRead> _reads = [];
+
+    /// <summary>See <see cref="MemberReport.OpenReads"/>.</summary>
+    public IReadOnlyList<OpenRead>? OpenReads => !_reads.IsEmpty && node.Routing.Staleness.SuspectsSelf ? _reads : null;
 
     /// <summary>See <see cref="MemberReport.AtWork"/>.</summary>
     public string? AtWork => _sessions.IsEmpty || node.Mysqld.State != MysqldState.Running ? null : BlockingSessions.Named(_sessions);
 
     public Instant NextDeadline => _waiting.Count == 0 ? Instant.Never : _waiting.Min(w => w.Until);
 
-    public void Noted(ClientsNoted noted) => _sessions = noted.Sessions;
+    public void Noted(ClientsNoted noted) => (_sessions, _reads) = (noted.Sessions, noted.Reads);
 
-    public void MysqldExited() => _sessions = [];
+    public void MysqldExited() => (_sessions, _reads) = ([], []);
 
     public string? AtWorkOn(NodeId member) => member == node.Self ? AtWork : node.Reports.Of(member)?.AtWork;
 

@@ -117,6 +117,7 @@ internal sealed class StatusReporter(NodeContext node)
             SwitchoverProblem = node.Switchover.Problem,
             Clients = node.Clients.Sessions,
             AtWork = node.Busy.AtWork,
+            OpenReads = node.Busy.OpenReads,
             ClearFor = node.Clients.ClearFor,
             Draining = node.Drain.IsDraining,
             Announced = node.Drain.Announced,

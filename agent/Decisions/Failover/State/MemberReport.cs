@@ -78,6 +78,10 @@ public sealed record MemberReport
     /// <summary>Names the busy sessions that a restart of its mysqld would end; null: there are none.</summary>
     public string? AtWork { get; init; }
 
+    /// <summary>On a follower that may be far behind: what its clients may end before proxies close them; null: nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<OpenRead>? OpenReads { get; init; }
+
     /// <summary>On the leader: clients' sessions that a switchover would wait for, or end.</summary>
     public ImmutableArray<ClientSession> Clients { get => field.IsDefault ? [] : field; init; } = [];
 

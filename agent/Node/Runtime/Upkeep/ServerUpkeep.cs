@@ -22,6 +22,7 @@ internal sealed class ServerUpkeep(
     private static readonly TimeSpan AwaitedEvery = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(30);
     private bool _anyBusy;
+    private ImmutableArray<OpenRead> _reads = [];
 
     public NotesUpkeep Notes { get; } = new(options.ClientFile, setup, loop);
 
@@ -88,7 +89,16 @@ internal sealed class ServerUpkeep(
         if (outcome is Outcome<ImmutableArray<ServerSession>>.Done { Value: var busy } && (_anyBusy || !busy.IsEmpty))
         {
             _anyBusy = !busy.IsEmpty;
-            loop.PostOrWait(new ClientsNoted([.. busy.Select(ServerEffects.SessionOf)]));
+            if (busy.IsEmpty || loop.LeaseRuns())
+            {
+                _reads = [];
+            }
+            else if (await server.OpenReadsAsync(host.Life) is Outcome<ImmutableArray<OpenRead>>.Done { Value: var reads })
+            {
+                _reads = reads;
+            }
+
+            loop.PostOrWait(new ClientsNoted([.. busy.Select(ServerEffects.SessionOf)]) { Reads = _reads });
             await Notes.CheckBlockedTableAsync(Leader, busy, host.Life);
         }
 

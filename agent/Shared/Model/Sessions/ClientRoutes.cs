@@ -44,10 +44,13 @@ public sealed record ClientRoutes(
     /// </summary>
     public ImmutableArray<RouteTarget> BinlogSources { get; init; } = [];
 
+    /// <summary>The followers that are too far behind for the readers that they have.</summary>
+    public ImmutableArray<StaleServer> Stale { get; init; } = [];
+
     public bool Equals(ClientRoutes? other) =>
         other is not null && Epoch == other.Epoch && Writer == other.Writer && Next == other.Next && Successor == other.Successor
         && SuccessorEpoch == other.SuccessorEpoch && BinlogSources.SequenceEqual(other.BinlogSources)
-        && Readers.SequenceEqual(other.Readers) && Serving.SequenceEqual(other.Serving);
+        && Readers.SequenceEqual(other.Readers) && Serving.SequenceEqual(other.Serving) && Stale.SequenceEqual(other.Stale);
 
     public override int GetHashCode() => HashCode.Combine(Epoch, Writer, Readers.Length, Serving.Length);
 }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
@@ -61,6 +62,52 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
             await using var second = await cluster.ConnectThroughAsync(node, ReadOnly, within: 5);
             int[] read = [await SandboxCluster.NodeOfAsync(first), await SandboxCluster.NodeOfAsync(second)];
             Assert.Equal(followers, read.Order());
+
+            // The manual's way to read one's own writes.
+            await writer.ExecuteAsync($"CREATE DATABASE own_writes; CREATE TABLE own_writes.t (id INT PRIMARY KEY) SELECT {node} AS id");
+            var written = (await writer.RowAsync("SELECT @@global.gtid_executed")).First;
+            Assert.Equal("0", (await first.RowAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET('{written}', 20)")).First);
+            Assert.Equal(node, (await first.RowAsync("SELECT id FROM own_writes.t")).Number("id"));
+            await writer.ExecuteAsync("DROP DATABASE own_writes");
+        }
+    }
+
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task The_readers_of_a_follower_that_is_cut_off_are_closed_after_their_snapshots()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        var follower = SandboxCluster.Numbers.First(n => n != leader);
+        await using var reader = await OnFollowerAsync();
+        await using var dump = await OnFollowerAsync();
+        await dump.ExecuteAsync("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+
+        var cut = Stopwatch.StartNew();
+        await SandboxProgram.RunAsync("partition", $"{follower}");
+        await Eventually.HoldsAsync("the reader is closed", () => IsClosedAsync(reader), seconds: 50);
+        Assert.InRange(cut.Elapsed.TotalSeconds, 28, 50);
+        Assert.False(await IsClosedAsync(dump));
+
+        await dump.ExecuteAsync("COMMIT; START TRANSACTION WITH CONSISTENT SNAPSHOT");
+        await Eventually.HoldsAsync("its next snapshot is not spared", () => IsClosedAsync(dump), seconds: 10);
+        _ = await cluster.ReadyAsync();
+
+        static async Task<bool> IsClosedAsync(DbConnection connection) =>
+            await Record.ExceptionAsync(() => connection.ExecuteAsync("DO 0")) is DbException or IOException;
+
+        // The proxy takes turns, and the connection to the other follower has to stay open for that.
+        async Task<DbConnection> OnFollowerAsync()
+        {
+            var connection = await cluster.ConnectThroughAsync(follower, ReadOnly, within: 5);
+            if (await SandboxCluster.NodeOfAsync(connection) == follower)
+            {
+                return connection;
+            }
+
+            await using (connection)
+            {
+                return await OnFollowerAsync();
+            }
         }
     }
 
