@@ -68,16 +68,11 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
             await _error.WriteLineAsync($"changed since, and left out: {PlainText.OneLine(row)}");
         }
 
-        foreach (var table in undo.WithoutKey)
-        {
-            Warn($"{table} has no key, so a second undo would insert its rows again");
-        }
-
         if (undo.Rows.Count == 0)
         {
             throw new RestoreRefusedException(
                 $"{undo.Transaction.Gtid} has no rows that are still as it left them; "
-                + "it may be undone already");
+                + "list what changed since with 'mysqlha backup find'");
         }
 
         var summary = PlainText.OneLine($"{undo.Transaction}: {_report.Transaction.Summary()}");
@@ -100,8 +95,7 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
                 + "use --apply, which checks their values");
         }
 
-        string[] opening = [Undo.Settings, "START TRANSACTION"];
-        var script = opening.Concat(undo.Statements().Select(one => one.Sql)).Append("COMMIT");
+        var script = undo.Script();
         _report.Outcome = ChangeOutcome.Possible;
         _report.Message = "nothing was changed; pass --apply to run the statements";
         if (IsJson)

@@ -15,7 +15,7 @@ namespace MySqlHa.Backups;
 public sealed class Undo
 {
     /// <summary>The statements need these settings.</summary>
-    public const string Settings = "SET NAMES utf8mb4, SESSION time_zone = '+00:00',"
+    private const string Settings = "SET NAMES utf8mb4, SESSION time_zone = '+00:00',"
         + $" SESSION sql_mode = '{TableReader.SqlMode}'";
 
     /// <summary>For how many half seconds the archive may lack the leader's transactions.</summary>
@@ -27,15 +27,18 @@ public sealed class Undo
     private readonly BackupVault _vault;
     private readonly DbConnection _leader;
     private readonly Dictionary<TableName, UndoTable> _tables = [];
+    private readonly UndoRecord _record;
     private GtidSet _checked;
 
     private Undo(
         BackupVault vault,
         DbConnection leader,
+        UndoRecord record,
         (LoggedTransaction, TransactionContent, GtidSet) found)
     {
         _vault = vault;
         _leader = leader;
+        _record = record;
         (Transaction, Content, _checked) = found;
     }
 
@@ -48,11 +51,6 @@ public sealed class Undo
 
     /// <summary>The changes that are reversed.</summary>
     public List<RowChange> Rows { get; private set; } = [];
-
-    /// <summary>Tables in which nothing shows whether the deleted rows are back already.</summary>
-    public IEnumerable<TableName> WithoutKey => _tables.Values
-        .Where(table => !table.HasKey && Content.Counts[table.Name].Deleted > 0)
-        .Select(table => table.Name);
 
     /// <summary>Tables whose generated columns may get other values. Only <see cref="ApplyAsync"/> checks them.</summary>
     public IEnumerable<TableName> ComputedByZone =>
@@ -119,8 +117,15 @@ public sealed class Undo
         var archived = new ArchivedTransactions(reader, _ => { });
         var found = await archived.OneAsync(gtid, rowBytes, cancellation)
             ?? throw NotFound(gtid, "archived log");
-        var undo = new Undo(vault, leader, found);
-        UndoObstacles.Check(undo.Content);
+        UndoObstacles.Check(found.Content);
+        var record = await UndoRecord.ReadAsync(leader, $"{gtid}");
+        var remaining = record.Remaining(found.Content.Rows!);
+        if (remaining.Count == 0 && found.Content.Rows!.Count > 0)
+        {
+            throw new RestoreRefusedException($"{gtid} is undone already; list what changed since with 'mysqlha backup find'");
+        }
+
+        var undo = new Undo(vault, leader, record, found);
         await undo.RequireUnalteredAsync(reader, executed, cancellation);
         var loggedTables = undo.Content.Rows!.Select(row => row.Table).DistinctBy(one => one.Name);
         foreach (var logged in loggedTables)
@@ -133,8 +138,7 @@ public sealed class Undo
 
         try
         {
-            (undo.Changed, undo.Rows) =
-                await ChangedRows.FindAsync(leader, undo._tables, undo.Content.Rows!);
+            (undo.Changed, undo.Rows) = await ChangedRows.FindAsync(leader, undo._tables, remaining);
             var limit = (await leader.RowAsync("SELECT @@max_allowed_packet AS n")).Number("n");
             if (undo.Statements().Any(statement => Encoding.UTF8.GetByteCount(statement.Sql) >= limit))
             {
@@ -153,8 +157,15 @@ public sealed class Undo
         $"the transaction {gtid} is not in the {place};"
         + " list the transactions with 'mysqlha backup find'");
 
+    /// <summary>The SQL for another client. Its transaction begins with the record, which fails if the script has run before.</summary>
+    public IEnumerable<string> Script() =>
+        _record.Creation.Prepend(Settings).Append("START TRANSACTION")
+            .Concat(_record.Adding(Content.Rows!, Rows))
+            .Concat(Statements().Select(statement => statement.Sql))
+            .Append("COMMIT");
+
     /// <summary>Returns the statements, and how many rows each has to meet. None of them overwrites a row that has changed.</summary>
-    public IEnumerable<(string Sql, int Rows)> Statements()
+    private IEnumerable<(string Sql, int Rows)> Statements()
     {
         var writer = new RowWriter();
         for (var at = Rows.Count - 1; at >= 0; at--)
@@ -188,6 +199,8 @@ public sealed class Undo
 
     private async Task WriteAsync(CancellationToken cancellation)
     {
+        await _record.WriteAsync(_leader, _record.Creation);
+
         // From here on no table can be altered.
         var locks = _tables.Keys.Select(table => $"; SELECT 1 FROM {Sql.Name(table)} LIMIT 0");
         await _leader.ExecuteAsync(string.Concat(locks.Prepend("START TRANSACTION")));
@@ -198,6 +211,7 @@ public sealed class Undo
             await UndoObstacles.CheckAsync(_leader, table, Content);
         }
 
+        await _record.WriteAsync(_leader, _record.Adding(Content.Rows!, Rows));
         foreach (var batch in Batches.Of(Statements(), s => s.Sql.Length, 500))
         {
             cancellation.ThrowIfCancellationRequested();
@@ -231,7 +245,7 @@ public sealed class Undo
         catch (DbException e) when (!IsReadOnly(e))
         {
             var why = $"the outcome of the commit is unknown, as after a change of leader ({e.Message});"
-                + " look for it with 'mysqlha backup find'";
+                + " run the command again, which undoes nothing twice";
             throw new RestoreFailedException(why, e) { LeftSomething = true };
         }
     }

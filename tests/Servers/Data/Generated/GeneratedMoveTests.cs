@@ -219,7 +219,7 @@ public sealed class GeneratedMoveTests(MysqldTemplate template, ITestOutputHelpe
         await using var client = await _leader.Node.ClientAsync();
         try
         {
-            await (await Undo.PrepareAsync(_leader.Vault(), client, gtid, default)).ApplyAsync(default);
+            await _leader.WhileArchivingAsync((await Undo.PrepareAsync(_leader.Vault(), client, gtid, default)).ApplyAsync(default));
             return true;
         }
         catch (NotReversibleException)

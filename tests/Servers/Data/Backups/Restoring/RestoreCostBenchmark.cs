@@ -77,7 +77,7 @@ public sealed class RestoreCostBenchmark(MysqldTemplate template) : IClassFixtur
             var gtid = (await server.DoAsync(wrong)).Minus(before);
             await using var client = await server.Node.ClientAsync();
             time.Restart();
-            await (await Undo.PrepareAsync(server.Vault(), client, gtid, default)).ApplyAsync(default);
+            await server.WhileArchivingAsync((await Undo.PrepareAsync(server.Vault(), client, gtid, default)).ApplyAsync(default));
             Print($"undo of {wrong}", time);
             Assert.Equal(rows, await server.Node.ClientReadsAsync(Sum));
         }

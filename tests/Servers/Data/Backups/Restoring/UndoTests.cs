@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
@@ -105,6 +106,8 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         _ = await Assert.ThrowsAsync<RestoreRefusedException>(() => UndoAsync(server, update, "UPDATE s.t SET n = 5 WHERE id = 1"));
         _ = await Assert.ThrowsAsync<NotReversibleException>(() => UndoAsync(server, update, "ALTER TABLE s.t MODIFY n TINYINT"));
         Assert.Equal("1x5,4d0,7C0", await RowsAsync());
+
+        await NoRowIsUndoneTwiceAsync(server);
 
         Task<string> RowsAsync() => server.Node.ClientReadsAsync("GROUP_CONCAT(id, mail, n ORDER BY id) FROM s.t");
     }
@@ -243,9 +246,46 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
             parse.InvocationConfiguration.Error = TextWriter.Null;
             await using var client = await server.Node.ClientAsync();
             var run = new UndoRun(parse, gtid, default);
-            Assert.Equal(exit, await run.ReportAsync(() => run.ReverseAsync(server.Vault(), client)));
+            Assert.Equal(exit, await run.ReportAsync(() => server.WhileArchivingAsync(run.ReverseAsync(server.Vault(), client))));
             return output.ToString();
         }
+    }
+
+    private static async Task NoRowIsUndoneTwiceAsync(ArchivedServer server)
+    {
+        _ = await server.DoAsync(
+            "CREATE TABLE s.heap (n INT)", "INSERT s.heap VALUES (1), (1), (2)",
+            "CREATE TABLE s.k (id INT PRIMARY KEY)", "INSERT s.k VALUES (7)");
+        var gtid = await CommitAsync(server, "BEGIN", "DELETE FROM s.heap LIMIT 2", "DELETE FROM s.k", "DELETE FROM s.heap", "COMMIT");
+        _ = await server.DoAsync("INSERT s.k VALUES (7)");
+
+        // Two commands at once, and a script that was printed before.
+        await using var one = await server.Node.ClientAsync();
+        await using var other = await server.Node.ClientAsync();
+        var first = await Undo.PrepareAsync(server.Vault(), one, gtid, default);
+        var second = await Undo.PrepareAsync(server.Vault(), other, gtid, default);
+        var runs = Task.WhenAll(new[] { first, second }.Select(undo => Record.ExceptionAsync(() => undo.ApplyAsync(default)).AsTask()));
+        await server.WhileArchivingAsync(runs);
+        var lost = Assert.Single((await runs).OfType<Exception>());
+        Assert.StartsWith("another command has undone", lost.Message, StringComparison.Ordinal);
+        await Task.WhenAll(one.CloseAsync(), other.CloseAsync());
+        var again = await Assert.ThrowsAnyAsync<DbException>(() => server.Node.ClientDoesAsync([.. first.Script()]));
+        Assert.Equal((1062, "1,1,2"), (MysqlDriver.ErrorNumber(again), await HeapAsync()));
+
+        // Only the row that was left out remains, also for the next leader.
+        server.Lead(2);
+        var before = await server.DoAsync("DELETE FROM s.k");
+        _ = Assert.Single((await UndoAsync(server, gtid)).Rows);
+        var ofUndo = (await server.ArchiveAsync()).Minus(before);
+        var refusal = await Assert.ThrowsAsync<RestoreRefusedException>(() => UndoAsync(server, gtid));
+        Assert.Contains("is undone already", refusal.Message, StringComparison.Ordinal);
+
+        _ = await UndoAsync(server, ofUndo);
+        Assert.Equal("0", await server.Node.ClientReadsAsync("COUNT(*) FROM s.k"));
+        _ = await UndoAsync(server, gtid);
+        Assert.Equal(("7", "1,1,2"), (await server.Node.ClientReadsAsync("id FROM s.k"), await HeapAsync()));
+
+        Task<string> HeapAsync() => server.Node.ClientReadsAsync("GROUP_CONCAT(n ORDER BY n) FROM s.heap");
     }
 
     private static async Task<GtidSet> CommitAsync(ArchivedServer server, params string[] statements)
@@ -261,7 +301,7 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         await using var client = await server.Node.ClientAsync();
         var undo = await Undo.PrepareAsync(server.Vault(), client, gtid, default);
         _ = await server.DoAsync(meanwhile);
-        await undo.ApplyAsync(default);
+        await server.WhileArchivingAsync(undo.ApplyAsync(default));
         return undo;
     }
 
