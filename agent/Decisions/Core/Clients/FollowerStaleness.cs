@@ -50,7 +50,7 @@ internal sealed class FollowerStaleness(NodeContext node)
         foreach (var (member, (report, at)) in node.Reports.All)
         {
             var known = _currentAt.GetValueOrDefault(member, _clock);
-            var lag = leader is null ? report.Status?.LagSeconds : null;
+            var lag = leader is null && report.Status is { ReceiverRunning: true } status ? status.LagSeconds : null;
             var byLag = lag is { } seconds ? _clock - (node.Now - at) - TimeSpan.FromSeconds(seconds) : known;
 
             // A leader that is cut off is fenced, which ends its readers.
