@@ -21,6 +21,7 @@ internal sealed class UndoReport
     /// <summary>The rows that have changed since, and are left out.</summary>
     public List<string> ChangedSince { get; } = [];
 
+    /// <summary>Always empty: what could be wrong is refused.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>The script that reverses the transaction; empty with --apply.</summary>

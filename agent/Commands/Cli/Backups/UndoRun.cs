@@ -88,10 +88,10 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
 
     private void PrintScript(Undo undo, string summary)
     {
-        foreach (var table in undo.ComputedByZone)
+        if (undo.ComputedByZone.FirstOrDefault() is { } table)
         {
-            Warn(
-                $"this SQL computes the generated columns of {table} in UTC; "
+            throw new RestoreRefusedException(
+                $"printed SQL would compute the generated columns of {table} in UTC; "
                 + "use --apply, which checks their values");
         }
 
@@ -138,12 +138,6 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
         {
             await _output.WriteLineAsync(_report.Message);
         }
-    }
-
-    private void Warn(string warning)
-    {
-        _report.Warnings.Add(warning);
-        _error.WriteLine(PlainText.OneLine($"warning: {warning}"));
     }
 
     private void Advise(NotReversibleException refusal)

@@ -227,6 +227,10 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         Assert.Equal(2, (int)done["rows"]!);
         Assert.Equal(before, await ChecksumAsync(server, "s.t"));
 
+        _ = await server.DoAsync("CREATE TABLE s.days (at TIMESTAMP, day DATE AS (DATE(at)) STORED)", "INSERT s.days (at) VALUES (NOW())");
+        gtid = await CommitAsync(server, "DELETE FROM s.days");
+        Assert.Empty((await ReportAsync(ExitCodes.Refused, "refused"))["statements"]!.AsArray());
+
         gtid = await CommitAsync(server, "TRUNCATE s.t");
         var advice = await ReportAsync(ExitCodes.Refused, "refused");
         Assert.Matches("^mysqlha restore-schema s --table t ", (string)advice["restoreCommands"]![0]!);
