@@ -1,4 +1,5 @@
 using MySqlHa.Model;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 
@@ -7,6 +8,11 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
 {
     /// <summary>For answers that a command can do without.</summary>
     private static readonly TimeSpan Brief = TimeSpan.FromSeconds(1);
+
+    /// <summary>For an answer that a command needs. An agent may restart in this time.</summary>
+    private static readonly TimeSpan Patient = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(50);
 
     private readonly SharedQuery<bool> _listing = new();
     private readonly SharedQuery<bool> _indexing = new();
@@ -99,6 +105,32 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
 
     /// <summary>False: the leader's agent did not answer. One that answers may be unable to tell.</summary>
     public Task<bool> UpdateCodeAsync() => _indexing.NextAsync(IndexAsync);
+
+    /// <summary>
+    /// Waits until <see cref="Code"/> has all that exists now on this connection's server. False: its agent has not told in time. Throws
+    /// <see cref="WireEndedException"/> if that server no longer leads.
+    /// </summary>
+    public async Task<bool> RenewCodeAsync(ServerLink link)
+    {
+        for (var asked = Clock.Now; Clock.Now - asked < Patient; await Task.Delay(AskAgainAfter))
+        {
+            _ = await UpdateCodeAsync();
+            var gate = cluster.Gate;
+
+            // A link's source has no agent, and must also serve without the cluster.
+            if (CodeAt >= asked || gate.LeadsToSource)
+            {
+                return true;
+            }
+
+            if (gate.Term != link.Term || gate.Closing.IsCancellationRequested)
+            {
+                throw new WireEndedException(link.Wire);
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Lets followers read their stored code, so that sessions do not wait for that after a crash.</summary>
     public void PrepareFollowers()

@@ -31,13 +31,14 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
     /// <summary>Null: the command may run. Throws <see cref="SessionClosedException"/>.</summary>
     public async Task<SqlError?> RefuseAsync(ServerLink link, ClientCommand command)
     {
-        // Stored code may be newer than its index.
-        var mayStoreLostValue = command.Kind is CommandKind.Write or CommandKind.Compound
-            && (State.Values.InsertIdIsLost || command.Has(SqlTraits.CallsRoutine));
-        var isIndexOld = Clock.Now - agents.CodeAt > OldIndex && agents.Code != CodeIndex.Unknown;
-        if (isIndexOld || (mayStoreLostValue && !State.Hidden.HasUsedAll(command.Facts.Effects)))
+        if (NeedsPresentCode(command))
         {
-            _ = await agents.UpdateCodeAsync();
+            var isRenewed = await agents.RenewCodeAsync(link);
+            if (!isRenewed)
+            {
+                return SqlError.ValueLost;
+            }
+
             command.Reached = agents.Code.ReachedBy(command.Facts.Effects);
         }
 
@@ -61,6 +62,20 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
 
         _refusedIndirectRead |= isIndirect;
         return SqlError.ValueLost;
+    }
+
+    /// <summary>Whether stored code of any age has to be known, because it may have been created a moment ago.</summary>
+    private bool NeedsPresentCode(ClientCommand command)
+    {
+        if (command is { Facts: { Control: not TransactionControl.None, HasSeveralStatements: false } } or { IsCommitOrRollback: true })
+        {
+            return false;
+        }
+
+        // MySQL promises FOUND_ROWS() only to the next statement. A session that only writes would otherwise ask before each one, for ever.
+        var lacksOnlyExpiredValue = !State.Values.InsertIdIsLost && State.Last.LacksOnlyOlderFoundRows
+            && command.Kind == CommandKind.Write;
+        return !lacksOnlyExpiredValue || Clock.Now - agents.CodeAt > OldIndex;
     }
 
     private async Task<bool> HasInsertIdAsync(ServerLink link, ClientCommand command)

@@ -25,6 +25,10 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
 
     /// <summary>The questions that an earlier statement of the text has answered.</summary>
     private SqlTraits _answered;
+
+    /// <summary>Those of them that were answered before anything could be skipped.</summary>
+    private SqlTraits _answeredAlways;
+    private bool _mayBranch;
     private ulong _inStatement;
     private bool _ignoresErrors;
     private bool _leftSchema;
@@ -85,12 +89,13 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
         if (leavesBranch)
         {
             // The statements before it may not have run.
-            _answered &= ~SqlTraits.ReadsFoundRows;
+            _answered = _answeredAlways;
             LastInsert = null;
         }
 
         for (; !lexer.EndsStatement; lexer.Next())
         {
+            _mayBranch = _mayBranch || (isStored && MayBeginBranch(lexer));
             ReadToken(lexer);
         }
 
@@ -101,6 +106,10 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
         string.Concat($"{keyword}".Select((c, at) => at > 0 && char.IsUpper(c) ? $"_{c}" : $"{c}"));
 
     private static bool IsCall(in SqlLexer lexer) => lexer.Peek().Is("(");
+
+    /// <summary>A loop is left only from a branch, and a handler may skip the rest of its block.</summary>
+    private static bool MayBeginBranch(in SqlLexer lexer) =>
+        lexer.Is("IF") || lexer.Is("CASE") || lexer.Is("WHILE") || lexer.Is("LEAVE") || lexer.Is("HANDLER");
 
     private static bool IsSetting(in SqlLexer lexer) =>
         lexer.Is("SESSION") || lexer.Is("TRANSACTION")
@@ -162,16 +171,20 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
     /// <summary>Notes which values the statement sets for the later ones of the text.</summary>
     private void NoteAnswers()
     {
-        var runsOtherCode = Saw(Keyword.Execute) || Saw(Keyword.Call);
-        var setsRowCount = !isStored || ChangesRows || _selects || runsOtherCode;
-        if (setsRowCount)
+        if (!isStored || ChangesRows || _selects || Saw(Keyword.Execute) || Saw(Keyword.Call))
         {
-            _answered |= SqlTraits.ReadsRowCount | SqlTraits.ReadsWarnings;
+            // A procedure may keep the row count.
+            _answered |= Saw(Keyword.Call) ? SqlTraits.ReadsWarnings : SqlTraits.ReadsRowCount | SqlTraits.ReadsWarnings;
         }
 
         if (_selects)
         {
             _answered |= SqlTraits.ReadsFoundRows;
+        }
+
+        if (!_mayBranch)
+        {
+            _answeredAlways = _answered;
         }
 
         var mayAddNoRow = Saw(Keyword.Duplicate) || _ignoresErrors;

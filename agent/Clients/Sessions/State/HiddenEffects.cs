@@ -69,8 +69,6 @@ internal sealed class HiddenEffects
         _lockedAt = Instant.Zero;
     }
 
-    public bool HasUsedAll(SqlEffects text) => text.Words.All(_words.ContainsKey);
-
     public void Ran(SqlEffects text, Instant now)
     {
         RanAt = now;

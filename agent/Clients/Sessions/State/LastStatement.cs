@@ -18,12 +18,17 @@ internal sealed class LastStatement
     private bool _endedRows;
     private bool _warned;
     private bool _anyResultWarned;
+    private bool _lackedRowCount;
+    private bool _ranSinceLoss;
     private long _rowCount;
     private long? _foundRows = 0;
     private SqlTraits _replaced;
 
     /// <summary>The questions that have no answer.</summary>
     public SqlTraits Lost { get; private set; }
+
+    /// <summary>Only FOUND_ROWS() is lost, and other statements have run since the one that it belongs to.</summary>
+    public bool LacksOnlyOlderFoundRows => Lost == SqlTraits.ReadsFoundRows && _ranSinceLoss;
 
     /// <summary>The last read, if it had SQL_CALC_FOUND_ROWS and wrote nothing. Running it again restores FOUND_ROWS().</summary>
     public ClientCommand? CountingRead { get; private set; }
@@ -45,6 +50,7 @@ internal sealed class LastStatement
         _warned = warns;
         _anyResultWarned |= warns;
         _endedRows |= endsRows;
+        _lackedRowCount |= Lost.HasFlag(SqlTraits.ReadsRowCount);
         Lost &= ~SqlTraits.ReadsRowCount;
     }
 
@@ -79,6 +85,7 @@ internal sealed class LastStatement
         {
             var selected = _endedRows && command.Kind is CommandKind.Read or CommandKind.Compound;
             Lost &= selected ? SqlTraits.None : SqlTraits.ReadsFoundRows;
+            _ranSinceLoss = true;
             CountingRead = !wrote && CanCountAgain(command) ? command.Keep() : null;
         }
         else if (command.Facts.HasSeveralStatements)
@@ -86,6 +93,13 @@ internal sealed class LastStatement
             CountingRead = null; // a later statement of the text may have replaced FOUND_ROWS()
         }
 
+        // A procedure that runs no statement of its own leaves the row count as it was, and the new server has 0.
+        if (_lackedRowCount && _rowCount == 0 && !_endedRows && command.Has(SqlTraits.CallsRoutine))
+        {
+            Lost |= SqlTraits.ReadsRowCount;
+        }
+
+        _lackedRowCount = false;
         _warned = false;
         _anyResultWarned = false;
         _endedRows = false;
@@ -96,6 +110,7 @@ internal sealed class LastStatement
     {
         _rowCount = failed ? -1 : 0;
         _hasWarnings = failed;
+        _lackedRowCount = false;
         Lost &= SqlTraits.ReadsFoundRows;
         Replace(keepsFoundRows: true);
     }
@@ -142,6 +157,7 @@ internal sealed class LastStatement
 
         if (_foundRows is null && !keepsFoundRows)
         {
+            _ranSinceLoss &= Lost.HasFlag(SqlTraits.ReadsFoundRows);
             Lost |= SqlTraits.ReadsFoundRows;
         }
 

@@ -108,11 +108,10 @@ internal sealed class SessionValues
     private static string Assignment(string name, Result result, int at)
     {
         var isNull = result.Rows[0][at + 1] is null;
-        var isNumber = result.Columns[at].Type is Integer or Double or Decimal;
         var assignment = $"@`{name}` = {Literal(result, at)}";
 
-        // A variable keeps its type when it becomes NULL.
-        return isNull && isNumber ? $"{assignment}, @`{name}` = NULL" : assignment;
+        // A variable keeps its type and collation when it becomes NULL.
+        return isNull ? $"{assignment}, @`{name}` = NULL" : assignment;
     }
 
     /// <param name="at">
@@ -129,8 +128,7 @@ internal sealed class SessionValues
             (Double, _) => Cell.Double(Digits(at)),
             (Decimal, _) when IsDecimalLiteral(number.Text) => number,
             (Decimal, _) => new Cell.Cast(number, "DECIMAL(65)"),
-            _ when bytes is null => Cell.Null,
-            _ => new Cell.Bytes(bytes, collation.Split('_')[0]),
+            _ => new Cell.Bytes(bytes ?? [], collation.Split('_')[0]),
         };
         return CellWriter.Compact(value) + (value is Cell.Bytes ? $" COLLATE `{collation}`" : "");
 
