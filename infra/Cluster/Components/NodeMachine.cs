@@ -49,6 +49,8 @@ internal sealed class NodeMachine : ComponentResource
         {
             Parent = this,
             Protect = settings.ProtectData ? true : null,
+            // A volume that would leave no snapshot stays itself.
+            RetainOnDelete = settings.HasNewDefaults ? null : true,
             // Wait for the zone's subnet, so that an unavailable zone leaves no volume behind.
             DependsOn = { network },
             // Changing the zone or key would replace the volume with an empty one. The plan never does that; this is a safeguard.

@@ -46,7 +46,7 @@ internal static class MadeVolumes
     private const string PlaceTag = "mysqlha:standby-of";
     private const string RootTag = "mysqlha:root-gb";
 
-    /// <summary>The version of the defaults that a stack was created with. Stacks without this tag have no backups by default.</summary>
+    /// <summary>The version of the defaults that a stack was created with. The first release's stacks have no such tag.</summary>
     private const string DefaultsTag = "mysqlha:defaults";
 
     private const string WithBackups = "2";
@@ -93,15 +93,15 @@ internal static class MadeVolumes
     }
 
     /// <summary>
-    /// Applies this stack's defaults. A stack without data is new. Otherwise its volume tags decide, so that upgrading this program adds no
-    /// resources.
+    /// Applies this stack's defaults. Every stack has backups. For scratch volumes its volume tags decide, so that upgrading this program
+    /// adds none. A stack without data is new.
     /// </summary>
     /// <param name="made">This stack's volumes.</param>
     public static Settings WithDefaults(Settings settings, IReadOnlyList<MadeVolume> made)
     {
         var versions = made.Where(volume => !volume.IsScratch).Select(volume => volume.Tags.GetValueOrDefault(DefaultsTag));
         var version = versions.DefaultIfEmpty(WithScratch).Max(StringComparer.Ordinal);
-        var backup = settings.Backup ?? (version is null ? null : settings.BackupByDefault);
+        var backup = settings.Backup ?? settings.BackupByDefault;
         var madeGb =
             made.Where(volume => volume.IsScratch && settings.Watch?.MaxGb is null).Select(volume => volume.Gb).DefaultIfEmpty().Max();
         return settings with

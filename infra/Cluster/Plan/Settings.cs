@@ -151,7 +151,8 @@ internal sealed record Settings
     internal Link? Link { get; init; }
 
     /// <summary>
-    /// Whether the stack uses the current defaults. Others keep those that they were created with (<see cref="MadeVolumes"/>).
+    /// Whether each data volume leaves a snapshot when it is deleted. In a stack of the first release, some may not
+    /// (<see cref="MadeVolumes"/>).
     /// </summary>
     public bool HasNewDefaults { get; init; }
 

@@ -194,7 +194,8 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         questions.Warn(
             $"there are {mine.Count} volumes {mine[0].Name}: {string.Join(", ", mine.Select(volume => volume.Id))}. "
             + (inUse is null ? "None is in use" : $"{inUse.Id} is in use")
-            + "; the others were left by a run that was killed. Check them, and delete those without data in AWS: they cost money");
+            + "; the others were left by a run that was killed, or kept by a stack of the first release. Check them, and delete those"
+            + " without data in AWS: they cost money");
         return inUse ?? mine[0];
     }
 

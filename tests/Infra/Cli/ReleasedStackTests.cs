@@ -67,6 +67,13 @@ public sealed class ReleasedStackTests
         Assert.Equal(["0.0.0.0/0", "10.20.0.0/16", AddedByHand.Applications], await byHand.RoutesAsync(table.Id));
         Repository.None(before.Except(await LastingAsync(pulumi)));
         Assert.Empty(await pulumi.StepsAsync());
+
+        // A destroy leaves the bucket, and each data volume or its snapshot.
+        var after = await pulumi.StateAsync();
+        _ = Assert.Single(after, r => $"{r.Value["type"]}" == "aws:s3/bucket:Bucket" && (bool?)r.Value["retainOnDelete"] == true);
+        Assert.All(
+            after.Where(r => r.Key.EndsWith("-data", StringComparison.Ordinal)),
+            r => Assert.NotEqual((bool?)r.Value["retainOnDelete"] == true, (bool?)r.Value["outputs"]!["finalSnapshot"] == true));
     }
 
     private static async Task<List<string>> LastingAsync(PulumiCli pulumi) =>

@@ -39,7 +39,8 @@ public sealed class AwsSurveyTests
         var survey = await StackRun.SurveyAsync(Good.Settings(), new FakeAws { Volumes = [left, .. made], InUse = ["vol-2"] });
         Assert.Equal(
             "there are 2 volumes mysql.production-node2-data: vol-0, vol-2. vol-2 is in use; the others were left by a run"
-            + " that was killed. Check them, and delete those without data in AWS: they cost money",
+            + " that was killed, or kept by a stack of the first release. Check them, and delete those without data in AWS:"
+            + " they cost money",
             Assert.Single(survey.Warnings));
     }
 

@@ -127,16 +127,17 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stack_of_an_earlier_version_gets_backups_only_if_configured()
+    public async Task A_stack_of_the_first_release_gets_backups_and_keeps_its_volumes_which_leave_no_snapshot()
     {
         var made = FakeAws.With(Good.Plan());
         var run = await StackRun.OfAsync(aws: made);
-        Assert.DoesNotContain(run.Resources, r => r.Name.Contains("backup", StringComparison.Ordinal));
-        Assert.DoesNotContain("mysqlha:defaults", Tags(run).Keys);
-        Assert.Equal("", await OutputAsync(run, "backupBucket"));
-        run = await StackRun.OfAsync(new Dictionary<string, string> { ["backup"] = """{"to": "new"}""" }, aws: made);
         _ = Assert.Single(run.Of(Bucket));
+        Assert.Equal([true, true, true], run.Of("aws:ebs/volume:Volume").Select(volume => volume.Options.RetainOnDelete == true));
         Assert.DoesNotContain("mysqlha:defaults", Tags(run).Keys);
+
+        run = await StackRun.OfAsync(new Dictionary<string, string> { ["backup"] = """{"to": "none"}""" }, aws: made);
+        Assert.DoesNotContain(run.Resources, r => r.Name.Contains("backup", StringComparison.Ordinal));
+        Assert.All(run.DataVolumes, volume => Assert.True(volume.Options.RetainOnDelete));
     }
 
     [Fact]
@@ -146,6 +147,7 @@ public sealed class BackupTests : IDisposable
         var upgraded = await StackRun.OfAsync(aws: made);
         _ = Assert.Single(upgraded.Of(Bucket));
         Assert.Equal(upgraded.DataVolumes, upgraded.Of("aws:ebs/volume:Volume"));
+        Assert.DoesNotContain(upgraded.DataVolumes, volume => volume.Options.RetainOnDelete == true);
         var run = await StackRun.OfAsync(new Dictionary<string, string> { ["backup"] = """{"to": "none"}""" }, aws: made);
         Assert.DoesNotContain(run.Resources, r => r.Name.Contains("backup", StringComparison.Ordinal));
         Assert.Equal("2", Tags(run)["mysqlha:defaults"]);
