@@ -31,7 +31,15 @@ internal sealed record RestoreOrigin(BackupVault Vault, RestorePoint Point)
         {
             var then = $"the primary at that time was {StandbyView.NameOf(theirs.Cluster)}";
             var hasBackups = await former.HasBaseCopyAsync(cancellation);
-            if (isNamed || !hasBackups)
+            if (!isNamed && !hasBackups)
+            {
+                throw new ClientException(
+                    ExitCodes.Refused,
+                    $"{then}, which has no backups here; choose another time, "
+                    + $"or pass --cluster {vault.Cluster} for a result that may lack commits from before that time");
+            }
+
+            if (isNamed)
             {
                 var exact = hasBackups
                     ? $"--cluster {theirs.Cluster} has them all"

@@ -69,6 +69,21 @@ public sealed class RestoreOriginTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_time_whose_primary_has_no_backups_is_restored_only_from_a_named_cluster()
+    {
+        var copies = $"b/{ObjectNames.Copies}";
+        foreach (var name in _storage.Objects.Keys.Where(name => name.StartsWith(copies, StringComparison.Ordinal)).ToList())
+        {
+            _ = _storage.Objects.Remove(name, out _);
+        }
+
+        var refusal = await Assert.ThrowsAsync<ClientException>(() => ChooseAsync("a", isNamed: false, 150));
+
+        Assert.Contains("which has no backups here; choose another time, or pass --cluster a", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("a", (await ChooseAsync("a", isNamed: true, 150)).Vault.Cluster);
+    }
+
+    [Fact]
     public async Task With_a_damaged_turn_the_operator_has_to_name_the_cluster()
     {
         _storage.Objects[$"a/{ObjectNames.Turn(3)}"][^1] ^= 1;
