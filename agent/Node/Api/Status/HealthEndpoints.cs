@@ -85,7 +85,10 @@ internal static class HealthEndpoints
             return context.ProblemAsync(400, "bad-lag", detail);
         }
 
-        return Answer(context, port, (view, leaseLeft) => check(view, leaseLeft, limit));
+        return Answer(
+            context,
+            port,
+            (view, leaseLeft) => check(view, leaseLeft, limit).AddRange(StandbyLag.Failures(view, limit, DateTimeOffset.UtcNow)));
     }
 
     private static string? UnknownKey(HttpContext context, params string[] known) =>

@@ -31,6 +31,24 @@ public sealed class StandbyMonitoringTests
         }
     }
 
+    [Theory]
+    [InlineData(StandbyPhase.Primary, false, 60, null)]
+    [InlineData(StandbyPhase.Following, false, 3, null)]
+    [InlineData(StandbyPhase.Following, false, 7, "lag-too-high")]
+    [InlineData(StandbyPhase.Following, true, 7, null)]
+    [InlineData(StandbyPhase.Following, true, 60, "lag-too-high")]
+    [InlineData(StandbyPhase.Fenced, true, 0, "lag-unknown")]
+    public void A_limit_of_the_lag_counts_from_the_primary(StandbyPhase phase, bool idle, int age, string? failure)
+    {
+        var view = SeenByLeader.In(phase);
+        var status = view.Standby!.Standbys[0] with { Idle = idle };
+        view = view with { Standby = view.Standby with { Standbys = [status] } };
+        var now = status.Until!.Value.AddSeconds(age);
+
+        Assert.Equal(failure, StandbyLag.Failures(view, TimeSpan.FromSeconds(5), now).SingleOrDefault()?.Code);
+        Assert.Empty(StandbyLag.Failures(view, maxLag: null, now));
+    }
+
     [Fact]
     public void The_metrics_have_the_role_and_the_moment_and_omit_what_is_unknown()
     {
