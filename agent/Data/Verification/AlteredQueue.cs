@@ -27,6 +27,8 @@ internal sealed class AlteredQueue
 
     private static readonly TableName AnyTable = new("", "");
 
+    private static readonly TableName ForeignKeys = new("", "foreign keys");
+
     private readonly Dictionary<TableName, QueuedTable> _tables = [];
 
     /// <param name="lastId">New ids follow it. A follower must not have confirmed them for an earlier leader.</param>
@@ -65,6 +67,13 @@ internal sealed class AlteredQueue
             Clear();
             Append(null, null);
         }
+    }
+
+    /// <summary>Lets the followers compare the tables whose foreign keys are not the leader's.</summary>
+    public void AddForeignKeys()
+    {
+        LastId++;
+        Put(new QueuedTable(new AlteredTable(LastId) { OnlyForeignKeys = true }));
     }
 
     /// <summary>Drops the undecided tables that have kept their files. The others have to be compared.</summary>
@@ -135,7 +144,7 @@ internal sealed class AlteredQueue
 
     private void Put(QueuedTable queued)
     {
-        _tables[queued.Altered.Table ?? AnyTable] = queued;
+        _tables[queued.Altered.Table ?? (queued.Altered.OnlyForeignKeys ? ForeignKeys : AnyTable)] = queued;
         Version++;
     }
 

@@ -26,6 +26,9 @@ internal sealed class AlteredTables
     private long? _definedAt = Stopwatch.GetTimestamp();
     private long _listedVersion = -1;
 
+    /// <summary>The epoch and the members' versions for which the foreign keys were last listed; empty: all run one series.</summary>
+    private string _mixed = "";
+
     /// <summary>The tables' files before all statements that are not read yet.</summary>
     private TableFiles _files = TableFiles.Unknown;
     private bool _filesAreOld = true;
@@ -67,12 +70,14 @@ internal sealed class AlteredTables
 
             if (leads)
             {
+                WatchSeries(view);
                 ReadLog(_log, cancellation);
                 _queue.Confirm([.. view.Members.Where(m => m.Id != view.Self && m.IsMember())]);
             }
             else
             {
                 _queue.Clear();
+                _mixed = "";
                 ForgetFiles();
             }
 
@@ -150,11 +155,33 @@ internal sealed class AlteredTables
         }
     }
 
+    /// <summary>
+    /// Another series may give a column's REFERENCES another meaning. What an earlier leader has listed is not known, so each one begins
+    /// with all foreign keys. No switchover, and so no step of an upgrade or its way back, passes that comparison.
+    /// </summary>
+    private void WatchSeries(ClusterView view)
+    {
+        var versions = view.Members.Where(m => m.IsMember() && m.MysqlVersion.Length > 0).Select(m => m.MysqlVersion).ToList();
+        var before = _mixed;
+        _mixed = versions.Exists(version => MysqlVersions.CompareSeries(version, versions[0]) != 0)
+            ? $"{view.Epoch} {string.Join(' ', versions)}"
+            : "";
+        if (_mixed.Length > 0 && _mixed != before)
+        {
+            _queue.AddForeignKeys();
+        }
+    }
+
     private void ReadLog(DefinitionLog log, CancellationToken cancellation)
     {
         foreach (var statement in log.ReadNew(cancellation))
         {
             _queue.Add(statement, _files);
+            if (_mixed.Length > 0 && statement.HasColumnReference)
+            {
+                _queue.AddForeignKeys();
+            }
+
             _definedAt = Stopwatch.GetTimestamp();
             _filesAreOld = true;
         }

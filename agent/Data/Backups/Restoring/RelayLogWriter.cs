@@ -80,7 +80,9 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
             statements[transaction.Start] = PlainText.OneLine($"{statement.Verb} {statement.Table}");
         }
 
-        foreach (var one in LogEvents.Of(name, log))
+        var transactions = LogEvents.Of(name, log).ToList();
+        log = statements.Count > 0 ? log with { Events = IgnoredReferences.RemovedFrom(log.Events) } : log;
+        foreach (var one in transactions)
         {
             if (here.Contains(one.Source, one.Number))
             {

@@ -106,6 +106,21 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
         await AllHaveTheLeadersRowsAsync("SELECT CONCAT(h, (SELECT COUNT(*) FROM kept.vectors)) FROM kept.hashed, kept.notes");
     }
 
+    [Fact(Skip = Needs, SkipUnless = nameof(Has.ThreeMysqlVersions), SkipType = typeof(Has))]
+    public async Task A_foreign_key_that_only_the_new_series_makes_survives_the_way_back()
+    {
+        await BeginAsync(Pinned);
+        await UpgradeAsync(["--mysqld", Newest, "--no-rehearsal"], "8.4.2", "9.", "9.");
+        _ = await AskAsync(Leader, "CREATE TABLE kept.child (id INT PRIMARY KEY, note INT REFERENCES kept.notes (id) ON DELETE CASCADE)");
+        _ = await AskAsync(Leader, "INSERT kept.notes VALUES (1), (2); INSERT kept.child VALUES (1, 1), (2, 2)");
+
+        await UpgradeAsync(["--back"], "8.4.2", "8.4.2", "8.4.2");
+
+        _ = await AskAsync(Leader, "DELETE FROM kept.notes WHERE id = 1");
+        Assert.Equal("2", await AskAsync(Leader, "SELECT id FROM kept.child"));
+        await AllHaveTheLeadersRowsAsync("SELECT id FROM kept.child");
+    }
+
     private static async Task<string> RunAsync(string baseIp, params string[] words)
     {
         var (exit, output, errors) = await SandboxProgram.TryAtAsync(baseIp, words, within: 900);

@@ -42,6 +42,25 @@ public sealed class AlteredQueueTests
         Assert.DoesNotContain(_queue.Listed(), altered => altered.Undecided);
     }
 
+    [Theory]
+    [InlineData("CREATE TABLE t (p INT REFERENCES u (id))", true)]
+    [InlineData("CREATE TABLE t (p INT REFERENCES u (id), q INT, FOREIGN KEY (q) REFERENCES u (id))", true)]
+    [InlineData("ALTER TABLE t DROP FOREIGN KEY k, ADD p INT NULL references u (id)", true)]
+    [InlineData("ALTER TABLE t ADD CONSTRAINT k FOREIGN KEY (q) REFERENCES u (id)", false)]
+    [InlineData("CREATE TABLE t (`references` INT COMMENT 'REFERENCES')", false)]
+    public void A_reference_that_only_some_series_make_a_key_is_recognised(string statement, bool expected) =>
+        Assert.Equal(expected, TableStatement.Read("s", statement)!.HasColumnReference);
+
+    [Fact]
+    public void Foreign_keys_are_listed_once_and_anew_beside_the_entry_for_all_tables()
+    {
+        var queue = new AlteredQueue([new QueuedTable(new AlteredTable(1))], lastId: 1);
+        queue.AddForeignKeys();
+        queue.AddForeignKeys();
+
+        Assert.Equal([new AlteredTable(1), new AlteredTable(3) { OnlyForeignKeys = true }], queue.Listed());
+    }
+
     [Fact]
     public void A_table_is_compared_if_its_files_are_unknown_before_or_after()
     {
