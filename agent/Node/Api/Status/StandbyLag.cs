@@ -3,7 +3,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Api;
 
-/// <summary>On a standby, a limit of the lag is about the primary's commits, and not only about those of the standby's own leader.</summary>
+/// <summary>On a standby, a limit of the lag is about the primary's commits, and not only about its own leader's.</summary>
 internal static class StandbyLag
 {
     /// <summary>Empty: this is no standby, or the node's rows are recent enough.</summary>
