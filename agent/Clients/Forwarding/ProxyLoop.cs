@@ -34,7 +34,6 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     private readonly ConcurrentQueue<(ClientPort Port, int Client)> _given = new();
     private ClientRoutes? _routes;
     private int _clients;
-    private long _countedBytes;
     private long _now;
     private long _nextCheckAt;
     private long _askAgainAt;
@@ -107,7 +106,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
                 Close(idle);
             }
 
-            CountBytes();
+            _relay.CountIn(_counters);
         }
     }
 
@@ -138,16 +137,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             Close(session);
         }
 
-        CountBytes();
-    }
-
-    private void CountBytes()
-    {
-        if (_relay.Carried != _countedBytes)
-        {
-            _counters.Add(ProxyCount.Bytes, _relay.Carried - _countedBytes);
-            _countedBytes = _relay.Carried;
-        }
+        _relay.CountIn(_counters);
     }
 
     private void Handle(Readiness ready, ulong token)

@@ -10,12 +10,20 @@ internal sealed class Relay(long mostHeld)
     private const int Piece = 64 * 1024;
     private const int SmallPiece = 4 * 1024;
     private readonly byte[] _piece = GC.AllocateArray<byte>(Piece, pinned: true);
+    private long _uncounted;
 
     /// <summary>How many bytes are buffered now.</summary>
     public long Held { get; private set; }
 
-    /// <summary>How many bytes were passed on since the start.</summary>
-    public long Carried { get; private set; }
+    /// <summary>Adds the bytes that were passed on since the last call.</summary>
+    public void CountIn(ProxyCounters counters)
+    {
+        if (_uncounted > 0)
+        {
+            counters.Add(ProxyCount.Bytes, _uncounted);
+            _uncounted = 0;
+        }
+    }
 
     /// <summary>Reads one piece from an end, if nothing is buffered for the other one. False: the connection is broken.</summary>
     /// <param name="taken">The bytes; valid until the next call.</param>
@@ -56,7 +64,7 @@ internal sealed class Relay(long mostHeld)
         }
 
         var taken = Math.Max(sent, 0);
-        Carried += taken;
+        _uncounted += taken;
         if (taken < bytes.Length)
         {
             to.Hold(bytes[taken..]);
@@ -82,7 +90,7 @@ internal sealed class Relay(long mostHeld)
 
         to.Took(sent);
         Held -= sent;
-        Carried += sent;
+        _uncounted += sent;
         return true;
     }
 
