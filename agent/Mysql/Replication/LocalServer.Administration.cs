@@ -38,6 +38,9 @@ public sealed partial class LocalServer
     public Task<Outcome<ImmutableArray<ServerSession>>> BusyClientsAsync(CancellationToken cancellation) =>
         RunAsync(_busy, ServerSession.BusyAsync, cancellation);
 
+    public Task<Outcome<ImmutableArray<OpenRead>>> OpenReadsAsync(CancellationToken cancellation) =>
+        RunAsync(_busy, OpenReads.AllAsync, cancellation);
+
     public Task<Outcome<ImmutableArray<DiskUser>>> DiskUsersAsync(CancellationToken cancellation) =>
         RunAsync(_busy, DiskUser.AllAsync, cancellation);
 
@@ -62,13 +65,6 @@ public sealed partial class LocalServer
     /// <summary>After the error log was moved away, mysqld continues in a new file.</summary>
     public Task<Outcome<Nothing>> ReopenErrorLogAsync(CancellationToken cancellation) =>
         OnOwnConnectionAsync(Statements.ReopenErrorLog, cancellation);
-
-    /// <summary>Called regularly on a leader: records events that users disabled, and enables those from a follower's dump.</summary>
-    public Task<Outcome<int>> SettleEventsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Events.SettleAsync, cancellation);
-
-    public Task<Outcome<long>> CountDefinitionWarningsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Events.CountDefinitionWarningsAsync, cancellation);
 
     /// <summary>On a leader: adds missing named time zones, and replaces outdated ones.</summary>
     /// <param name="read">Returns the output of mysql_tzinfo_to_sql; called only if needed.</param>

@@ -68,16 +68,11 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
             await _error.WriteLineAsync($"changed since, and left out: {PlainText.OneLine(row)}");
         }
 
-        foreach (var table in undo.WithoutKey)
-        {
-            Warn($"{table} has no key, so a second undo would insert its rows again");
-        }
-
         if (undo.Rows.Count == 0)
         {
             throw new RestoreRefusedException(
                 $"{undo.Transaction.Gtid} has no rows that are still as it left them; "
-                + "it may be undone already");
+                + "list what changed since with 'mysqlha backup find'");
         }
 
         var summary = PlainText.OneLine($"{undo.Transaction}: {_report.Transaction.Summary()}");
@@ -93,15 +88,14 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
 
     private void PrintScript(Undo undo, string summary)
     {
-        foreach (var table in undo.ComputedByZone)
+        if (undo.ComputedByZone.FirstOrDefault() is { } table)
         {
-            Warn(
-                $"this SQL computes the generated columns of {table} in UTC; "
+            throw new RestoreRefusedException(
+                $"printed SQL would compute the generated columns of {table} in UTC; "
                 + "use --apply, which checks their values");
         }
 
-        string[] opening = [Undo.Settings, "START TRANSACTION"];
-        var script = opening.Concat(undo.Statements().Select(one => one.Sql)).Append("COMMIT");
+        var script = undo.Script();
         _report.Outcome = ChangeOutcome.Possible;
         _report.Message = "nothing was changed; pass --apply to run the statements";
         if (IsJson)
@@ -144,12 +138,6 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
         {
             await _output.WriteLineAsync(_report.Message);
         }
-    }
-
-    private void Warn(string warning)
-    {
-        _report.Warnings.Add(warning);
-        _error.WriteLine(PlainText.OneLine($"warning: {warning}"));
     }
 
     private void Advise(NotReversibleException refusal)

@@ -22,6 +22,7 @@ internal sealed class ServerUpkeep(
     private static readonly TimeSpan AwaitedEvery = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(30);
     private bool _anyBusy;
+    private ImmutableArray<OpenRead> _reads = [];
 
     public NotesUpkeep Notes { get; } = new(options.ClientFile, setup, loop);
 
@@ -34,13 +35,14 @@ internal sealed class ServerUpkeep(
         var accounts = new AccountUpkeep(setup, loop);
         var zones = new TimeZoneUpkeep(setup.Options.Command, logger);
         var load = new LoadUpkeep();
+        var events = new EventUpkeep(loop);
         var engines = new EngineUpkeep(options.MysqldDirectory, loop);
         var shown = new CertificateUpkeep(setup, host, certificate, loop);
         var cache = new CacheUpkeep(options, setup, host, loop);
         return Task.WhenAll(
             RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
-            RepeatAsync(Every, WhileLeading(WhenWritable(SettleEventsAsync)), EffectLog.EventsNotKept, cancellation),
+            RepeatAsync(Every, WhileLeading(WhenWritable(events.CheckAsync)), EffectLog.EventsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(engines.CheckAsync), EffectLog.EnginesNotKnown, cancellation),
             RepeatAsync(Every, ClientsAsync, Failed("the client sessions"), cancellation),
             RepeatAsync(NotesEvery, WhileLeading(WhenWritable(zones.CheckAsync)), Failed("the time zones"), cancellation),
@@ -67,13 +69,6 @@ internal sealed class ServerUpkeep(
 
     private static Action<ILogger, string> Failed(string what) => (to, why) => NodeLog.CheckFailed(to, what, why);
 
-    /// <summary>Keeps scheduled events as users left them. Errors are reported when the next leader enables events.</summary>
-    private static async Task<string> SettleEventsAsync(LocalServer server, CancellationToken life)
-    {
-        _ = await server.SettleEventsAsync(life);
-        return "";
-    }
-
     private TimeSpan NotesEvery() => Notes.IsAwaited ? AwaitedEvery : Every;
 
     /// <summary>If the query fails, the last result stays valid.</summary>
@@ -88,7 +83,16 @@ internal sealed class ServerUpkeep(
         if (outcome is Outcome<ImmutableArray<ServerSession>>.Done { Value: var busy } && (_anyBusy || !busy.IsEmpty))
         {
             _anyBusy = !busy.IsEmpty;
-            loop.PostOrWait(new ClientsNoted([.. busy.Select(ServerEffects.SessionOf)]));
+            if (busy.IsEmpty || loop.LeaseRuns())
+            {
+                _reads = [];
+            }
+            else if (await server.OpenReadsAsync(host.Life) is Outcome<ImmutableArray<OpenRead>>.Done { Value: var reads })
+            {
+                _reads = reads;
+            }
+
+            loop.PostOrWait(new ClientsNoted([.. busy.Select(ServerEffects.SessionOf)]) { Reads = _reads });
             await Notes.CheckBlockedTableAsync(Leader, busy, host.Life);
         }
 
