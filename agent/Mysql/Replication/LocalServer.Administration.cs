@@ -63,13 +63,6 @@ public sealed partial class LocalServer
     public Task<Outcome<Nothing>> ReopenErrorLogAsync(CancellationToken cancellation) =>
         OnOwnConnectionAsync(Statements.ReopenErrorLog, cancellation);
 
-    /// <summary>Called regularly on a leader: records events that users disabled, and enables those from a follower's dump.</summary>
-    public Task<Outcome<int>> SettleEventsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Events.SettleAsync, cancellation);
-
-    public Task<Outcome<long>> CountDefinitionWarningsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Events.CountDefinitionWarningsAsync, cancellation);
-
     /// <summary>On a leader: adds missing named time zones, and replaces outdated ones.</summary>
     /// <param name="read">Returns the output of mysql_tzinfo_to_sql; called only if needed.</param>
     public async Task<Outcome<ZonesLoaded>> LoadTimeZonesAsync(ZoneFiles files, Func<Task<string>> read, CancellationToken cancellation)

@@ -34,13 +34,14 @@ internal sealed class ServerUpkeep(
         var accounts = new AccountUpkeep(setup, loop);
         var zones = new TimeZoneUpkeep(setup.Options.Command, logger);
         var load = new LoadUpkeep();
+        var events = new EventUpkeep(loop);
         var engines = new EngineUpkeep(options.MysqldDirectory, loop);
         var shown = new CertificateUpkeep(setup, host, certificate, loop);
         var cache = new CacheUpkeep(options, setup, host, loop);
         return Task.WhenAll(
             RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
-            RepeatAsync(Every, WhileLeading(WhenWritable(SettleEventsAsync)), EffectLog.EventsNotKept, cancellation),
+            RepeatAsync(Every, WhileLeading(WhenWritable(events.CheckAsync)), EffectLog.EventsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(engines.CheckAsync), EffectLog.EnginesNotKnown, cancellation),
             RepeatAsync(Every, ClientsAsync, Failed("the client sessions"), cancellation),
             RepeatAsync(NotesEvery, WhileLeading(WhenWritable(zones.CheckAsync)), Failed("the time zones"), cancellation),
@@ -66,13 +67,6 @@ internal sealed class ServerUpkeep(
     }
 
     private static Action<ILogger, string> Failed(string what) => (to, why) => NodeLog.CheckFailed(to, what, why);
-
-    /// <summary>Keeps scheduled events as users left them. Errors are reported when the next leader enables events.</summary>
-    private static async Task<string> SettleEventsAsync(LocalServer server, CancellationToken life)
-    {
-        _ = await server.SettleEventsAsync(life);
-        return "";
-    }
 
     private TimeSpan NotesEvery() => Notes.IsAwaited ? AwaitedEvery : Every;
 
