@@ -141,6 +141,27 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
         return counts;
     }
 
+    /// <summary>After the count: checks the foreign keys that the load did not check, and enables the events.</summary>
+    public async Task FinishAsync(CancellationToken cancellation)
+    {
+        using var session = new LeaderSession(find, cancellation) { Patience = Patience };
+        var plan = Loaded!;
+
+        // A script may have dropped or renamed a table without the inventory knowing it.
+        var server = await ServerContents.ReadAsync(session);
+        foreach (var table in plan.Inventory.All.Where(o => o.OwesKeyChecks == true && server.Inventory.Find("TABLE", o.Name) is not null))
+        {
+            if (await session.RetryAsync(Whole, () => Orphans.KeyAsync(session, table.Name)) is { } key)
+            {
+                throw new ImportException(
+                    new Place(table.FilledBy!),
+                    $"rows of {table} violate the foreign key {Quoted.Of(key)}; correct them, or begin with SET foreign_key_checks = 0");
+            }
+        }
+
+        await plan.Events.EnableAsync(session, plan);
+    }
+
     private void CheckStatedRows(Plan plan)
     {
         if (!plan.Inventory.KnowsRows)

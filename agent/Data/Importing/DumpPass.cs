@@ -24,6 +24,13 @@ internal sealed class DumpPass(
             await CollectAsync(() => FileAsync(file));
         }
 
+        foreach (var name in source.LeftOut)
+        {
+            plan.Obstacles.Add(
+                new Place(name),
+                "this script would be left out; put it beside the others as .sql, .sql.gz or .sql.zst, or move it out of the dump");
+        }
+
         if (plan.Schemas.Count == 0 && plan.Obstacles.Count == 0)
         {
             plan.Obstacles.Add(

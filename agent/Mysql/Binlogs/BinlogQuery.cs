@@ -66,7 +66,7 @@ public sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
         };
     }
 
-    public LoggedStatement ToStatement() => new(Schema, Text, Dialect);
+    public LoggedStatement ToStatement() => new(Schema, Text, Dialect) { ChangedDictionary = EngineCommits };
 
     /// <summary>The character set of a collation, as far as it matters for <see cref="SqlDialect"/>.</summary>
     private static string NameOf(int collation) => collation switch

@@ -1,5 +1,6 @@
 using MySqlHa.Administration;
 using MySqlHa.Connections;
+using MySqlHa.Model;
 using static MySqlHa.Connections.Outcomes;
 
 namespace MySqlHa.Replication;
@@ -7,10 +8,20 @@ namespace MySqlHa.Replication;
 // A leader's regular work on users' events and tables.
 public sealed partial class LocalServer
 {
-    /// <summary>Called regularly on a leader: records events that users disabled, and enables those from a follower's dump.</summary>
-    public Task<Outcome<int>> SettleEventsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Events.SettleAsync, cancellation);
+    public EventKeeper EventKeeper { get; } = new();
 
-    public Task<Outcome<long>> CountDefinitionWarningsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Events.CountDefinitionWarningsAsync, cancellation);
+    /// <inheritdoc cref="EventKeeper.SettleAsync"/>
+    public Task<Outcome<int>> SettleEventsAsync(CancellationToken cancellation) =>
+        RunAsync(_slow, EventKeeper.SettleAsync, cancellation);
+
+    /// <inheritdoc cref="RefusedTables.CountAsync"/>
+    public Task<Outcome<(long Definitions, long Warnings)>> CountDefinitionsAsync(CancellationToken cancellation) =>
+        RunAsync(_slow, RefusedTables.CountAsync, cancellation);
+
+    /// <inheritdoc cref="RefusedTables.RefuseAsync"/>
+    public async Task<Outcome<List<string>>> RefuseTablesAsync(IEnumerable<(TableName, string)> created, CancellationToken cancellation)
+    {
+        await using var session = new MysqlSession(_access); // it waits for clients' locks
+        return await RunAsync(session, connection => RefusedTables.RefuseAsync(connection, created), cancellation);
+    }
 }

@@ -195,7 +195,7 @@ public sealed partial class LocalServer : IAsyncDisposable
     /// acknowledgement.
     /// </summary>
     public Task<Outcome<int>> EnableEventsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, Leading.EnableEventsAsync, cancellation);
+        RunAsync(_slow, connection => Leading.EnableEventsAsync(connection, EventKeeper), cancellation);
 
     /// <summary>R12: commits a marker. Returns when it was acknowledged; several may be under way.</summary>
     public Task<Outcome<MarkerCommitted>> MarkerAsync(long epoch, CancellationToken cancellation) =>

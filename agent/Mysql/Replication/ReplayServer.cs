@@ -3,6 +3,7 @@ using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Replication;
 
@@ -90,6 +91,14 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     /// <summary>The same for a standby, whose own accounts these statements create.</summary>
     public Task<Outcome<ImmutableArray<string>>> SettleForStandbyAsync(IReadOnlyList<string> own, CancellationToken cancellation) =>
         Outcomes.RunAsync(_session, connection => RestoredData.SettleForStandbyAsync(connection, own), cancellation);
+
+    /// <inheritdoc cref="EventKeeper.LastChangeAsync"/>
+    public Task<Outcome<DateTimeOffset?>> LastEventChangeAsync(CancellationToken cancellation) =>
+        Outcomes.RunAsync(_session, EventKeeper.LastChangeAsync, cancellation);
+
+    /// <inheritdoc cref="EventKeeper.ApplyAsync"/>
+    public Task<Outcome<Nothing>> ApplyEventsAsync(IEnumerable<(GtidSet, EventStatement)> logged, CancellationToken cancellation) =>
+        Outcomes.RunAsync(_session, connection => EventKeeper.ApplyAsync(connection, logged), cancellation);
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 

@@ -95,6 +95,17 @@ internal sealed class ImportRun(
             return ExitCodes.Error;
         }
 
+        try
+        {
+            await import.FinishAsync(cancellation);
+        }
+        catch (Exception e) when (e is ImportException or OperationCanceledException)
+        {
+            var cause = e is ImportException ? PlainText.OneLine(e.Message) : "interrupted";
+            Fail(ChangeOutcome.Failed, $"{cause}. The rows are loaded, but the dump's events may be disabled; import again with --yes");
+            return ExitCodes.Error;
+        }
+
         var rows = counts.Sum(table => table.Rows);
         return Succeed(
             ChangeOutcome.Done,

@@ -72,6 +72,8 @@ internal sealed class LogReplay(
             await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
+
+        await ArchivedEvents.ApplyAsync(archive, await host.WithAsync(null, cancellation), plan, cancellation);
     }
 
     /// <summary>Waits until clients have recovered, but no longer than the last batch took.</summary>

@@ -57,6 +57,9 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
     /// <summary>How long it waits for a leader. Raise it once one was reached: until then, the address may be wrong.</summary>
     public TimeSpan Patience { get; set; } = ShortPatience;
 
+    /// <summary>A name as a string, in any character set and SQL mode of the session.</summary>
+    internal static string Literal(string name) => $"_utf8mb3 x'{Convert.ToHexString(Encoding.UTF8.GetBytes(name))}'";
+
     public static bool IsLost(Exception e)
     {
         if (e is not RefusedException { Error: var error })

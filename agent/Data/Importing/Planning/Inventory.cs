@@ -40,6 +40,9 @@ public sealed class KnownObject(string kind, TableName name)
     /// <summary>It gets rows by REPLACE or INSERT IGNORE, so it may have fewer than the dump.</summary>
     public bool MergesRows { get; set; }
 
+    /// <summary>The script wants the foreign keys of all its rows to be checked, but the load does not do that. Null: no rows.</summary>
+    public bool? OwesKeyChecks { get; set; }
+
     /// <summary>Null: they have to be read from the server. Empty: they are unknown.</summary>
     public KnownColumn[]? Columns { get; set; }
 

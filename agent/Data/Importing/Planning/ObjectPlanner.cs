@@ -301,26 +301,20 @@ internal sealed class ObjectPlanner(
         }
 
         var created = _inventory.Add(new KnownObject(kind, name) { Owner = owner });
+        var with = BinaryDefinitions.Adapt(t, created, Settings, isByProgram, plan.Obstacles);
         if (kind == "TABLE")
         {
             var definition = new TableDefinition(t, body, name);
             definition.Adapt(plan);
-            var step = Definition(t, Settings.ForTables());
+            var step = Definition(t, with.ForTables());
             steps.Add(step with { Table = created, Definition = definition });
             return;
         }
 
-        if (kind == "EVENT" && !t.Has("DISABLE"))
-        {
-            _inventory.KnowsRows = false;
-            plan.Warnings.Add(
-                t.Place,
-                $"{created} runs as soon as it is loaded; disable it if that is too early");
-        }
-
+        plan.Events.Adapt(t, with);
         HiddenState.OfCode(t, created, Settings.Mode ?? _inventory.DefaultMode, plan.Warnings);
         var functions = kind == "VIEW" ? ViewNeeds.Check(t, created, plan) : [];
-        steps.Add(Definition(t, Settings) with { Table = owner, Functions = functions });
+        steps.Add(Definition(t, with) with { Table = owner, Functions = functions });
     }
 
     private bool Alter(Tokens t, int at)

@@ -17,6 +17,8 @@ public sealed class Plan(Inventory inventory, string? target)
 
     public Findings Warnings { get; } = new();
 
+    internal DumpedEvents Events => field ??= new DumpedEvents(Warnings);
+
     /// <summary>Changes of what the cluster had before.</summary>
     public Findings Overwrites { get; } = new();
 

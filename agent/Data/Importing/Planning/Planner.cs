@@ -89,6 +89,7 @@ internal sealed class Planner
         table.Rows += rows.Count;
         table.MergesRows |= rows.Merges;
         _plan.Inventory.KnowsRows &= !table.HasTriggers && table.Kind == "TABLE";
+        table.OwesKeyChecks = table.OwesKeyChecks != false && !table.IsOld && Settings.ChecksForeignKeys && _file.Schema is null;
         var checksForeignKeys = table.IsOld && Settings.ChecksForeignKeys;
         return scanned with { Settings = step.Settings.ForRows(rows.IsStrict, checksForeignKeys) };
     }
@@ -197,6 +198,7 @@ internal sealed class Planner
         var isLoaded = EnterSchema(t.Place);
         if (isLoaded)
         {
+            _plan.Events.Adapt(t, Settings);
             var all = t.RowsAt > 0 ? new Tokens(t.Statement, Settings.Dialect, withRows: true) : t;
             _steps.Add(Other(all));
         }

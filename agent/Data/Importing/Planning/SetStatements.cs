@@ -19,6 +19,9 @@ internal sealed class SetStatements(
         "STRICT_ALL_TABLES", "STRICT_TRANS_TABLES", "TIME_TRUNCATE_FRACTIONAL", "TRADITIONAL",
     ];
 
+    /// <summary>MariaDB's modes without which the same statement gives another result.</summary>
+    private static readonly string[] ModesWithMeaning = ["EMPTY_STRING_IS_NULL", "ORACLE", "SIMULTANEOUS_ASSIGNMENT"];
+
     private static readonly string[] ClusterSettings =
     [
         "sql_log_bin", "gtid_next", "default_storage_engine", "storage_engine",
@@ -191,6 +194,13 @@ internal sealed class SetStatements(
     {
         var all = mode.ToUpperInvariant()
             .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (all.Intersect(ModesWithMeaning).FirstOrDefault() is { } needed)
+        {
+            throw new ImportException(
+                place,
+                $"the SQL mode {Quoted.Of(needed)} changes results, and MySQL does not have it; adapt the statements, and remove the mode");
+        }
+
         foreach (var unknown in all.Except(Modes))
         {
             adapted.Add(

@@ -174,6 +174,7 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
                     t.PlaceOf(at),
                     "the cluster does not encrypt single tables; encrypt its disks, and remove the option");
                 break;
+            case ("key_block_size", var size) when t.Depth(at) == 0 && !Compresses(size):
             case ("row_format", "fixed" or "page"):
             case ("transactional" or "page_checksum" or "page_compressed" or "page_compression_level" or "tablespace", _):
             case ("data" or "index", _) when t[at + 1] == "DIRECTORY":
@@ -183,6 +184,13 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
                     $"left out the storage option {t.Name(at)} {Quoted.Of(t.Name(value))}");
                 break;
         }
+    }
+
+    /// <summary>InnoDB refuses any other KEY_BLOCK_SIZE. Older servers ignored it, and other engines have other sizes.</summary>
+    private bool Compresses(string keyBlockSize)
+    {
+        var format = t[t.Skip(t.Find("ROW_FORMAT", Options, 0) + 1, "=")];
+        return keyBlockSize == "0" || (keyBlockSize is "1" or "2" or "4" or "8" or "16" && format is "" or "DEFAULT" or "COMPRESSED");
     }
 
     /// <summary>A harmless option takes its place, so that the commas around it stay valid.</summary>

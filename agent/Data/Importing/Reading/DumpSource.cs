@@ -9,6 +9,7 @@ namespace MySqlHa.Importing;
 public sealed partial class DumpSource(string name) : IDisposable
 {
     /// <summary>Metadata is read into memory, and a small compressed file can have any size.</summary>
+    private const FileAttributes Unvisited = FileAttributes.Hidden | FileAttributes.ReparsePoint;
     private const int MaxMetadata = 64 << 20;
 
     /// <summary>Ends files that include each other.</summary>
@@ -32,6 +33,9 @@ public sealed partial class DumpSource(string name) : IDisposable
     /// <summary>The numbers of rows in mydumper's metadata.</summary>
     public Dictionary<TableName, long> StatedRows { get; } = [];
 
+    /// <summary>The scripts that are left out because of their folder or compression, unless another one has included them.</summary>
+    public SortedSet<string> LeftOut { get; } = new(StringComparer.Ordinal);
+
     /// <summary>It can be read only once, so it cannot be checked in advance.</summary>
     public bool IsPipe { get; private init; }
 
@@ -51,7 +55,11 @@ public sealed partial class DumpSource(string name) : IDisposable
             if (Directory.Exists(path))
             {
                 var folder = new DirectoryInfo(path);
-                source.Ignored.AddRange(folder.EnumerateDirectories().Select(inner => inner.Name));
+                source.Ignored.AddRange(folder.EnumerateDirectories().Select(one => one.Name));
+                var everywhere = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = Unvisited };
+                var inner = folder.EnumerateDirectories("*", new EnumerationOptions()).Where(one => one.LinkTarget is null)
+                    .SelectMany(one => one.EnumerateFiles("*", everywhere)).Select(file => Path.GetRelativePath(path, file.FullName));
+                source.LeftOut.UnionWith(inner.Where(file => Script().IsMatch(file)));
                 var files = folder.EnumerateFiles();
                 source.Arrange(files.Select(f => new DumpFile(f.Name, f.Length, f.OpenRead)));
                 return source;
@@ -120,6 +128,7 @@ public sealed partial class DumpSource(string name) : IDisposable
                 $"{Quoted.Of(path)} would be loaded again; remove the line, or pass only the main file");
         }
 
+        _ = LeftOut.Remove(file.Name);
         return file;
     }
 
@@ -195,6 +204,7 @@ public sealed partial class DumpSource(string name) : IDisposable
 
         var names = others.Select(file => file.Name);
         Ignored.AddRange(names.Where(file => !file.EndsWith("metadata", StringComparison.Ordinal)));
+        LeftOut.UnionWith(names.Where(file => Script().IsMatch(file)));
         var hasMetadata = others.Exists(file => Plain(file) is "metadata" or "metadata.partial");
         if (hasMetadata || Files.Exists(file => Rank(file) == 0))
         {
@@ -284,6 +294,9 @@ public sealed partial class DumpSource(string name) : IDisposable
             };
         }
     }
+
+    [GeneratedRegex(@"\.sql(\.(gz|zst|xz|bz2|lz4|lz|lzma|lzo|br|7z|zip|rar|z|gpg|age|enc))*$", RegexOptions.IgnoreCase)]
+    private static partial Regex Script();
 
     [GeneratedRegex(@"(?:^|[-_])(schema(?:-[a-z]+)?|routines)\.sql$")]
     private static partial Regex Kind();

@@ -1,6 +1,7 @@
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
@@ -41,6 +42,12 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
             found.Add($"{OtherFormat(source)} on the source, and let its clients reconnect");
         }
 
+        // The link began without such tables. In the cluster they have become InnoDB tables.
+        var tables = await both.Source.RunAsync(
+            "SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name, ENGINE FROM information_schema.TABLES"
+            + $" WHERE ENGINE <> 'InnoDB' AND {UserSchemas.Condition("TABLE_SCHEMA")}");
+        Add(found, tables.Where(row => OwnEngines.Include(row.Text("ENGINE"))).Select(row => row.Text("name")),
+            "these tables have an engine that the cluster lacks", "drop them on the source");
         if (source.RunsEvents && !source.CanNameDefiners)
         {
             var enabled = await ScheduledEvents.EnabledAsync(both.Source);

@@ -36,7 +36,7 @@ internal static class ScheduledEvents
     /// <summary>Records and returns the events that the cluster runs.</summary>
     public static async Task<List<string>> ObserveClusterAsync(TableReader cluster)
     {
-        _ = await cluster.UseAsync(Events.SettleAsync);
+        _ = await cluster.UseAsync(new EventKeeper().SettleAsync);
         var enabled = await EnabledAsync(cluster);
         var known = await RunningEvents.ReadAsync(cluster);
         await RunningEvents.WriteAsync(cluster, known, [.. enabled]);
@@ -54,8 +54,7 @@ internal static class ScheduledEvents
 
         var running = await RunningEvents.ReadAsync(cluster);
         var held = all.FindAll(e => !running.Contains(NameOf(e)));
-        var released = all.Where(e => running.Contains(NameOf(e)));
-        _ = await cluster.UseAsync(c => Events.KeepDisabledAsync(c, held, released));
+        _ = await cluster.UseAsync(c => DisabledEvents.DeclareAsync(c, held));
         foreach (var found in held.Where(e => e.Flag("enabled")))
         {
             // The leader that made the copy has them enabled. In the state that they have on followers, the list decides.

@@ -73,6 +73,13 @@ public static class Adopting
             await connection.ExecuteAsync(shield);
         }
 
+        // The data may come from a replica, whose log says that its events are enabled.
+        var events = await connection.QueryAsync(Events.All);
+        if (events.Length > 0)
+        {
+            _ = await DisabledEvents.DeclareAsync(connection, events.Where(row => !row.Flag("enabled")));
+        }
+
         var addMark = string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL gtid_purged = '+{mark:D}:1'");
         await connection.ExecuteAsync(addMark);
         return default;

@@ -51,9 +51,8 @@ public static class RestoredData
 
         try
         {
-            // Events that arrived by replication are shown as disabled. Which ones users had disabled is recorded in the schema that is
-            // removed.
-            _ = await Events.SettleAsync(connection);
+            // The list of disabled events is in the schema that is removed.
+            _ = await new EventKeeper().SettleAsync(connection);
         }
         catch (RefusedException e)
         {

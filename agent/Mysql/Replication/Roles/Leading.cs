@@ -216,10 +216,21 @@ internal static class Leading
         return default;
     }
 
-    public static async Task<int> EnableEventsAsync(DbConnection connection)
+    /// <summary>The scheduler starts last, so that no event runs in a wrong state.</summary>
+    public static async Task<int> EnableEventsAsync(DbConnection connection, EventKeeper events)
     {
-        await connection.ExecuteAsync(Statements.EventScheduler(on: true));
-        return await Events.SettleAsync(connection);
+        try
+        {
+            var enabled = await events.SettleAsync(connection);
+            await connection.ExecuteAsync(Statements.EventScheduler(on: true));
+            return enabled;
+        }
+        catch (RefusedException)
+        {
+            // The other events do not wait for one that cannot be decided.
+            await connection.ExecuteAsync(Statements.EventScheduler(on: true));
+            throw;
+        }
     }
 
     /// <summary>

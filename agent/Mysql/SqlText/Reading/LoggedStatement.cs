@@ -36,6 +36,12 @@ public sealed partial class LoggedStatement
     /// <summary>Null: it is no DDL about tables.</summary>
     public TableStatement? Ddl { get; }
 
+    /// <summary>Null: it is not about a scheduled event.</summary>
+    public EventStatement? AboutEvent => EventStatement.Read(_schema, Tokens);
+
+    /// <summary>It was logged together with a change of the data dictionary.</summary>
+    public bool ChangedDictionary { get; init; }
+
     public StatementKind Kind => (Tokens[0], Tokens[1]) switch
     {
         _ when Ddl is not null => StatementKind.Tables,

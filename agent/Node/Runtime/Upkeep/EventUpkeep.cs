@@ -1,17 +1,21 @@
+using MySqlHa.Connections;
+using MySqlHa.Core;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>On a leader: keeps scheduled events as users left them.</summary>
+/// <summary>On a leader: keeps scheduled events as their owners left them, and names those that stay off for another reason.</summary>
 internal sealed class EventUpkeep(DeferredLoop loop)
 {
     public async Task<string> CheckAsync(LocalServer server, CancellationToken life)
     {
-        if (loop.LeaseRuns())
+        var outcome = await server.SettleEventsAsync(life);
+        foreach (var note in server.EventKeeper.TakeNotes())
         {
-            _ = await server.SettleEventsAsync(life);
+            loop.PostOrWait(new AccountsNoted(new Reason("event-off", note)));
         }
 
-        return "";
+        return outcome is Outcome<int>.Refused refused ? refused.Refusal.Sentence : "";
     }
 }

@@ -34,6 +34,12 @@ internal static class NodeReasons
         new(["engine-replaced"],
             "A statement asked for a table of another engine, and the table was created with InnoDB",
             "Nothing. If the application needs the other engine, it cannot use this cluster"),
+        new(["engine-refused"],
+            "A statement created a table of an engine such as MERGE, BLACKHOLE or FEDERATED, and the leader removed or renamed it",
+            "Use InnoDB, or a view with `UNION ALL` in place of MERGE. Drop a renamed table"),
+        new(["event-off"],
+            "A scheduled event stays disabled, because it was defined with `DISABLE ON REPLICA`, or its schedule is over",
+            "Run `ALTER EVENT … ENABLE` for each one that you need"),
     ]);
 
     public static ReasonGroup Identity { get; } = new("Identity, files and hooks",

@@ -42,6 +42,16 @@ public sealed class DumpTests(SandboxCluster cluster)
             async () => string.Join(' ', await cluster[leader].EventsAsync("engine-replaced"))
                 .Contains("shop.old (MyISAM)", StringComparison.Ordinal));
 
+        _ = await terminal.SqlAsync(
+            "app.cnf",
+            "CREATE TABLE shop.both (id INT) ENGINE = MERGE; CREATE EVENT shop.wipe ON SCHEDULE EVERY 1 DAY DISABLE ON REPLICA DO DO 1");
+        foreach (var (code, text) in ((string, string)[])[("engine-refused", "shop.both had no rows"), ("event-off", "shop.wipe")])
+        {
+            await Eventually.HoldsAsync(
+                $"{code} says: {text}",
+                async () => string.Join(' ', await cluster[leader].EventsAsync(code)).Contains(text, StringComparison.Ordinal));
+        }
+
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
         _ = await terminal.RunAsync("mysqldump --defaults-file=old.cnf --all-databases --routines --events >all.sql");
         _ = await terminal.RunAsync("sed -E -f dump.sed all.sql | mysql --defaults-file=app.cnf");

@@ -68,7 +68,7 @@ public sealed class ImportServer : IAsyncLifetime
     internal Task<ServerAccess?> FindAsync(CancellationToken _) =>
         Task.FromResult<ServerAccess?>(ServerAccess.At(Node.Options.Host, Node.Options.Port, MysqldTemplate.Accounts.Application!));
 
-    private async Task<string> RunAsync(
+    internal async Task<string> RunAsync(
         int exit, DumpSource source, string? schema, bool yes, bool isDry = false, ImportReport? report = null, bool keepsZeroKeys = false)
     {
         using var said = new StringWriter();

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Importing;
 
-public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServer>
+public sealed partial class ImportTests(ImportServer server) : IClassFixture<ImportServer>
 {
     [Fact]
     public async Task What_other_servers_write_is_adapted_and_listed_and_no_value_changes()

@@ -1,4 +1,5 @@
 using MySqlHa.Connections;
+using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
 using MySqlHa.Tests.Support;
@@ -11,7 +12,7 @@ namespace MySqlHa.Tests.Servers.Administration;
 public sealed class EngineTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
-    public async Task Tables_are_created_with_InnoDB_on_all_nodes_and_temporary_tables_work()
+    public async Task Tables_become_InnoDB_on_all_nodes_unless_their_engine_has_its_own_meaning()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         await nodes[0].LeadAsync(acknowledgements: 0);
@@ -24,12 +25,24 @@ public sealed class EngineTests(MysqldTemplate template) : IClassFixture<MysqldT
         await client.ExecuteAsync("CREATE TEMPORARY TABLE shop.scratch (id INT) ENGINE=MEMORY");
         await client.ExecuteAsync("INSERT INTO shop.scratch VALUES (1)");
         await client.ExecuteAsync("INSERT INTO shop.old SELECT id FROM shop.scratch");
+
+        // Tables of engines with a meaning of their own go, but no row.
+        await client.ExecuteAsync("SET sql_mode = ''; CREATE TABLE shop.both (id INT PRIMARY KEY) ENGINE=MERGE UNION=(shop.old)");
+        await client.ExecuteAsync("CREATE TABLE shop.sink (id INT PRIMARY KEY) ENGINE=BLACKHOLE; ALTER TABLE shop.old ENGINE=MERGE");
+        await client.ExecuteAsync("CREATE TABLE shop.far (id INT PRIMARY KEY) ENGINE=FEDERATED; INSERT INTO shop.far VALUES (7)");
+        var refused = new EngineLog(nodes[0].Options.DataDirectory).ReadNewest(TestNode.Within(40)).Where(one => one.IsRefused);
+        var notes = await nodes[0].Server.RefuseTablesAsync(refused.Select(one => (one.Table, one.Engine)), TestNode.Within(40));
+        Assert.Equal(["shop.both", "shop.sink", "shop.far"], notes.OrThrow().Select(note => note.Split(' ')[2]));
+        var aside = await nodes[0].ClientReadsAsync("table_name FROM information_schema.tables WHERE table_name LIKE 'far_refused%'");
+        Assert.Equal("7", await nodes[0].ClientReadsAsync($"id FROM shop.{aside}"));
+        await client.ExecuteAsync($"DROP TABLE shop.{aside}");
+
         var all = (await nodes[0].StatusAsync()).Executed;
         _ = await nodes[1].UntilAsync("all is applied", s => s.Executed.Contains(all));
         foreach (var node in new[] { nodes[0], nodes[1] })
         {
-            Assert.Equal("2", await node.ClientReadsAsync(
-                "COUNT(*) FROM information_schema.tables WHERE table_schema = 'shop' AND engine = 'InnoDB'"));
+            Assert.Equal("InnoDB,InnoDB", await node.ClientReadsAsync(
+                "GROUP_CONCAT(engine) FROM information_schema.tables WHERE table_schema = 'shop'"));
             Assert.Equal("1", await node.ClientReadsAsync("id FROM shop.old"));
         }
     }

@@ -41,5 +41,6 @@ public sealed class SqlTests
 
     [Fact]
     public void An_event_keeps_its_definer_when_it_is_enabled() =>
-        Assert.Equal("ALTER DEFINER = 'o\\'p'@'%' EVENT `a``b`.`e` ENABLE", Events.Switch("a`b", "e", "o'p@%", on: true));
+        Assert.Equal(
+            "ALTER /* mysqlha */ DEFINER = 'o\\'p'@'%' EVENT `a``b`.`e` ENABLE", Events.Switch("a`b", "e", "o'p@%", on: true));
 }

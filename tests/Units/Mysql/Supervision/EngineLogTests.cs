@@ -12,8 +12,24 @@ public sealed class EngineLogTests
     [InlineData("create table if not exists `it``s` (i int) engine memory", "shop.it`s", "memory")]
     [InlineData("/* a tool */ CREATE TABLE `other`.`t` (\n  `engine` int COMMENT 'ENGINE=CSV') ENGINE=Aria", "other.t", "Aria")]
     [InlineData("ALTER TABLE a ENGINE = ARCHIVE", "shop.a", "ARCHIVE")]
-    public void Another_engine_is_detected(string statement, string table, string engine) =>
-        Assert.Equal(new ReplacedEngine(table, engine), EngineLog.In(TableStatement.Read("shop", statement)));
+    public void Another_engine_is_detected(string statement, string table, string engine)
+    {
+        var found = EngineLog.In(TableStatement.Read("shop", statement))!;
+        Assert.Equal((table, engine), ($"{found.Table.Schema}.{found.Table.Name}", found.Engine));
+    }
+
+    [Fact]
+    public void A_table_is_refused_unless_it_was_altered_or_its_name_went_to_another()
+    {
+        string[] log =
+        [
+            "CREATE TABLE a (i INT) ENGINE = FEDERATED", "CREATE TABLE b (i INT) ENGINE = FEDERATED", "DROP TABLE b",
+            "CREATE TABLE b (i INT)", "CREATE TABLE c (i INT) ENGINE = FEDERATED", "RENAME TABLE c TO old, b TO c",
+            "ALTER TABLE d ENGINE = FEDERATED",
+        ];
+        var found = EngineLog.Among([.. log.Select(statement => TableStatement.Read("shop", statement)!)]);
+        Assert.Equal([("a", true), ("b", false), ("c", false), ("d", false)], found.Select(one => (one.Table.Name, one.IsRefused)));
+    }
 
     [Theory]
     [InlineData("CREATE TABLE a (i int) ENGINE=InnoDB")]

@@ -78,6 +78,9 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
             "CREATE EVENT shop.off ON SCHEDULE EVERY 1 DAY DISABLE DO DELETE FROM shop.orders WHERE id < 0",
             "CREATE VIEW shop.seen AS SELECT id, MD5('') AS hash FROM shop.orders");
         _ = (await server.Node.Server.SettleEventsAsync(TestNode.Within(30))).OrThrow(); // records user-disabled events
+        _ = await server.DoAsync("ALTER EVENT shop.tidy RENAME TO shop.was_on DISABLE", "ALTER EVENT shop.off RENAME TO shop.tidy ENABLE");
+        _ = await server.DoAsync("ALTER EVENT shop.was_on RENAME TO shop.off"); // none of these is recorded at the restored moment
+        _ = await server.DoAsync("ALTER EVENT shop.off ENABLE", "ALTER EVENT shop.tidy DISABLE");
         _ = await server.DoAsync("XA START 'open'", "INSERT INTO shop.orders VALUES (1)", "XA END 'open'", "XA PREPARE 'open'");
         var plan = await server.PlanAsync("latest");
         var (directory, notes) = await server.RestoreAsync(plan);
@@ -120,7 +123,7 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
             Assert.Equal(1, executed.Minus(plan.Transactions).Count); // the mark of the adoption
             Assert.True(executed.Contains(plan.Transactions));
             Assert.Equal(
-                ["off DISABLED", "tidy ENABLED"],
+                ["off ENABLED", "tidy DISABLED"],
                 (await agent.QueryAsync("SELECT CONCAT(EVENT_NAME, ' ', STATUS) AS event FROM information_schema.EVENTS ORDER BY 1"))
                     .Select(r => r.Text("event")));
             Assert.Equal("0", (await agent.RowAsync("SELECT COUNT(*) AS n FROM mysql.user WHERE User LIKE 'mysqlha_restore%'"))["n"]);
