@@ -51,6 +51,22 @@ public sealed record DataChecks
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Unlisted { get; init; }
 
+    /// <summary>Null: none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableArray<UnprovedTable>? Unproved { get; init; }
+
+    /// <summary>Null: none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableArray<HeldTable>? Held { get; init; }
+
+    /// <summary>A restore from an older base copy would not be exact, because the log lacks a result; null: any copy is enough.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CopyAfter { get; init; }
+
+    /// <summary>A table that clients use is unproved here, so this node must be neither read nor copied.</summary>
+    [JsonIgnore]
+    public bool HasUnprovedIds => Unproved?.Any(table => !table.IsAside) == true;
+
     /// <summary>On a follower: the ids of the leader's <see cref="Altered"/> tables that are equal here.</summary>
     public ImmutableArray<long> Confirmed { get => field.IsDefault ? [] : field; init; }
 }
