@@ -42,7 +42,10 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
         while (Open().FirstOrDefault() is { } altered)
         {
             var begun = ledger.Record.Altered is { } saved && saved.Id == altered.Id ? saved.Pass : new RowsPass(DateTimeOffset.UtcNow);
-            var pass = await ResumeAsync(comparer, altered.Table, begun, requireValid, (reached, work) =>
+            var objects = altered.OnlyForeignKeys
+                ? await comparer.WithOtherForeignKeysAsync()
+                : await comparer.ObjectsAsync(altered.Table?.Schema, altered.Table?.Name);
+            var pass = await ResumeAsync(comparer, objects, begun, requireValid, (reached, work) =>
             {
                 ledger.Update(record => record with { Altered = new AlteredPass(altered.Id, reached) });
                 var isWanted = Listed().Any(listed => listed.Id == altered.Id);
@@ -71,7 +74,7 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
     {
         var begun = ledger.Record.Rows ?? new RowsPass(DateTimeOffset.UtcNow);
         var strain = new ClientStrain(() => node.View, TimeProvider.System) { LoadsLeader = true };
-        var pass = await ResumeAsync(comparer, null, begun, requireValid, (reached, work) =>
+        var pass = await ResumeAsync(comparer, await comparer.ObjectsAsync(null, null), begun, requireValid, (reached, work) =>
         {
             ledger.Update(record => record with { Rows = reached });
             return Task.Delay(_pace.After(work, CheckSchedule.NeededShare(node, begun.Began, strain)), valid);
@@ -84,12 +87,11 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
     }
 
     /// <summary>Returns the complete pass; null: an object differs, and the pass goes on with it after the repair.</summary>
-    /// <param name="only">Null: all objects.</param>
     /// <param name="pause">Gets the position after each step, and the time for which the servers worked.</param>
     private async Task<RowsPass?> ResumeAsync(
-        LiveComparer comparer, TableName? only, RowsPass pass, Action requireValid, Func<RowsPass, TimeSpan, Task> pause)
+        LiveComparer comparer, ImmutableArray<SchemaObject> left, RowsPass pass, Action requireValid,
+        Func<RowsPass, TimeSpan, Task> pause)
     {
-        var left = await comparer.ObjectsAsync(only?.Schema, only?.Name);
         if (pass.Next is { } next)
         {
             left = left.RemoveAll(o => SchemaObject.Order.Compare(o, next) < 0);

@@ -89,7 +89,9 @@ public static class Soundness
             if (next is not null)
             {
                 var what = altered.Table?.ToString() ?? "its tables";
-                return $"{state.NameOf(next.Node)} has not compared {what} since an ALTER TABLE";
+                return altered.OnlyForeignKeys
+                    ? $"{state.NameOf(next.Node)} has not compared its foreign keys since another series of MySQL joined or defined one"
+                    : $"{state.NameOf(next.Node)} has not compared {what} since an ALTER TABLE";
             }
         }
 

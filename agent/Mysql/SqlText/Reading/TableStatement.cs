@@ -49,6 +49,10 @@ public sealed class TableStatement
 
     public bool DropsConstraint => _rest.Any(at => _tokens[at] == "DROP" && _tokens[at + 1] is "FOREIGN" or "CONSTRAINT");
 
+    /// <summary>A column has its own REFERENCES. That makes a foreign key from MySQL 9.0 on, and none before.</summary>
+    public bool HasColumnReference =>
+        _rest.Count(at => _tokens[at] == "REFERENCES") > _rest.Count(at => _tokens[at] == "FOREIGN" && _tokens[at - 1] != "DROP");
+
     /// <summary>The last engine that it names, because each partition may name one too; null: none.</summary>
     public string? Engine => _rest.Where(NamesEngine).Select(at => _tokens.Name(_tokens.Skip(at + 1, "="))).LastOrDefault();
 

@@ -108,6 +108,16 @@ public sealed class LiveComparer(
     public async Task<HashSet<TableName>> WithoutHistogramsAsync() =>
         [.. (await Histograms.TablesAsync(_leader)).Except(await Histograms.TablesAsync(_follower))];
 
+    /// <summary>The tables whose foreign keys may differ. It reads no rows. Throws if the follower lags.</summary>
+    public async Task<ImmutableArray<SchemaObject>> WithOtherForeignKeysAsync()
+    {
+        await RequireRightsAsync();
+        await CatchUpAsync();
+        var theirs = (await _leader.UseAsync(Catalog.ForeignKeysAsync)).CountBy(key => key).ToHashSet();
+        theirs.SymmetricExceptWith((await _follower.UseAsync(Catalog.ForeignKeysAsync)).CountBy(key => key));
+        return [.. theirs.Select(key => SchemaObject.Of(key.Key.Child)).Distinct().Order(SchemaObject.Order)];
+    }
+
     /// <summary>Waits until the follower has what the leader has now. Throws if it lags.</summary>
     public Task CatchUpAsync() => CatchUpAsync(WaitWithoutLock);
 

@@ -12,6 +12,10 @@ public sealed record AlteredTable(long Id, TableName? Table = null)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Undecided { get; init; }
 
+    /// <summary>Without a table: only those are compared whose foreign keys differ. An agent of 0.6.0 compares all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnlyForeignKeys { get; init; }
+
     /// <summary>The server_uuid of each follower that has found it equal; null: none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImmutableList<string>? ComparedBy { get; init; }
