@@ -6,12 +6,14 @@ namespace MySqlHa.Tables;
 /// <summary>The parts of a CREATE TABLE as a server prints it.</summary>
 public sealed class ShownTable
 {
+    private readonly byte[] _text;
     private readonly SqlTokens _t;
     private readonly List<(int From, int To)> _items;
 
     public ShownTable(string create)
     {
-        _t = new SqlTokens(create);
+        _text = Encoding.UTF8.GetBytes(create);
+        _t = new SqlTokens(_text, default);
         _items = [.. _t.Items(_t.Find("(") + 1, _t.Closing(_t.Find("(")))];
     }
 
@@ -36,18 +38,7 @@ public sealed class ShownTable
     public bool StoresByZone => ByZone().Exists(item => Has(item, "STORED"));
 
     /// <summary>The same for an index. No query can read all its values, so it cannot be compared.</summary>
-    public bool IndexesByZone
-    {
-        get
-        {
-            var computed = ByZone();
-            var unstored = computed.Where(item => Has(item, "VIRTUAL"))
-                .Select(item => _t.Lower(item.From))
-                .ToHashSet();
-            var indexes = _items.Where(item => _t[item.From] is "KEY" or "UNIQUE");
-            return indexes.Any(index => computed.Contains(index) || Operands(index).Any(at => IsOneOf(at, unstored)));
-        }
-    }
+    public bool IndexesByZone => ZonedIndexes().Count > 0;
 
     /// <summary>The positions of the labels of an ENUM or SET.</summary>
     public List<(int From, int To)> Labels(int name) =>
@@ -97,15 +88,11 @@ public sealed class ShownTable
     }
 
     /// <summary>Removes the foreign keys to other schemas from <see cref="Tokens"/>, and returns their clauses.</summary>
-    public List<string> RemoveOutsideKeys()
-    {
-        var text = _t.ToBytes();
-        var outside = _items.FindAll(
-            item => _t[item.From + 2] == "FOREIGN" && _t[_t.Find("REFERENCES", item.From) + 2] == ".");
-        outside.ForEach(item => _t.Remove(item.From - 1, item.To));
-        return outside.ConvertAll(
-            item => Encoding.UTF8.GetString(text[_t.StartOf(item.From).._t.StartOf(item.To)]).TrimEnd());
-    }
+    public List<string> RemoveOutsideKeys() =>
+        Remove(_items.FindAll(item => _t[item.From + 2] == "FOREIGN" && _t[_t.Find("REFERENCES", item.From) + 2] == "."));
+
+    /// <summary>The same for the indexes that depend on the time zone.</summary>
+    public List<string> RemoveIndexesByZone() => Remove(ZonedIndexes());
 
     /// <summary>Removes tablespaces and folders from <see cref="Tokens"/>, so that the table gets a file of its own.</summary>
     public void RemoveStorage()
@@ -119,6 +106,20 @@ public sealed class ShownTable
 
     private static IEnumerable<int> Within((int From, int To) item) =>
         Enumerable.Range(item.From, Math.Max(0, item.To - item.From));
+
+    private List<string> Remove(List<(int From, int To)> items)
+    {
+        items.ForEach(item => _t.Remove(item.From - 1, item.To));
+        return items.ConvertAll(item => Encoding.UTF8.GetString(_text[_t.StartOf(item.From).._t.StartOf(item.To)]).TrimEnd());
+    }
+
+    private List<(int From, int To)> ZonedIndexes()
+    {
+        var computed = ByZone();
+        var unstored = computed.Where(item => Has(item, "VIRTUAL")).Select(item => _t.Lower(item.From)).ToHashSet();
+        var indexes = _items.Where(item => _t[item.From] is "KEY" or "UNIQUE");
+        return [.. indexes.Where(index => computed.Contains(index) || Operands(index).Any(at => IsOneOf(at, unstored)))];
+    }
 
     private bool IsColumn((int From, int To) item) => _t[item.From] == "`";
 

@@ -24,14 +24,18 @@ internal sealed class JsonColumn
         _elements = members;
     }
 
-    /// <summary>Selects the types, a line break and the text. MySQL parses an integer from 2^32 on as an unsigned one.</summary>
+    /// <summary>
+    /// Selects the types, a line break and the text. MySQL parses an integer from 2^32 on as an unsigned one. It cannot list the parts of
+    /// the deepest documents, so those have to equal their text.
+    /// </summary>
     public static string Select(string column) =>
         $"""
         CONCAT(IFNULL((SELECT CAST(JSON_OBJECTAGG(mysqlha_n, JSON_TYPE(mysqlha_part)) AS BINARY)
           FROM JSON_TABLE(JSON_EXTRACT(JSON_ARRAY(IF(JSON_DEPTH({column}) < 99, {column}, NULL)), '$**.*', '$**[*]'),
             '$[*]' COLUMNS (mysqlha_n FOR ORDINALITY, mysqlha_part JSON PATH '$')) parts
-          WHERE JSON_TYPE(mysqlha_part) IN ('DOUBLE', 'DECIMAL', 'DATE', 'TIME', 'DATETIME', 'TIMESTAMP', 'BLOB',
-            IF(mysqlha_part < 4294967296, 'UNSIGNED INTEGER', 'INTEGER'))), ''), '\n', CAST({column} AS BINARY))
+          WHERE JSON_TYPE(mysqlha_part) IN ('DOUBLE', 'DECIMAL', 'DATE', 'TIME', 'DATETIME', 'TIMESTAMP', 'BLOB', 'BIT', 'OPAQUE',
+            IF(mysqlha_part < 4294967296, 'UNSIGNED INTEGER', 'INTEGER'))),
+          IF(JSON_DEPTH({column}) < 99, '', IF(CAST(JSON_PRETTY({column}) AS JSON) = {column}, '', '?'))), '\n', CAST({column} AS BINARY))
         """;
 
     public static Cell CellOf(byte[] selected)
@@ -43,6 +47,11 @@ internal sealed class JsonColumn
             return JsonParts.String(text);
         }
 
+        if (selected[0] == '?')
+        {
+            throw Inexact("has 99 levels or more, and values that its text would change");
+        }
+
         using var types = JsonDocument.Parse(selected.AsMemory(0, end));
         using var value = JsonDocument.Parse(text, Deep);
         var root = CountMembers(value.RootElement) + 1;
@@ -51,6 +60,9 @@ internal sealed class JsonColumn
         var reader = new JsonColumn(byNumber, root);
         return JsonParts.Document(reader.Read(value.RootElement, root));
     }
+
+    private static RefusedException Inexact(string why) =>
+        new(RefusalReason.Unfit, $"a JSON document {why}; store it as its text, with CAST(CAST(column AS CHAR) AS JSON)");
 
     private static int CountMembers(JsonElement part) => part.ValueKind switch
     {
@@ -80,12 +92,12 @@ internal sealed class JsonColumn
 
         _typed++;
         var text = part.ToString();
-        if (type == "BLOB")
+        if (type is "BLOB" or "BIT" or "OPAQUE")
         {
             var hasLiteral = text.StartsWith(BinaryPrefix, StringComparison.Ordinal);
             return hasLiteral
                 ? new Cell.Bytes(Convert.FromBase64String(text[BinaryPrefix.Length..]), null)
-                : AsText(part);
+                : throw Inexact("holds a BLOB, BINARY or BIT value, which no statement can write exactly");
         }
 
         var isNumberOrTime = text.All(c => char.IsAsciiDigit(c) || ".:+- e".Contains(c));
