@@ -82,4 +82,5 @@ public sealed class CheckLedger(string path, Action<DataChecks> report)
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(CheckRecord))]
 [JsonSerializable(typeof(QueuedTable[]))]
+[JsonSerializable(typeof(SavedNumberings))]
 internal sealed partial class CheckJson : JsonSerializerContext;

@@ -34,7 +34,7 @@ public sealed class LeaderLink(IVerifiedNode node)
             var leader = view.Member(id);
             var follows = self is { Role: MemberRole.Follower, ApplierRunning: true };
             var hasDamage = self is { Defect.Damaged: true } || leader is { Defect.Damaged: true };
-            return follows && !hasDamage && leader?.Checks is not null ? leader : null;
+            return follows && !hasDamage && leader?.Checks is { HasUnprovedIds: false } ? leader : null;
         }
     }
 

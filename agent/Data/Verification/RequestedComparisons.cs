@@ -11,7 +11,7 @@ namespace MySqlHa.Verification;
 /// Comparisons that operators request. One can take hours, so it runs beside the requests that ask for its progress. It is running, then
 /// done, and forgotten when nobody asks any more, which also ends it. It keeps its position through a repair or a change of leader.
 /// </summary>
-public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, CheckLedger ledger)
+public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, CheckLedger ledger, StopWordChecks stopWords)
 {
     /// <summary>Each one reads on the leader too, usually without a rest.</summary>
     private const int MaxRunning = 4;
@@ -104,12 +104,6 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         await using var server = new TableReader(node.Agent, cancellation);
         var outcome = await Outcomes.OfAsync(() => StopWordComparison.AnswerAsync(server, table), () => "reading stop words");
         return outcome is Outcome<OperatorAnswer>.Done done ? done.Value : Refused("not-compared", ServerCalls.Sentence(outcome));
-    }
-
-    private Task<OperatorAnswer> AskLeaderAsync(TableName table, CancellationToken cancellation)
-    {
-        var leader = link.Leader ?? throw new RefusedException(RefusalReason.Busy, WhyNotNow());
-        return node.AskAsync(new CompareRequest(0, leader.Id, table.Schema, table.Name, null) { AsksStopWords = true }, cancellation);
     }
 
     private OperatorAnswer? Refusal()
@@ -230,7 +224,6 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         await using var local = new TableReader(node.Agent, valid);
         job.FullText ??= [.. (await StopWords.TablesAsync(local, request.Schema)).Select(SchemaObject.Of)];
         job.WithoutHistograms ??= await comparer.WithoutHistogramsAsync();
-        var stopWords = new StopWordComparison(local, table => AskLeaderAsync(table, valid), comparer.CatchUpAsync);
         while (job.Left.TryPeek(out var what))
         {
             var verdict = await comparer.CompareAsync(what);
@@ -241,8 +234,7 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
             }
             else if (verdict.Skipped is null && job.FullText.Contains(what))
             {
-                verdict = await stopWords.AddToAsync(verdict);
-                requireValid();
+                verdict = await stopWords.AddToAsync(verdict, comparer, requireValid, valid);
             }
 
             job.Position = null;

@@ -6,7 +6,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Verification;
 
 /// <summary>On a follower: compares all objects with the leader's, again and again, and altered tables at once.</summary>
-internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger ledger)
+internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger ledger, StopWordChecks stopWords)
 {
     private readonly CheckPace _pace = new(node.CheckShare, TimeProvider.System);
     private long? _ended;
@@ -25,7 +25,7 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
     /// <summary>Compares the tables that the leader lists as altered, until none is left or one differs.</summary>
     public async Task ConfirmAsync(CancellationToken cancellation)
     {
-        if (node.Self is { Defect: null } && link.Leader is { } leader && Open().Any())
+        if (node.Self is { Defect: null or { OnlyStopWords: true } } && link.Leader is { } leader && Open().Any())
         {
             await link.CompareAsync(leader, ConfirmOpenAsync, cancellation);
         }
@@ -55,7 +55,7 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
                 }
 
                 return Task.Delay(pace.After(work), valid);
-            });
+            }, valid);
             if (pass is null)
             {
                 return;
@@ -78,7 +78,7 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
         {
             ledger.Update(record => record with { Rows = reached });
             return Task.Delay(_pace.After(work, CheckSchedule.NeededShare(node, begun.Began, strain)), valid);
-        });
+        }, valid);
         if (pass is not null)
         {
             ledger.Update(record => record with { Rows = null, Checks = After(pass, record.Checks) });
@@ -90,7 +90,7 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
     /// <param name="pause">Gets the position after each step, and the time for which the servers worked.</param>
     private async Task<RowsPass?> ResumeAsync(
         LiveComparer comparer, ImmutableArray<SchemaObject> left, RowsPass pass, Action requireValid,
-        Func<RowsPass, TimeSpan, Task> pause)
+        Func<RowsPass, TimeSpan, Task> pause, CancellationToken valid)
     {
         if (pass.Next is { } next)
         {
@@ -103,6 +103,9 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
             requireValid();
             return pause(pass with { Position = comparer.Position }, work);
         };
+        await using var local = new TableReader(node.Agent, valid);
+        var only = left is [var one] ? one : null;
+        var fullText = (await StopWords.TablesAsync(local, only?.Schema, only?.Name)).Select(SchemaObject.Of).ToHashSet();
         foreach (var what in left)
         {
             pass = pass with { Next = what };
@@ -110,6 +113,11 @@ internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger
             if (verdict.Defect is not null)
             {
                 return null;
+            }
+
+            if (verdict.Skipped is null && fullText.Contains(what))
+            {
+                verdict = await stopWords.AddToAsync(verdict, comparer, requireValid, valid);
             }
 
             pass = pass with { Skipped = pass.Skipped ?? verdict.WhyNotCompared };

@@ -4,8 +4,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Verification;
 
 /// <summary>
-/// Compares the stop words of full-text tables. Only an agent's own account can read them, so the leader's agent is asked. A difference
-/// is no defect of the follower: its repair would build the index with the same words again.
+/// Compares the stop words of full-text tables. Only an agent's own account can read them, so the leader's agent is asked.
 /// </summary>
 /// <param name="askLeader">Sends a request for the table's stop words, which the leader passes to <see cref="AnswerAsync"/>.</param>
 /// <param name="catchUp">Waits until the follower has what the leader has now.</param>
@@ -41,8 +40,7 @@ public sealed class StopWordComparison(TableReader local, Func<TableName, Task<O
             return verdict;
         }
 
-        var what = $"has other stop words ({ours}) than on the leader ({theirs}), which no repair changes;"
-            + " set them with 'mysqlha config set', and rebuild the table as docs/operation/hidden-state.md says";
+        var what = $"has other stop words ({ours}) than on the leader ({theirs})";
         return verdict with { Difference = new DifferenceView(verdict.Object.ToString(), what) };
     }
 }

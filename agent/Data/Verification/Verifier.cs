@@ -21,6 +21,9 @@ public sealed class Verifier
     private readonly CheckLedger _ledger;
     private readonly LeaderLink _link;
     private readonly AlteredTables _altered;
+    private readonly NumberingWatch _numberings;
+    private readonly NumberedIds _ids;
+    private readonly StopWordChecks _stopWords;
     private readonly PageChecks _pages;
     private readonly DamageSigns _signs;
     private readonly ConcurrentDictionary<string, string> _failures = new();
@@ -32,9 +35,12 @@ public sealed class Verifier
         _ledger =
             new CheckLedger(Path.Combine(node.StateDirectory, "checks.json"), node.ReportChecks);
         _altered = new AlteredTables(node, _ledger);
+        _stopWords = new StopWordChecks(node, _link);
+        _numberings = new NumberingWatch(node, _ledger) { Defined = _stopWords.Defined };
+        _ids = new NumberedIds(node, _link, _numberings);
         _pages = new PageChecks(node, _ledger);
         _signs = new DamageSigns(node, _pages);
-        Requested = new RequestedComparisons(node, _link, _ledger);
+        Requested = new RequestedComparisons(node, _link, _ledger, _stopWords);
     }
 
     public RequestedComparisons Requested { get; }
@@ -46,9 +52,14 @@ public sealed class Verifier
     /// <param name="pause">Waits for about this time, or until cancelled.</param>
     public async Task RunAsync(Func<TimeSpan, CancellationToken, Task> pause, CancellationToken cancellation)
     {
-        var rows = new RowChecks(_node, _link, _ledger);
+        var rows = new RowChecks(_node, _link, _ledger, _stopWords);
         (string Name, Func<CancellationToken, Task> Run)[] checks =
         [
+            ("the binary log's numberings", _numberings.WatchAsync),
+            ("the tables without a key", _numberings.ListAsync),
+            ("the ids of numbered rows", _ids.ProveAsync),
+            ("the tables that are set aside", _ids.PutBackAsync),
+            ("the stop words", _stopWords.ContinueAsync),
             ("the rows", rows.ContinueAsync),
             ("the altered tables", rows.ConfirmAsync),
             ("the tables' files", _altered.ReadFilesAsync),
@@ -86,6 +97,16 @@ public sealed class Verifier
             return Task.CompletedTask;
         });
 
+    /// <inheritdoc cref="NumberedIds.MustSetAside"/>
+    public bool MustSetAside(bool replaysAnother) => _ids.MustSetAside(replaysAnother);
+
+    /// <summary>On a leader, before clients are let in: renames the tables whose ids it has not proved.</summary>
+    public Task<Outcome<Nothing>> SetAsideAsync(CancellationToken cancellation) =>
+        Outcomes.OfAsync(() => _ids.SetAsideAsync(cancellation), () => "setting tables aside");
+
+    /// <inheritdoc cref="NumberingWatch.HasNumbered"/>
+    public bool HasNumbered(GtidSet transaction) => _numberings.HasNumbered(transaction);
+
     /// <summary>After a start of mysqld: when this returns, the core has been told of the damage that mysqld reported.</summary>
     public Task StartedAsync(bool endedByItself) =>
         TryAsync("mysqld's log", () => _signs.ReadLogAsync(endedByItself, _node.Life));
@@ -94,6 +115,7 @@ public sealed class Verifier
     public void DataReplaced(bool byClone)
     {
         _signs.Forget();
+        _numberings.DataReplaced(byClone);
         _ledger.Update(_ => new CheckRecord(new DataChecks { ChecksClone = byClone }));
     }
 
@@ -102,7 +124,8 @@ public sealed class Verifier
         long epoch,
         NodeAddress leader,
         IEnumerable<TableName> tables,
-        CancellationToken cancellation)
+        CancellationToken cancellation,
+        IReadOnlyList<TableName>? stopWords = null)
     {
         // The view can be older than the order, so it counts only for the same epoch.
         var leads = _node.View is { } view && view.Epoch == epoch && view.Leader == view.Self;
@@ -112,7 +135,7 @@ public sealed class Verifier
             return (new Outcome<Nothing>.Refused(refusal), HasChanged: false);
         }
 
-        return await _link.RepairAsync(epoch, valid => ReplaceRowsAsync(leader, tables, valid), cancellation);
+        return await _link.RepairAsync(epoch, valid => ReplaceRowsAsync(leader, [.. tables], stopWords, valid), cancellation);
     }
 
     private void Save()
@@ -124,13 +147,23 @@ public sealed class Verifier
     }
 
     private async Task<(Outcome<Nothing> Outcome, bool HasChanged)> ReplaceRowsAsync(
-        NodeAddress leader, IEnumerable<TableName> tables, CancellationToken valid)
+        NodeAddress leader, List<TableName> tables, IReadOnlyList<TableName>? stopWords, CancellationToken valid)
     {
         // This node's rows may be the right ones, so each is archived before it is overwritten.
         var replaced = new ReplacedRows(_node.ArchiveDirectory);
-        var repair =
-            new TableRepair(_link.AccessTo(leader), _node.Agent, replaced.SaveAsync, valid);
+        var repair = new TableRepair(_link.AccessTo(leader), _node.Agent, replaced.SaveAsync, valid)
+        {
+            Rebuild = stopWords is null ? null : local => _stopWords.RebuildAsync(local, stopWords, valid),
+        };
+        var unproved = _numberings.Unproved.Where(one => !one.IsAside && tables.Contains(one.Table)).ToList();
         var outcome = await repair.RunAsync(tables);
+        if (outcome is Outcome<Nothing>.Done)
+        {
+            _numberings.Proved(unproved);
+            _stopWords.Defined(tables);
+            _ledger.UpdateChecks(checks => stopWords is null ? checks : checks with { CopyAfter = DateTimeOffset.UtcNow });
+        }
+
         if (replaced.Path is { } path)
         {
             _node.ReportEvent(new Reason(

@@ -85,7 +85,11 @@ public sealed record DropRelayLog(long Id) : Effect(Id)
 /// Make these tables equal to the leader's, and those at which the applier stops meanwhile. Then purge the binary logs, which may have
 /// wrong rows. The effect fails at once when the epoch ends; <see cref="EffectResult.DataLost"/> tells whether it had changed anything.
 /// </summary>
-public sealed record RepairTables(long Id, long Epoch, MemberInfo Leader, ImmutableArray<TableName> Tables) : Effect(Id);
+public sealed record RepairTables(long Id, long Epoch, MemberInfo Leader, ImmutableArray<TableName> Tables) : Effect(Id)
+{
+    /// <summary>See <see cref="DataDefect.StopWords"/>.</summary>
+    public ImmutableArray<TableName>? StopWords { get; init; }
+}
 
 /// <summary>While mysqld is down: archive the transactions beyond <paramref name="Keep"/>, and mark the data as incomplete.</summary>
 public sealed record DiscardData(long Id, GtidSet Keep) : Effect(Id);
@@ -248,6 +252,9 @@ public sealed record EffectResult
 {
     /// <summary>The code of a failure that changed nothing, because the applier has to finish a rollback first.</summary>
     public const string RollingBack = "rolling-back";
+
+    /// <summary>A promotion has locked clients out, because the server has tables to set aside.</summary>
+    public bool ClosedToClients { get; init; }
 
     public Reason? Failure { get; init; }
 

@@ -75,6 +75,8 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public InheritedLogin Seal(string salt, string password) => setup.Accounts.Seal(salt, password);
 
+    public Func<GtidSet, bool> HasNumbered { get; set; } = _ => true;
+
     public bool LeaseRuns() => loop.LeaseRuns();
 
     public Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation) =>

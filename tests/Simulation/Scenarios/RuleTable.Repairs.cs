@@ -3,7 +3,7 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>The rows of R17, R18 and R27.</summary>
+/// <summary>The rows of R17, R18, R27 and R29.</summary>
 internal static partial class RuleTable
 {
     private static RuleRow[] RepairRows =>
@@ -22,6 +22,12 @@ internal static partial class RuleTable
             new() { Mysqld = new MysqldRules { OnlySoundDonors = false } }, "DamageStays"),
         new("R17", RepairScenarios.AlteredTable, "a switchover does not wait for comparisons",
             new() { Controller = new ControllerRules { CompareBeforeSwitchover = false } }, "NothingLost"),
+        new("R29", NumberingScenarios.Failover, "other ids keep a node from leading",
+            new() { Controller = new ControllerRules { LeadDespiteOtherIds = false } }, "MajorityLeads"),
+        new("R29", NumberingScenarios.HandBack, "a leader stays although another node has the right ids",
+            new() { Controller = new ControllerRules { LeadWithRightIds = false } }, "Answered"),
+        new("R29", NumberingScenarios.OnlyCopy, "the node with the right ids is cloned",
+            new() { Mysqld = new MysqldRules { KeepRightIds = false } }, "NothingLost"),
 
         new("R18", WayOutScenarios.FailedApplier, "a forecast counts only promises",
             new() { Controller = new ControllerRules { ForecastAckers = false } }, "ForecastHolds"),

@@ -57,6 +57,11 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
             error = await LostValues.RefuseAsync(link, command);
         }
 
+        if (error is null && LargeNumbering.MayConcern(command))
+        {
+            error = await LargeNumbering.RefuseAsync(link, command, State.Context.Schema);
+        }
+
         if (command.Code == CommandCode.LongData)
         {
             // It has no answer. The statement's execution meets the same error.

@@ -75,7 +75,7 @@ internal static class RestoreCommand
             RestorePlanText.Write(planned, origin.Vault, isJson ? TextWriter.Null : messages);
             if (!isDry)
             {
-                var run = new RestoreRun(archive, mysqld, directory);
+                var run = new RestoreRun(archive, mysqld, directory) { AcceptsNewIds = parse.GetValue(RestoreOptions.AcceptNewIds) };
                 notes = await CarryOutAsync(run, planned, directory, messages, cancellation);
             }
 

@@ -8,6 +8,11 @@ namespace MySqlHa.Cli;
 /// <summary>The options that say which backups to restore, to which moment, and with which server.</summary>
 internal static class RestoreOptions
 {
+    public static readonly Option<bool> AcceptNewIds = new("--accept-new-ids")
+    {
+        Description = "Also restore tables whose rows were numbered after the base copy. Rows may get other ids than in the cluster",
+    };
+
     private static readonly Option<string?> Moment = new("--to")
     {
         Description =
@@ -30,7 +35,7 @@ internal static class RestoreOptions
     public static void AddTo(Command command)
     {
         BackupSource.AddTo(command);
-        Array.ForEach<Option>([Moment, Before, Mysqld], command.Options.Add);
+        Array.ForEach<Option>([Moment, Before, AcceptNewIds, Mysqld], command.Options.Add);
         command.Validators.Add(result =>
         {
             BackupSource.Check(result, Mysqld, text => File.Exists(text) ? null : "does not exist");

@@ -121,7 +121,7 @@ internal static class RestoreSchemaCommand
         {
             RestorePlanText.Write(plan, origin.Vault, output);
             var run = new RestoreRun(archive, mysqld, directory);
-            var notes = await run.VisitAsync(plan, CopyAsync, progress, cancellation);
+            var notes = await run.VisitAsync(plan, server => CopyAsync(run, server), progress, cancellation);
             restore.Notes.AddRange(notes);
             return plan;
         }, cancellation);
@@ -136,7 +136,10 @@ internal static class RestoreSchemaCommand
             ["notes"] = CommandOutput.ArrayOf(restore.Notes),
         });
 
-        async Task CopyAsync(ServerAccess server) =>
+        async Task CopyAsync(RestoreRun run, ServerAccess server)
+        {
+            restore.RequireSameIds(parse.GetValue(RestoreOptions.AcceptNewIds) ? [] : run.Renumbered);
             tables = await restore.RunAsync(server, cancellation);
+        }
     }
 }

@@ -38,6 +38,9 @@ internal sealed class LogArchiver(
     /// <summary>See <see cref="StandbyRecord.Mark"/>. No member can supply what came with that copy.</summary>
     public GtidSet? CopyMark { get; init; }
 
+    /// <summary>Whether a statement that may number rows has met a table with rows and no key. Its text does not tell.</summary>
+    public Func<GtidSet, bool> HasNumbered { get; init; } = _ => true;
+
     /// <summary>The end of the archive; null: not known yet.</summary>
     public ArchivePosition? End =>
         _end is { } end ? new ArchivePosition(epoch, end.Number, end.Transactions, end.Until) : null;
@@ -275,7 +278,7 @@ internal sealed class LogArchiver(
         head = head with { Until = completes || reached > _round.Read ? _round.Read : reached };
         var log = new LogObject(head, events);
         var mayHaveDdl = LogEvents.MayHaveDdl(log);
-        var numbered = mayHaveDdl ? LogEvents.Numberings(log).LastOrDefault() : null;
+        var numbered = mayHaveDdl ? LogEvents.Numberings(log).LastOrDefault(one => HasNumbered(one.Transaction)) : null;
         head = head with { Numbered = numbered ?? end.Numbered };
         var content = LogObjectFormat.Write(new LogObject(head, events));
         await vault.WriteAsync(ObjectNames.Log(head.Epoch, head.Number), content, cancellation);

@@ -249,13 +249,14 @@ public sealed class BackupKeeper : IAsyncDisposable
         }
     }
 
-    /// <summary>A standby may be promoted at any moment, so its new data is backed up at once.</summary>
+    /// <summary>A standby may be promoted at any moment, so its new data is backed up at once. So are new ids.</summary>
     private Task WatchStandbyAsync(CancellationToken cancellation)
     {
         var copies = _node.View is { Standby.Phase: StandbyPhase.Following } view
             && BaseCopying.Copier(view) == view.Self;
         var now = (copies, copies ? BaseCopying.GapOf(_node.View) : "");
-        if (copies && now != _asStandby)
+        var isDue = BaseCopying.IsOwnJob(_node.View) && _copies!.FollowsResult(_node.View);
+        if (isDue || (copies && now != _asStandby))
         {
             Wake(_copyDue);
         }

@@ -114,8 +114,9 @@ internal sealed class BackupTurn(
         {
             while (!ends.Token.IsCancellationRequested && node.View is { } view && _work is { } work)
             {
-                var isUnfit = needsFollower
-                    && (node.LeaseRuns() || view.Member(view.Self)?.Defect is not null);
+                var self = view.Member(view.Self);
+                var copiesOtherIds = work.Kind == BackupWork.Copy && self is { Checks.HasUnprovedIds: true };
+                var isUnfit = copiesOtherIds || (needsFollower && (node.LeaseRuns() || self is { Defect.OnlyStopWords: false }));
                 Obstacle = BackupSchedule.Obstacle(view, work, isRequested, DateTimeOffset.UtcNow);
                 if (isUnfit || Obstacle is not null)
                 {

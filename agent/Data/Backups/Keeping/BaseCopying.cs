@@ -25,6 +25,7 @@ internal sealed class BaseCopying(
     private readonly Stopwatch _copying = new();
     private TimeSpan _lastTook;
     private long _dataBytes;
+    private DateTimeOffset? _newest;
     private bool _cleared;
     private int _failures;
     private DateTimeOffset _notBefore;
@@ -41,6 +42,11 @@ internal sealed class BaseCopying(
 
     /// <summary>Why the last copy failed; null: it did not.</summary>
     public string? Error { get; private set; }
+
+    /// <summary>Whether a copy is due now for a result that the log lacks; see <see cref="DataChecks.CopyAfter"/>.</summary>
+    public bool FollowsResult(ClusterView view) =>
+        view.Member(view.Self)?.Checks?.CopyAfter is { } after && !(_newest >= after)
+        && turn.Doing is null && DateTimeOffset.UtcNow >= _notBefore;
 
     /// <summary>Makes a copy if one is due.</summary>
     public async Task CheckAsync(CancellationToken cancellation)
@@ -139,6 +145,7 @@ internal sealed class BaseCopying(
 
         var ids = await BaseCopies.IdsAsync(vault, cancellation);
         var newest = BaseCopies.NewestOf(ids, DateTimeOffset.UtcNow);
+        _newest = newest;
         conditions.Update(known => known with { Copied = newest });
         WarnOfSpace();
         WarnOfLateness();
@@ -152,7 +159,7 @@ internal sealed class BaseCopying(
         }
 
         var age = DateTimeOffset.UtcNow - newest;
-        var isNotEnough = newest < NeededAfter || newest < ReplaceAfter;
+        var isNotEnough = newest < NeededAfter || newest < ReplaceAfter || newest < view.Member(view.Self)?.Checks?.CopyAfter;
         var isOfOtherSeries = HasLeadersSeries(view, view.Self) && newest < view.SeriesChangedAt;
         var isDue = IsDue(age, settings.Every, GapOf(view), _madeFor) || isNotEnough || isOfOtherSeries;
         if (!isDue)

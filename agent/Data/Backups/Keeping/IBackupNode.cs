@@ -38,6 +38,9 @@ public interface IBackupNode
 
     CancellationToken AgentEnded { get; }
 
+    /// <summary>See <see cref="LogArchiver.HasNumbered"/>.</summary>
+    Func<GtidSet, bool> HasNumbered { get; }
+
     bool LeaseRuns();
 
     void ReportEvent(Reason happened);

@@ -131,6 +131,7 @@ internal sealed class LogArchiving(
             _archiver = new LogArchiver(vault, cutter, epoch, version, TimeProvider.System)
             {
                 CopyMark = node.Standby?.Mark,
+                HasNumbered = node.HasNumbered,
             };
             _vault = vault;
             _epoch = epoch;

@@ -114,12 +114,17 @@ internal static class LogEvents
         return false;
     }
 
-    /// <summary>Returns the object's statements that number existing rows, in its order.</summary>
+    /// <summary>Returns the object's statements that may number rows, or put back a table that was set aside, in its order.</summary>
     public static List<NumberedRows> Numberings(LogObject log)
     {
         var numberings = new List<NumberedRows>();
-        foreach (var (transaction, statement) in TableStatements(log).Where(one => one.Statement.NumbersRows))
+        foreach (var (transaction, statement) in TableStatements(log))
         {
+            if (!statement.NumbersRows && !statement.Renames.Any(rename => UnprovedTable.IsAsideName(rename.From)))
+            {
+                continue;
+            }
+
             var table = statement.NewNames.IsEmpty ? statement.Table : statement.NewNames[^1];
             var gtid = GtidSet.Of(transaction.Source, transaction.Number);
             numberings.Add(new NumberedRows(PlainText.OneLine($"{table}"), gtid));

@@ -10,8 +10,8 @@ internal sealed class PlanNotes(Archive archive, LogSets sets)
         foreach (var numbered in numberings)
         {
             yield return $"the log has an ALTER TABLE that numbers the rows of {numbered.Table}"
-                + $" ({numbered.Transaction}). They may get other numbers than in the cluster;"
-                + " check that table, or restore a moment after a later base copy";
+                + $" ({numbered.Transaction}). They may get other ids than in the cluster, so that table needs --accept-new-ids,"
+                + " or a moment after the next base copy";
         }
 
         var last = archive.Log.Length - 1;

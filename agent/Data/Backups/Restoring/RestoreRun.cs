@@ -46,6 +46,12 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// </summary>
     public IReadOnlyList<string>? ForStandby { get; init; }
 
+    /// <summary>False: a restore for a new cluster sets the <see cref="Renumbered"/> tables aside.</summary>
+    public bool AcceptsNewIds { get; init; }
+
+    /// <summary>After the replay: the tables whose rows it has numbered, so that they may have other ids than in the cluster.</summary>
+    public IReadOnlyList<TableName> Renumbered { get; private set; } = [];
+
     /// <summary>The rate limit in MiB per second for writing the base copy; 0: no limit.</summary>
     public int Rate { get; init; }
 
@@ -218,7 +224,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             var (id, copy, _) = plan.Copy;
             var server = await host.WithAsync(copy.DataSettings, cancellation);
             await RequireAsync(server, copy.Transactions, $"the base copy {id}", cancellation);
-            var numbered = new NumberedTables(plan.Replayed);
+            var numbered = await NumberedTables.BeginAsync(host.Access, plan.Replayed, cancellation);
             var logReplay = new LogReplay(archive, host, folder, progress, BatchLength)
             {
                 Strain = Strain,
@@ -227,20 +233,22 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             await logReplay.RunAsync(plan, cancellation);
             server = await host.WithAsync(null, cancellation);
             await RequireAsync(server, plan.Transactions, "the restored data", cancellation);
+            Renumbered = numbered.Tables;
             if (visit is not null)
             {
                 isVisited = true; // a later failure is not this server's fault
                 await visit(host.Access);
-                return [.. numbered.Notes()];
+                return [];
             }
 
             progress.Report(new RestoreProgress(RestoreStep.Finish, 0, 0));
+            var aside = AcceptsNewIds || ForStandby is not null ? [] : await numbered.SetAsideAsync(host.Access, cancellation);
             var settling = ForStandby is { } own
                 ? server.SettleForStandbyAsync(own, cancellation)
                 : server.SettleAsync(cancellation);
             var notes = RestoreFailedException.Of(await settling);
             await host.ShutDownAsync(cancellation);
-            return [.. notes, .. numbered.Notes()];
+            return [.. notes, .. aside];
         }
         catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is [_, ..] errors)
         {

@@ -47,6 +47,18 @@ public sealed class SchemaRestore(
         }
     }
 
+    /// <summary>Throws <see cref="RestoreFailedException"/> if one of these is wanted; see <see cref="RestoreRun.Renumbered"/>.</summary>
+    public void RequireSameIds(IEnumerable<TableName> renumbered)
+    {
+        var names = renumbered.Where(table => table.Schema == order.Schema).Select(table => table.Name);
+        if (names.Where(name => order.Tables.IsEmpty || order.Tables.Contains(name)).ToList() is [_, ..] wanted)
+        {
+            throw new RestoreFailedException(
+                $"the rows of {Listed(wanted)} were numbered after the base copy, and may get other ids than in the cluster;"
+                + " restore a moment after the next base copy, name other tables with --table, or add --accept-new-ids");
+        }
+    }
+
     /// <summary>
     /// Returns how many tables were copied. Throws <see cref="RestoreFailedException"/>, after it has dropped an incomplete schema. A
     /// complete schema with tables that differ from the backup is kept.
@@ -66,7 +78,7 @@ public sealed class SchemaRestore(
         _ = await leader.RunAsync($"{DefinitionWriter.Session}, wait_timeout = 31536000; {create}");
         try
         {
-            var originals = await backup.DefinitionsAsync(objects);
+            var originals = await StopWords.AddToAsync(backup, await backup.DefinitionsAsync(objects));
             var triggers = new RestoredTriggers(order);
             await triggers.FindAsync(backup);
             await leader.CreateAllAsync(originals.ConvertAll(Detach));
@@ -130,10 +142,11 @@ public sealed class SchemaRestore(
         }
 
         var table = new ShownTable(original.Create);
-        if (table.IndexesByZone)
+        foreach (var index in table.RemoveIndexesByZone())
         {
-            Notes.Add($"warning: an index of {Quoted.Of(name.Name)} depends on the time zone,"
-                + " and was computed in UTC; create it again");
+            Notes.Add($"warning: an index of {Quoted.Of(name.Name)} depends on the time zone, and was left out."
+                + " In a session with the application's zone, run:");
+            Notes.Add(PlainText.OneLine($"ALTER TABLE {Sql.Name(name)} ADD {index};"));
         }
 
         var leftOut = order.KeepsForeignKeys ? [] : table.RemoveOutsideKeys();

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tables;
@@ -77,7 +78,7 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
             definitions.AddRange(await both.Source.DefinitionsAsync(some.Select(SchemaObject.Of)));
         }
 
-        await CreateAsync(definitions);
+        await CreateAsync(await WithStopWordsAsync(definitions));
         if (!_hasTriedCode)
         {
             await TryCodeAsync();
@@ -105,6 +106,22 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
         await cluster.CreateAllAsync(tables);
         var rows = tables.Select(table => $"({Sql.Quoted($"{table.What}")}, '{table.Fingerprint()}')");
         _ = await cluster.RunAsync($"REPLACE {Records} VALUES {string.Join(", ", rows)}");
+    }
+
+    /// <summary>A list of the user's is left out, because its table has no rows yet. The link's check names such tables.</summary>
+    private async Task<List<Definition>> WithStopWordsAsync(List<Definition> tables)
+    {
+        const int NotAllowed = 1227;
+        await using var source = both.Source.OtherSession();
+        try
+        {
+            var found = await StopWords.AddToAsync(source, tables);
+            return found.ConvertAll(one => StopWords.ListOf(one.StopWords ?? "") is null ? one : one with { StopWords = null });
+        }
+        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == NotAllowed)
+        {
+            return tables;
+        }
     }
 
     /// <summary>No trigger may fire while rows are copied.</summary>

@@ -59,7 +59,10 @@ internal sealed class UncopiedState(LinkSessions both, Action<string> begin)
             found.Add((table, mayRead ? await StopWords.OfAsync(both.Source, table) : null));
         }
 
-        var doubtful = found.Where(one => one.Words != inCluster && one.Words != StopWords.NoIndex);
+        // The copy takes along that a table has MySQL's list or none. The cluster's own list would take the place of MySQL's.
+        var doubtful = found.Where(one => one.Words is null
+            || (one.Words != inCluster && StopWords.ListOf(one.Words) is not null)
+            || (one.Words == StopWords.Describe(true, "") && cluster["innodb_ft_server_stopword_table"] is { Length: > 0 }));
         foreach (var tables in doubtful.GroupBy(one => one.Words, one => one.Table.ToString()))
         {
             var onSource = tables.Key is { } words

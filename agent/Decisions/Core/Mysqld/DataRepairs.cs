@@ -33,9 +33,15 @@ internal sealed class DataRepairs(NodeContext node)
     /// <summary>A late finding is ignored if the data is being replaced, or if this node's rows have become the leader's.</summary>
     public void Found(DataDefect found)
     {
+        var unproved = (node.Host.Checks?.Unproved ?? []).Select(one => one.Table);
+        if (found is { Differs: true, NeedsClone: false, Tables: [var table] } && unproved.Contains(table))
+        {
+            found = found with { OnlyIds = true };
+        }
+
         var defect = node.Local.Defect?.With(found) ?? found;
         var isNew = !ReferenceEquals(defect, node.Local.Defect);
-        var blamesLeadersRows = found.Differs && node.State.Current?.Leader == node.Self;
+        var blamesLeadersRows = (found.Differs || found.OnlyStopWords) && node.State.Current?.Leader == node.Self;
         var hasNoData = node.Mysqld.State
             is MysqldState.Absent or MysqldState.Initialising or MysqldState.Cloning;
         if (isNew && !blamesLeadersRows && !hasNoData)
@@ -64,7 +70,7 @@ internal sealed class DataRepairs(NodeContext node)
                     + " switch over and ask again");
         }
 
-        if (node.Local is { Defect.Differs: true } or { ReinitAsked: true })
+        if (node.Local is { Defect.Differs: true } or { Defect.OnlyStopWords: true } or { ReinitAsked: true })
         {
             var damage = node.Local.Defect is { Damaged: true } defect
                 ? DataDefect.OfFile(defect.File, defect.What)
@@ -75,9 +81,10 @@ internal sealed class DataRepairs(NodeContext node)
 
     public RepairTables Begin(MemberInfo leader)
     {
-        _underWay = node.Local.Defect!;
-        Keep(node.Local with { Repairing = true });
-        return new RepairTables(node.Mysqld.NextId(), node.CurrentEpoch, leader, _underWay.Tables);
+        // A repair that is interrupted may leave other tables incomplete.
+        _underWay = node.Local.Defect! with { OnlyIds = false };
+        Keep(node.Local with { Defect = _underWay, Repairing = true });
+        return new RepairTables(node.Mysqld.NextId(), node.CurrentEpoch, leader, _underWay.Tables) { StopWords = _underWay.StopWords };
     }
 
     public void Ended(EffectResult result)

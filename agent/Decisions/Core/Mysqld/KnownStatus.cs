@@ -12,7 +12,7 @@ internal static class KnownStatus
         {
             Writable = true,
             ReadOnlyToClients = promoted.ReadOnly,
-            OfflineMode = status.OfflineMode || promoted.ClosesWith(result.Set),
+            OfflineMode = status.OfflineMode || promoted.ClosesWith(result.Set) || result.ClosedToClients,
             Executed = status.Executed.Union(result.Set),
             SemiSyncSource = promoted.AcksNeeded > 0,
         },

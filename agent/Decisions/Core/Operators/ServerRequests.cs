@@ -96,6 +96,11 @@ internal sealed class ServerRequests(NodeContext node)
             return OperatorRequestHandler.Refused(defect.ToReason().Code, $"this node needs a repair ({defect.What}); choose another one");
         }
 
+        if (request is BackupRequest && node.Host.Checks is { HasUnprovedIds: true })
+        {
+            return OperatorRequestHandler.Refused("unproved-ids", "this node has not compared rows that it numbered; try again soon");
+        }
+
         var writes = request is (UserRequest and not ListUsersRequest) or LinkRequest { Action: not LinkAction.End };
         if (writes && node.State.Standby is { } role && role.KeepsReadOnly())
         {

@@ -160,9 +160,10 @@ internal sealed class MemberViewBuilder(NodeContext node)
     {
         { Liveness: MemberLiveness.Dead or MemberLiveness.Departed } => MemberHealth.Critical,
         { Mysqld: MysqldState.Unknown } => MemberHealth.Unknown,
-        { Defect: not null, Role: not MemberRole.Leader } => MemberHealth.Critical,
+        { Defect.OnlyStopWords: false, Role: not MemberRole.Leader } => MemberHealth.Critical,
         { Mysqld: MysqldState.Running } when member.Problems.Any(p => p.Code is "configuration-refused" or "damaged" or "slow-disk") =>
             MemberHealth.Warning,
+        { Role: MemberRole.Follower, Checks.HasUnprovedIds: true } => MemberHealth.Warning,
         { Role: MemberRole.Leader } when member.Writable || ServesReadOnly(member) => MemberHealth.Ok,
         { Role: MemberRole.Follower, Readable: true, ApplierRunning: true, LagSeconds: null or <= 10 } => MemberHealth.Ok,
         { Role: MemberRole.Follower } => MemberHealth.Warning,

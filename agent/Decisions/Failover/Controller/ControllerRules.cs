@@ -143,6 +143,12 @@ public sealed record ControllerRules
     /// <summary>R17: a node that differs does not lead, and a damaged one hands over.</summary>
     public bool OnlySoundLeaders { get; internal init; } = true;
 
+    /// <summary>R29: a node that differs only in unproved ids may lead after a failover.</summary>
+    public bool LeadDespiteOtherIds { get; internal init; } = true;
+
+    /// <summary>R29: a node that has the right ids of a table leads rather than one that has not proved them.</summary>
+    public bool LeadWithRightIds { get; internal init; } = true;
+
     /// <summary>R17: a switchover waits until altered tables are compared.</summary>
     public bool CompareBeforeSwitchover { get; internal init; } = true;
 

@@ -98,6 +98,7 @@ internal static class LeaderSelection
         ControllerInput input, EpochRecord closed, IEnumerable<MemberReport> reports) =>
         reports.OrderBy(StoppedLeader.Is) // a running mysqld before one that has to be started
             .ThenByDescending(r => r.Node == Wanted(input, closed)) // the target of a switchover or of a requested failover
+            .ThenBy(r => r.Checks is { HasUnprovedIds: true }) // a node that need not set a table aside
             .ThenBy(r => r.Node == input.State.Leaving?.Node) // a node that stays a voter
             .ThenBy(r => OperatorPreferences.Rank(input, r.Node)) // a node that is neither tagged nofailover nor in maintenance
             .ThenBy(r => r.DiskFull || r.Unguarded) // a node with disk space and a guard

@@ -20,6 +20,11 @@ public static class Soundness
             return defect with { Text = $"{input.NameOf(node)} needs a repair ({defect.Text})" };
         }
 
+        if (RightIds.AgainstLeading(input, report) is { } ids)
+        {
+            return ids;
+        }
+
         if (DiskProblem(report, input.Reports) is { } slow && input.Rules.LeaveSlowDisks)
         {
             return slow with { Text = $"{input.NameOf(node)} should not lead ({slow.Text})" };
@@ -56,8 +61,12 @@ public static class Soundness
         && input.Rules.LeaveSlowDisksRarely
         && ClosedLately(input, EpochCause.SlowDisk, TimeSpan.FromHours(1));
 
-    public static bool Differs(ControllerInput input, MemberReport node) =>
-        node.Defect is { Differs: true } && input.Rules.OnlySoundLeaders;
+    /// <summary>Other ids do not count if the node can apply its log, because it sets their tables aside.</summary>
+    public static bool Differs(ControllerInput input, MemberReport node)
+    {
+        var setsAside = node is { Defect.OnlyIds: true, Status: { } status } && !ApplierPolicy.HasFailed(status);
+        return node.Defect is { Differs: true } && input.Rules.OnlySoundLeaders && !(setsAside && input.Rules.LeadDespiteOtherIds);
+    }
 
     /// <summary>Why the epoch is closed: commits wait for receivers that fail, and their nodes can choose another leader.</summary>
     public static string? LeaderIsUnreadable(ControllerInput input, EpochRecord open)

@@ -120,7 +120,9 @@ public static class CloneDonors
     private static bool MayDonate(
         NodeId recipient, MysqldInput input, EpochRecord open, MemberReport donor)
     {
-        if (donor.Defect?.SpoilsTables() != true || !input.Rules.OnlySoundDonors)
+        var isSound = donor.Defect?.SpoilsTables() != true
+            && donor is not ({ Defect.OnlyStopWords: true } or { Checks.HasUnprovedIds: true });
+        if (isSound || !input.Rules.OnlySoundDonors)
         {
             return true;
         }

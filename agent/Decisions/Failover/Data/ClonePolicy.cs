@@ -23,6 +23,7 @@ public static class ClonePolicy
     internal static MysqldAction Reseed(
         MysqldInput input, EpochRecord open, GtidSet extra, Reason why) =>
         WaitForOperator(input, why)
+        ?? RightIds.Keep(input, open, why)
         ?? KeepTransactions(input, open, extra, why)
         ?? CloneFromDonor(input, open, ToArchive(input, open, extra), why);
 

@@ -122,11 +122,17 @@ public static class RepairPolicy
             return Waits("the repair waits until this node follows an established leader");
         }
 
+        if (defect.Differs && RightIds.Keep(input, open, new Reason("repair", "this node needs a repair")) is { } kept)
+        {
+            return kept;
+        }
+
         if (CanCopyTables(input))
         {
-            return new MysqldAction.RepairTables(new Reason("repair", defect.Tables.IsEmpty
+            var tables = defect.Tables.Union(defect.StopWords ?? []).Take(5).ToList();
+            return new MysqldAction.RepairTables(new Reason("repair", tables.Count == 0
                 ? "the binary logs are purged"
-                : $"tables are repaired from the leader: {string.Join(", ", defect.Tables.Take(5))}"));
+                : $"tables are repaired from the leader: {string.Join(", ", tables)}"));
         }
 
         // A node acknowledges nothing while it is cloned.
@@ -143,7 +149,8 @@ public static class RepairPolicy
     {
         var isStable = open.Established && !open.Closed && input.State.Switchover is null;
         var receives = input.Mysqld.Status is { ReceiverRunning: true };
-        return isStable && input.Mysqld.Follows(open) && receives;
+        var setsTablesAside = input.ReportOf(open.Leader) is { Checks.HasUnprovedIds: true };
+        return isStable && input.Mysqld.Follows(open) && receives && !setsTablesAside;
     }
 
     private static bool OthersAcknowledge(MysqldInput input, EpochRecord open)

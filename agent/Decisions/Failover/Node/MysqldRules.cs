@@ -195,6 +195,9 @@ public sealed record MysqldRules
     /// <summary>R17: a node with a defect is not a donor.</summary>
     public bool OnlySoundDonors { get; internal init; } = true;
 
+    /// <summary>R29: a node is neither repaired nor cloned while it has the right ids of a table, and the leader may not.</summary>
+    public bool KeepRightIds { get; internal init; } = true;
+
     /// <summary>R18: the data of a mysqld that cannot start can be replaced.</summary>
     public bool DiscardUnstartable { get; internal init; } = true;
 

@@ -42,10 +42,19 @@ public sealed class TableStatement
     public bool ComputesRowsInPlace => ComputesRows && _tokens.Items(_rest.First(), _tokens.Count)
         .Any(clause => ComputesInPlace([.. Enumerable.Range(clause.From, clause.To - clause.From)]));
 
-    /// <summary>It adds an AUTO_INCREMENT column, whose numbers follow the order in which a server has stored the rows.</summary>
-    public bool NumbersRows => ComputesRows && _tokens.Items(_rest.First(), _tokens.Count)
-        .Select(clause => Enumerable.Range(clause.From, clause.To - clause.From))
-        .Any(clause => clause.Any(AddsColumn) && clause.Any(GivesNumbers));
+    /// <summary>Rows without a number get one, in the order in which a server has stored them. See <see cref="Numberings"/>.</summary>
+    public bool NumbersRows => Verb == "ALTER TABLE" && Keys.GivesNumbers;
+
+    public KeyChanges Keys => new(_tokens, _rest.FirstOrDefault(_tokens.Count));
+
+    /// <summary>Each table that it renames, with the new name, in the order of the statement.</summary>
+    public IEnumerable<(TableName From, TableName To)> Renames =>
+        Verb == "RENAME TABLE" ? Tables.Zip(NewNames) : NewNames.TakeLast(1).Select(name => (Table, name));
+
+    /// <summary>The table whose definition a CREATE TABLE copies; null: none.</summary>
+    public TableName? Like => _tokens.Skip(_rest.FirstOrDefault(_tokens.Count), "(") is var at && _tokens[at] == "LIKE"
+        ? NameAt(_tokens, at + 1, _schema)
+        : null;
 
     public bool DropsConstraint => _rest.Any(at => _tokens[at] == "DROP" && _tokens[at + 1] is "FOREIGN" or "CONSTRAINT");
 
@@ -77,7 +86,35 @@ public sealed class TableStatement
         t[at + 1] == "." ? new TableName(t.Name(at), t.Name(at + 2)) : new TableName(schema, t.Name(at));
 
     /// <summary>A name with undecoded characters may be any name that is not ASCII.</summary>
-    public bool MayName(TableName table) => Tables.Any(named => MayBe(named.Schema, table.Schema) && MayBe(named.Name, table.Name));
+    public bool MayName(TableName table) => Tables.Any(named => MayBe(named, table));
+
+    /// <summary>The tables whose rows the statements of a client's text number.</summary>
+    public static List<TableName> NumberedIn(ReadOnlySpan<byte> text, string schema)
+    {
+        var tables = new List<TableName>();
+        var lexer = new SqlLexer(text, default);
+        for (lexer.Next(); lexer.Token != SqlToken.End; lexer.Next())
+        {
+            var start = lexer.Start;
+            var verb = lexer.Token == SqlToken.Word ? lexer.Name.ToUpperInvariant() : "";
+            while (lexer.Token != SqlToken.End && !(lexer.Token == SqlToken.Symbol && text[lexer.Start] == ';'))
+            {
+                lexer.Next();
+            }
+
+            if (verb is "ALTER" or "USE")
+            {
+                var t = new SqlTokens(text[start..(lexer.Token == SqlToken.End ? text.Length : lexer.Start)].ToArray(), default);
+                schema = verb == "USE" ? t.Name(1) : schema;
+                tables.AddRange(Read(schema, t) is { NumbersRows: true } statement ? [statement.Table] : []);
+            }
+        }
+
+        return tables;
+    }
+
+    internal static bool MayBe(TableName written, TableName table) =>
+        MayBe(written.Schema, table.Schema) && MayBe(written.Name, table.Name);
 
     private static bool MayBe(string written, string name) =>
         written.Equals(name, StringComparison.OrdinalIgnoreCase) || (written.Contains(SqlDialect.Undecoded) && !Ascii.IsValid(name));
@@ -112,10 +149,6 @@ public sealed class TableStatement
         var excludesNull = clause.Any(at => _tokens[at] == "NOT" || (_tokens[at] == "DEFAULT" && _tokens[at + 1] != "NULL"));
         return clause.Any(at => Computes(at) && (excludesNull || !IsNullableTimestamp(at)));
     }
-
-    /// <summary>Neither word is reserved, so a column may have it as its name.</summary>
-    private bool GivesNumbers(int at) =>
-        _tokens[at] is "AUTO_INCREMENT" or "SERIAL" && Computes(at) && _tokens[at - 1] is not ("ADD" or "COLUMN" or "AFTER" or "(" or ",");
 
     private bool AddsColumn(int at) => _tokens[at] == "ADD"
         && _tokens[at + 1] is not ("INDEX" or "KEY" or "UNIQUE" or "FULLTEXT" or "SPATIAL" or "PRIMARY" or "FOREIGN" or "CONSTRAINT");

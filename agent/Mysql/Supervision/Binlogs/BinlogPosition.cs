@@ -11,6 +11,20 @@ public sealed class BinlogPosition(string dataDirectory)
     /// <summary>False: reading begins with the first log that is left.</summary>
     public bool IsSet => _path.Length > 0;
 
+    public (string Path, long At) Place => (_path, _at);
+
+    /// <summary>The log at which reading resumes has more than was read, or is gone.</summary>
+    public bool HasGrown => !IsSet || new FileInfo(_path) is not { Exists: true } file || file.Length > _at;
+
+    /// <summary>Skips everything that was written so far.</summary>
+    public void SkipToEnd()
+    {
+        if (BinlogArchive.LogFiles(dataDirectory, "binlog").LastOrDefault() is { } last)
+        {
+            Set(last, new FileInfo(last).Length);
+        }
+    }
+
     public void Set(string path, long at)
     {
         _path = path;

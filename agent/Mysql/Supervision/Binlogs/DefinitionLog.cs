@@ -12,13 +12,7 @@ public sealed class DefinitionLog(string dataDirectory)
     private readonly BinlogPosition _position = new(dataDirectory);
 
     /// <summary>Skips everything that was written so far.</summary>
-    public void SkipToEnd()
-    {
-        if (BinlogArchive.LogFiles(dataDirectory, "binlog").LastOrDefault() is { } last)
-        {
-            _position.Set(last, new FileInfo(last).Length);
-        }
-    }
+    public void SkipToEnd() => _position.SkipToEnd();
 
     /// <summary>Reads the events since the last call. Throws <see cref="SupervisionException"/> if a log cannot be read.</summary>
     public IReadOnlyList<TableStatement> ReadNew(CancellationToken cancellation)

@@ -72,7 +72,9 @@ public sealed class LiveComparer(
     public async Task<Verdict> CompareAsync(SchemaObject what)
     {
         await RequireRightsAsync();
-        Verdict? verdict = null;
+        var verdict = what.AsTable() is { } table && UnprovedTable.IsAsideName(table)
+            ? new Verdict(what) { Skipped = "it is set aside, and the leader's ids may be the wrong ones" }
+            : null;
         for (var attempt = 1; verdict is null; attempt++)
         {
             try

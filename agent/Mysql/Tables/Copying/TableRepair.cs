@@ -30,6 +30,9 @@ public sealed class TableRepair(
     /// <summary>Transactions were skipped or rows were written, so after a failure only a clone helps.</summary>
     public bool HasChanged { get; private set; }
 
+    /// <summary>Rebuilds indexes after the rows are repaired, while the applier is stopped; null: none.</summary>
+    public Func<TableReader, Task>? Rebuild { get; init; }
+
     public async Task<Outcome<Nothing>> RunAsync(IEnumerable<TableName> tables)
     {
         _tables.UnionWith(tables);
@@ -98,6 +101,17 @@ public sealed class TableRepair(
             {
                 throw new RefusedException(
                     RefusalReason.Busy, "The tables were locked or altered at each attempt.");
+            }
+        }
+
+        if (Rebuild is not null)
+        {
+            _ = await local.UseAsync(ApplierPause.StopAsync);
+            RequireFollower(await StatusAsync(probe));
+            await Rebuild(local);
+            if (_tables.Count == 0)
+            {
+                return default;
             }
         }
 

@@ -25,6 +25,9 @@ public sealed record Definition(
     /// <summary>Those of a routine's parameters. <see cref="Sums"/> do not cover them.</summary>
     public string ParameterCollations { get; init; } = "";
 
+    /// <summary>Those with which a table's full-text indexes are built; null: the server's. No comparison covers them.</summary>
+    public string? StopWords { get; init; }
+
     public string Session =>
         $"SET SESSION sql_mode = {Sql.Quoted(SqlMode)}, time_zone = {Sql.Quoted(TimeZone)},"
         + $" collation_connection = {Sql.Quoted(ConnectionCollation)},"

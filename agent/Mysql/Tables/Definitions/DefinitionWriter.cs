@@ -85,12 +85,13 @@ public static class DefinitionWriter
         var usual = await EnterAsync(server, schema, definition.SchemaCollation);
         try
         {
-            _ = await server.RunAsync(definition.Session);
+            var choice = definition.StopWords is { } words ? $"{StopWords.Choice(words)}; " : "";
+            _ = await server.RunAsync(choice + definition.Session);
             _ = await server.RunAsync(definition.Create);
         }
         finally
         {
-            _ = await server.RunAsync(Reset);
+            _ = await server.RunAsync(definition.StopWords is null ? Reset : $"{Reset}; {StopWords.UsualChoice}");
             _ = await EnterAsync(server, schema, usual);
         }
     }

@@ -14,6 +14,9 @@ public static class StopWords
     /// <summary>The table is gone, or has no full-text index.</summary>
     public const string NoIndex = "";
 
+    /// <summary>Undoes <see cref="Choice"/>.</summary>
+    public const string UsualChoice = "SET SESSION innodb_ft_enable_stopword = DEFAULT, innodb_ft_user_stopword_table = DEFAULT";
+
     private const int UnknownSchema = 1049;
     private const int UnknownTable = 1146;
     private const int WrongValue = 1231;
@@ -22,9 +25,11 @@ public static class StopWords
 
     /// <summary>The tables that have a full-text index.</summary>
     /// <param name="schema">Null: all schemas.</param>
-    public static async Task<List<TableName>> TablesAsync(TableReader server, string? schema = null)
+    /// <param name="name">Null: all its tables.</param>
+    public static async Task<List<TableName>> TablesAsync(TableReader server, string? schema = null, string? name = null)
     {
         var scope = schema is null ? UserSchemas.Condition("TABLE_SCHEMA") : $"TABLE_SCHEMA = {Sql.Quoted(schema)}";
+        scope += name is null ? "" : $" AND TABLE_NAME = {Sql.Quoted(name)}";
         var rows = await server.RunAsync(
             "SELECT DISTINCT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS"
             + $" WHERE INDEX_TYPE = 'FULLTEXT' AND {scope} ORDER BY 1, 2");
@@ -39,6 +44,53 @@ public static class StopWords
         (true, "") => "MySQL's list",
         _ => $"the table {Quoted.Of(table)}",
     };
+
+    /// <summary>The table that has these words, as <c>schema/table</c>; null: they are none, or MySQL's list.</summary>
+    /// <param name="words">A result of <see cref="Describe"/>.</param>
+    public static string? ListOf(string words) => words.Split('‹', '›') is [_, var list, _] ? list : null;
+
+    /// <summary>The statement after which a session builds indexes with these words.</summary>
+    public static string Choice(string words) =>
+        $"SET SESSION innodb_ft_enable_stopword = {(words == Describe(false, "") ? "OFF" : "ON")},"
+        + $" innodb_ft_user_stopword_table = {(ListOf(words) is { } list ? Sql.Quoted(list) : "NULL")}";
+
+    /// <summary>Builds a table again with these words, unless it has them. Throws if this server cannot give it them.</summary>
+    public static async Task RebuildAsync(TableReader server, TableName table, string words)
+    {
+        var before = await OfAsync(server, table);
+        if (before == words || before == NoIndex || words == NoIndex)
+        {
+            return;
+        }
+
+        // The server's own list takes the place of MySQL's, and no session can undo that.
+        var own = await server.RowAsync("SELECT IFNULL(@@innodb_ft_server_stopword_table, '') != '' AS has");
+        if (words != Describe(true, "") || !own.Flag("has"))
+        {
+            // Generated columns are computed again, so the zone is that of the applier.
+            _ = await server.RunAsync(
+                $"{Choice(words)}, time_zone = DEFAULT; ALTER TABLE {Sql.Name(table)} FORCE; {UsualChoice}, time_zone = '+00:00'");
+        }
+
+        if (await OfAsync(server, table) != words)
+        {
+            throw new RefusedException(RefusalReason.Unfit, $"This server cannot give {table} the leader's stop words, so it is cloned.");
+        }
+    }
+
+    /// <summary>Adds the stop words of this server's full-text tables to their definitions, as far as they can be read.</summary>
+    public static async Task<List<Definition>> AddToAsync(TableReader server, IEnumerable<Definition> definitions)
+    {
+        var all = new List<Definition>();
+        foreach (var definition in definitions)
+        {
+            var mayHaveIndex = definition.What.Kind == "table" && definition.Create.Contains("FULLTEXT", StringComparison.Ordinal);
+            var words = mayHaveIndex ? await OfAsync(server, definition.What.FullName()) : null;
+            all.Add(words is null or NoIndex ? definition : definition with { StopWords = words });
+        }
+
+        return all;
+    }
 
     /// <summary>
     /// Reads no index, and needs SYSTEM_VARIABLES_ADMIN. InnoDB shows only the table that a global variable names, so sessions take turns,

@@ -162,6 +162,16 @@ internal static class HealthChecks
             reasons.Add(new Reason("closed", "mysqld does not accept clients yet"));
         }
 
+        if (me.Checks is { HasUnprovedIds: true })
+        {
+            reasons.Add(new Reason("unproved-ids", "this node has not compared the rows that it numbered yet"));
+        }
+
+        if (me.Defect is { OnlyStopWords: true } defect)
+        {
+            reasons.Add(defect.ToReason());
+        }
+
         if (receives && !me.ReceiverRunning)
         {
             reasons.Add(new Reason(

@@ -46,6 +46,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         _data = new DataEffects(options, self, _setup, _host, _ownership, local, loop, logger);
         var node = new RunningNode(options, _setup, _host, loop, logger);
         Verifier = new Verifier(node);
+        node.HasNumbered = Verifier.HasNumbered;
         Backups = new BackupKeeper(node, () => Verifier.Requested.CompareAllAsync(self, node.Life), logger);
         _link = new LinkRunner(node);
         Standby = new StandbyRunner(node, Backups, _data.Staged);

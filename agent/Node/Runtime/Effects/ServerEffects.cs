@@ -59,8 +59,7 @@ internal sealed class ServerEffects(
         EndClients end => await _room.EndAsync(server, end.Remedy, life),
         SetAccess set => await SetAccessAsync(server, set.Access, life),
         WriteMarker marker => Of(await server.MarkerAsync(marker.Epoch, life)),
-        OpenServerToClients =>
-            await WithStatusAsync(server, await server.OpenToClientsAsync(loop.LeaseRuns, Within(Lease * 2, life)), life),
+        OpenServerToClients => await OpenAsync(server, life),
         EnableEvents => Of(await server.EnableEventsAsync(life)),
         RunRequest asked => await RequestedAsync(server, asked.Request, life),
         CommitErrants order => await ImportAsync(server, order, life),
@@ -109,7 +108,7 @@ internal sealed class ServerEffects(
 
     private async Task<EffectResult> RepairAsync(LocalServer server, RepairTables repair, CancellationToken life)
     {
-        var (outcome, hasChanged) = await verifier.RepairAsync(repair.Epoch, repair.Leader.Address, repair.Tables, life);
+        var (outcome, hasChanged) = await verifier.RepairAsync(repair.Epoch, repair.Leader.Address, repair.Tables, life, repair.StopWords);
         if (outcome is Outcome<Nothing>.Done && hasChanged)
         {
             backups.RequestCopy();
@@ -181,12 +180,13 @@ internal sealed class ServerEffects(
         var recorded = kept.WaitAsync(timeout);
         // The guard has its order already and answers in a millisecond or two, while the server is being prepared.
         var guarded = guard.ConfirmAsync(timeout);
+        var setsAside = false;
         var order = new PromoteOrder(promote.AcksNeeded, async () => await guarded && loop.LeaseRuns())
         {
             Recorded = recorded,
             ReadOnly = promote.ReadOnly,
             After = promote.After,
-            ClosedToClients = promote.ClosesWith,
+            ClosedToClients = executed => (setsAside = verifier.MustSetAside(promote.ReadOnly)) || promote.ClosesWith(executed),
             LockedOut = [.. promote.Access.LockedOut.Select(m => setup.Accounts.Replication(m).User)],
         };
         var outcome = await PatientlyAsync(server, Lease * 3, limit => server.PromoteAsync(order, limit), life);
@@ -197,8 +197,16 @@ internal sealed class ServerEffects(
 
         // No status query follows, because clients wait, and the promotion has read the result back.
         return outcome is Outcome<Promoted>.Done done
-            ? new EffectResult { Set = done.Value.First }
+            ? new EffectResult { Set = done.Value.First, ClosedToClients = setsAside }
             : await WithStatusAsync(server, outcome, life);
+    }
+
+    private async Task<EffectResult> OpenAsync(LocalServer server, CancellationToken life)
+    {
+        var aside = await verifier.SetAsideAsync(Within(Lease * 2, life));
+        return aside is Outcome<Nothing>.Done
+            ? await WithStatusAsync(server, await server.OpenToClientsAsync(loop.LeaseRuns, Within(Lease * 2, life)), life)
+            : await WithStatusAsync(server, aside, life);
     }
 
     private async Task<EffectResult> DemoteAsync(LocalServer server, DemoteServer demote, CancellationToken life)

@@ -47,6 +47,8 @@ internal static class DataReasons
             "operation/verification.md#repairs"),
         new(["damaged"], "A data file or a binary log is damaged or missing",
             "Wait for the repair, and check the disk", "operation/verification.md#repairs"),
+        new(["unproved-ids"], "An `ALTER TABLE` has numbered rows, and not every node is known to have given them the same ids",
+            "Wait. If a node keeps its data for that reason, dump the table there", "operation/verification.md#numbered-rows"),
         new(["repair", "discard"], "Its data is being repaired or replaced", "Wait"),
         new(["repair-waits"], "The repair cannot begin yet",
             "Remove that cause. `mysqlha reinit N` clones the node even if writes wait meanwhile"),

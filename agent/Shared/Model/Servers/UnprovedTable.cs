@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace MySqlHa.Model;
 
-/// <summary>R17: a table whose rows a server has numbered by itself, so that its ids may not be those that clients were told.</summary>
+/// <summary>R29: a table whose rows a server has numbered by itself, so that its ids may not be those that clients were told.</summary>
 /// <param name="Transaction">The statement that numbered them; null: the server got the table with a copy of the data.</param>
 public sealed record UnprovedTable(TableName Table, GtidSet? Transaction = null)
 {

@@ -29,7 +29,7 @@ public static class MemberAlarms
             (Alarm.Lagging, isInPlannedWork ? null : Lag(member)),
             (Alarm.Unguarded, Problem(member, "unguarded")),
             (Alarm.Sessions, member.Rebooting ? null : Problem(member, SessionProxy)),
-            (Alarm.Defect, member.Defect?.What),
+            (Alarm.Defect, member.Defect?.What ?? SetAside(member)),
             (Alarm.Backups, Problem(member, "backups") ?? gap),
             (Alarm.DiskFull, Problem(member, "disk-full")),
             (Alarm.SlowDisk, SlowSync(member)),
@@ -43,6 +43,12 @@ public static class MemberAlarms
     /// <summary>The state of its mysqld is unknown exactly if no recent report has arrived.</summary>
     public static bool IsGone(MemberView member) =>
         member.Liveness is MemberLiveness.Dead or MemberLiveness.Departed || member.Mysqld == MysqldState.Unknown;
+
+    private static string? SetAside(MemberView member) =>
+        member.Role == MemberRole.Leader && member.Checks?.Unproved?.FirstOrDefault(one => one.IsAside) is { } aside
+            ? PlainText.OneLine($"{aside.Table} is set aside, because its rows may have other ids than clients were told;"
+                + " bring the former leader back, or rename the table to accept these ids")
+            : null;
 
     private static bool FailsToFollow(ClusterView view, MemberView member)
     {

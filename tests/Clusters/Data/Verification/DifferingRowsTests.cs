@@ -118,7 +118,8 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
         Assert.Contains($"node{f} equals node{l}", await CommandAsync("compare"), StringComparison.Ordinal);
         Assert.Equal(4, (await MysqlhaProgram.RunAsync("compare", "changed.nothing")).Exit);
 
-        // Only the leader's agent can tell its stop words.
+        // Only the leader's agent can tell its stop words. The pause keeps the followers from rebuilding the table.
+        _ = await CommandAsync("pause");
         await cluster.SqlAsync(
             l, "SET innodb_ft_enable_stopword = OFF; CREATE SCHEMA words; CREATE TABLE words.t (id SERIAL, t TEXT, FULLTEXT (t))");
         await cluster.SqlAsync(l, "ANALYZE TABLE words.t UPDATE HISTOGRAM ON t");
@@ -126,6 +127,9 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
         var words = await MysqlhaProgram.RunAsync("compare", "words");
         Assert.Equal((1, 2), (words.Exit, words.Output.Split("table words.t has other stop words").Length - 1));
         Assert.Contains("no histograms, so plans may differ for words.t;", words.Output, StringComparison.Ordinal);
+        _ = await CommandAsync("resume");
+        await cluster.UntilAsync("the indexes are rebuilt", l, view => view.Members.All(m => m.Defect is null));
+        Assert.Contains($"node{f} equals node{l}", await CommandAsync("compare", "words"), StringComparison.Ordinal);
         await cluster.SqlAsync(l, "DROP SCHEMA words");
 
         var (contents, server) = (await cluster.ContentsAsync(l, schemas), Node(f).Processes.Mysqlds.Single().Pid);

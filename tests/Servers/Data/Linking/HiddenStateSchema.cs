@@ -21,6 +21,8 @@ internal static class HiddenStateSchema
         "CREATE PROCEDURE report () CREATE TEMPORARY TABLE w (id INT) ENGINE = MEMORY",
         "SET innodb_ft_enable_stopword = OFF", "CREATE TABLE book (id INT PRIMARY KEY, t TEXT, FULLTEXT (t))",
         "SET innodb_ft_enable_stopword = ON", "CREATE TABLE usual (id INT PRIMARY KEY, t TEXT, FULLTEXT (t))",
+        "INSERT book VALUES (1, 'about')", "INSERT usual VALUES (1, 'about')", "CREATE TABLE list (value VARCHAR(9))",
+        "SET innodb_ft_user_stopword_table = 'other/list'", "CREATE TABLE own (id INT PRIMARY KEY, t TEXT, FULLTEXT (t))",
         """
         CREATE SPATIAL REFERENCE SYSTEM 990001 NAME 'own' DEFINITION 'GEOGCS["x",DATUM["d",SPHEROID["s",6378137,298]],PRIMEM["p",0],
           UNIT["degree",0.017453292519943278],AXIS["Lat",NORTH],AXIS["Lon",EAST]]'
@@ -33,7 +35,7 @@ internal static class HiddenStateSchema
     public static readonly string[] Notes =
     [
         "engine .*: procedure other.report;", "READ ONLY, but .*: busy;", "encrypt new tables .*: secret;", "spatial .*: 990001;",
-        "histograms .*: frozen.t;", "stop words .* are none on the source, and will be MySQL's list in the cluster: other.book;",
+        "histograms .*: frozen.t;", "stop words .* are the table ‹other/list› on the source, and will be .*: other.own;",
     ];
 
     /// <summary>What is carried over. It closes the connection.</summary>
@@ -46,6 +48,8 @@ internal static class HiddenStateSchema
               WHERE SPECIFIC_SCHEMA IN ('frozen', 'other') ORDER BY 1;
             SELECT OPTIONS FROM information_schema.SCHEMATA_EXTENSIONS WHERE SCHEMA_NAME = 'frozen';
             SELECT CONCAT_WS(' ', TIME_ZONE, STARTS) FROM information_schema.EVENTS WHERE EVENT_SCHEMA = 'busy';
+            SELECT COUNT(*) FROM other.book WHERE MATCH (t) AGAINST ('about' IN BOOLEAN MODE);
+            SELECT COUNT(*) FROM other.usual WHERE MATCH (t) AGAINST ('about' IN BOOLEAN MODE);
             SELECT frozen.f('a')
             """);
         return [.. answers.SelectMany(rows => rows).Select(row => row.First)];

@@ -249,7 +249,21 @@ public sealed class ComparerTests(MysqldTemplate template) : IClassFixture<Mysql
         Assert.Equal(("1", "0"), (await _nodes[0].ClientReadsAsync(Found), await _nodes[1].ClientReadsAsync(Found)));
         Assert.Equal("words/usual", await _nodes[0].ClientReadsAsync("@@innodb_ft_aux_table"));
 
-        // The manual's remedy. A restart of mysqld renews the applier too.
+        var repair = new TableRepair(Leader, TestNode.Access(_nodes[1].Options), _ => Task.CompletedTask, TestNode.Within(600))
+        {
+            Rebuild = async local =>
+            {
+                foreach (var table in await StopWords.TablesAsync(leader, "words"))
+                {
+                    await StopWords.RebuildAsync(local, table, (await StopWords.OfAsync(leader, table))!);
+                }
+            },
+        };
+        _ = (await repair.RunAsync([])).OrThrow();
+        Assert.Empty(await DifferencesAsync());
+        Assert.Equal("1", await _nodes[1].ClientReadsAsync(Found));
+
+        // Stop words for the whole cluster. A restart of mysqld renews the applier too.
         var off = new Dictionary<string, string?> { ["innodb_ft_enable_stopword"] = "OFF" };
         _ = (await _nodes[0].Server.ApplySettingsAsync(off, TestNode.Within(60))).OrThrow();
         Assert.Equal(off.Keys, (await _nodes[1].Server.ApplySettingsAsync(off, TestNode.Within(60))).OrThrow().AtStartOnly);

@@ -1,3 +1,4 @@
+using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
@@ -66,7 +67,7 @@ public sealed class LogSeamTests(MysqldTemplate template) : IClassFixture<Mysqld
         var plan = await server.PlanAsync("latest");
         var (directory, _) = await server.RestoreAsync(plan, batchLength: 1 << 30);
 
-        Assert.Equal((Commits * 2) + 1, (await server.QueryAsync(directory, "SELECT n FROM shop.n"))[0].Number("n"));
+        Assert.Equal((Commits * 2) + 1, (await server.QueryAsync(directory, "SELECT n FROM shop.`n#unproved`"))[0].Number("n"));
         Assert.Equal(new NumberedRows("shop.m", later), plan.Numbered);
         Assert.Contains(plan.Notes, note => note.Contains("numbers the rows of shop.n", StringComparison.Ordinal));
         Assert.Contains(plan.Notes, note => note.Contains("numbers the rows of shop.m", StringComparison.Ordinal));
@@ -74,18 +75,29 @@ public sealed class LogSeamTests(MysqldTemplate template) : IClassFixture<Mysqld
     }
 
     [Fact]
-    public async Task A_restore_names_each_table_that_it_numbers_although_one_object_has_all_statements()
+    public async Task A_restore_sets_aside_each_table_whose_rows_it_may_have_numbered_in_another_order()
     {
         await using var server = await ArchivedServer.StartAsync(template, 78);
-        string[] tables = [.. Enumerable.Range(10, 22).Select(number => $"shop.t{number}")];
-        var before = await server.DoAsync(["CREATE DATABASE shop", .. tables.Select(table => $"CREATE TABLE {table} (n INT)")]);
-        var after = await server.DoAsync([.. tables.Select(table => $"ALTER TABLE {table} ADD id SERIAL")]);
+        string[] tables = ["added", "modified", "keyed", "vacant"];
+        var before = await server.DoAsync([
+            "CREATE DATABASE shop", .. tables.Select(table => $"CREATE TABLE shop.{table} (n INT)"),
+            .. tables[..3].Select(table => $"INSERT shop.{table} VALUES (1), (2)"), "ALTER TABLE shop.keyed ADD PRIMARY KEY (n)"]);
+        var after = await server.DoAsync(
+            "ALTER TABLE shop.added ADD id SERIAL", "ALTER TABLE shop.modified ADD id INT",
+            "ALTER TABLE shop.modified MODIFY id INT AUTO_INCREMENT PRIMARY KEY", "RENAME TABLE shop.modified TO shop.renamed",
+            "ALTER TABLE shop.keyed MODIFY n INT AUTO_INCREMENT", "ALTER TABLE shop.vacant ADD id SERIAL");
         var (source, second) = after.Minus(before).Each().ElementAt(1);
 
         var (_, between) = await server.RestoreAsync(await server.PlanAsync($"{source}:{second}"));
-        var (_, all) = await server.RestoreAsync(await server.PlanAsync("latest"));
+        var (directory, _) = await server.RestoreAsync(await server.PlanAsync("latest"));
 
-        Assert.Contains(between, note => note.Contains("these tables: shop.t10, shop.t11. ", StringComparison.Ordinal));
-        Assert.Contains(all, note => note.Contains($"{string.Join(", ", tables[..20])} and 2 more. ", StringComparison.Ordinal));
+        var named = Assert.Single(between, note => note.Contains(UnprovedTable.Mark, StringComparison.Ordinal));
+        Assert.StartsWith("shop.added is restored as shop.added#unproved", named, StringComparison.Ordinal);
+        Assert.Equal(
+            ["added#unproved", "keyed", "renamed#unproved", "vacant"],
+            (await server.QueryAsync(directory, "SHOW TABLES FROM shop")).Select(row => row.First));
+        var schema = new SchemaRestore(new SchemaOrder("shop", ["added"], "back"), null!, new Progress<RestoreProgress>());
+        schema.RequireSameIds([new TableName("shop", "renamed"), new TableName("other", "added")]);
+        _ = Assert.Throws<RestoreFailedException>(() => schema.RequireSameIds([new TableName("shop", "added")]));
     }
 }

@@ -77,7 +77,12 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         _ = await server.DoAsync(
             "CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)",
             "CREATE DATABASE other", "CREATE TABLE other.stock (id INT)",
-            "CREATE VIEW shop.stock AS SELECT id FROM other.stock");
+            "CREATE VIEW shop.stock AS SELECT id FROM other.stock",
+            "CREATE DATABASE odd", "CREATE TABLE odd.bits (b BIT(1), j JSON)", "INSERT odd.bits VALUES (1, JSON_ARRAY(b))",
+            "CREATE TABLE odd.blobs (b BLOB, j JSON)", "INSERT odd.blobs VALUES ('x', JSON_ARRAY(b))",
+            $"CREATE TABLE odd.deep SELECT CAST({Nested("DATE '2026-03-01'")} AS JSON) AS j",
+            $"CREATE TABLE odd.plain SELECT CAST({Nested("'x'")} AS JSON) AS j",
+            "CREATE TABLE odd.days (id INT PRIMARY KEY, at TIMESTAMP, day DATE AS (DATE(at)), KEY by_day (day))");
         var plan = await server.PlanAsync("latest");
         _ = await server.DoAsync("DROP DATABASE other");
 
@@ -87,8 +92,17 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         await FailsAsync(new SchemaOrder("Shop", [], "new"), "no table in a schema ‹Shop› at that moment; there were: ‹other›, ‹shop›");
         await FailsAsync(new SchemaOrder("shop", ["order"], "new"), "‹shop› had no table ‹order› at that moment; it had: ‹orders›");
         await FailsAsync(new SchemaOrder("shop", [], "new"), "cannot create view new.stock ‹Unknown database 'other'›");
+        await FailsAsync(new SchemaOrder("odd", ["bits"], "new"), "holds a BLOB, BINARY or BIT value");
+        await FailsAsync(new SchemaOrder("odd", ["blobs"], "new"), "holds a BLOB, BINARY or BIT value");
+        await FailsAsync(new SchemaOrder("odd", ["deep"], "new"), "has 99 levels or more");
+        var notes = new List<string>();
+        Assert.Equal(2, await RestoreAsync(server, plan, new SchemaOrder("odd", ["plain", "days"], "fine"), notes));
+        _ = await server.DoAsync(Assert.Single(notes, note => note == "ALTER TABLE `fine`.`days` ADD KEY `by_day` (`day`);"));
         await server.Node.AgentDoesAsync("SET GLOBAL sql_generate_invisible_primary_key = ON");
         await FailsAsync(new SchemaOrder("other", [], "new"), "would add a primary key to ‹stock›");
+
+        static string Nested(string value) =>
+            $"JSON_SET('{new string('[', 98)}0{new string(']', 98)}', '${string.Concat(Enumerable.Repeat("[0]", 98))}', {value})";
 
         async Task FailsAsync(SchemaOrder order, string why)
         {
