@@ -57,6 +57,7 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
             error = await LostValues.RefuseAsync(link, command);
         }
 
+        error ??= EngineRefusal.Of(command);
         if (error is null && LargeNumbering.MayConcern(command))
         {
             error = await LargeNumbering.RefuseAsync(link, command, State.Context.Schema);
