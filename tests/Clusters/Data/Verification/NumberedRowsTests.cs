@@ -29,7 +29,7 @@ public sealed class NumberedRowsTests(RepairCluster cluster)
         Kill(l);
 
         var next = (await cluster.OtherServingLeaderAsync(l, Patience)).LeaderNumber;
-        await cluster.UntilAsync("other tables take writes", async () => await cluster.DoAsync(next, "REPLACE lost.post VALUES (2, 1)") > 0);
+        await cluster.UntilAsync("a write succeeds", async () => await cluster.DoAsync(next, "REPLACE lost.post VALUES (2, 1)") > 0);
         var refused = await Assert.ThrowsAnyAsync<DbException>(() => cluster.ReadAsync(next, Joined("lost")));
         Assert.Equal(UnknownTable, MysqlDriver.ErrorNumber(refused));
 
@@ -96,8 +96,11 @@ public sealed class NumberedRowsTests(RepairCluster cluster)
     {
         var (l, _, _) = await cluster.RolesAsync();
         await cluster.SqlAsync(l, "CREATE SCHEMA big; USE big; CREATE TABLE tag (n INT); CREATE TABLE small (n INT);"
-            + $" INSERT small SELECT n FROM {PlantedDifference.Numbers(1001)};"
-            + " INSERT tag SELECT a.n FROM small a, small b, (SELECT n FROM small LIMIT 5) c");
+            + $" INSERT small SELECT n FROM {PlantedDifference.Numbers(1001)}");
+
+        // Followers would need minutes for these rows, so they neither get them nor are repaired.
+        _ = await CommandAsync("pause");
+        await AsAgentAsync(l, "SET sql_log_bin = 0; USE big; INSERT tag SELECT a.n FROM small a, small b, (SELECT n FROM small LIMIT 5) c");
         await using (var session = await cluster.ConnectThroughAsync(l, 6450, Patience))
         {
             foreach (var statement in (string[])[$"USE big; {AddsKey}", "ALTER TABLE big.tag CHANGE n id SERIAL"])
@@ -110,6 +113,7 @@ public sealed class NumberedRowsTests(RepairCluster cluster)
             await session.ExecuteAsync("DROP SCHEMA big");
         }
 
+        _ = await CommandAsync("resume");
         await cluster.AllHaveAsync([]);
     }
 
@@ -121,8 +125,8 @@ public sealed class NumberedRowsTests(RepairCluster cluster)
     /// <summary>The leader has the two tags in the order of their insertion, and the followers in that of their commits.</summary>
     private async Task NumberAsync(int leader, string schema, string statement)
     {
-        await cluster.SqlAsync(
-            leader, $"CREATE SCHEMA {schema}; USE {schema}; CREATE TABLE tag (name CHAR(9)); CREATE TABLE post (id INT PRIMARY KEY, tag INT)");
+        await cluster.SqlAsync(leader, $"CREATE SCHEMA {schema}; USE {schema}; CREATE TABLE tag (name CHAR(9));"
+            + " CREATE TABLE post (id INT PRIMARY KEY, tag INT)");
         await using var session = await cluster.ConnectAsync(leader, Patience);
         await session.ExecuteAsync($"USE {schema}; BEGIN; INSERT tag VALUES ('public')");
         await cluster.SqlAsync(leader, $"INSERT {schema}.tag VALUES ('private')");

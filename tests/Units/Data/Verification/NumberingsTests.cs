@@ -68,8 +68,8 @@ public sealed class NumberingsTests
         for (var seed = 0; seed < 2000; seed++)
         {
             var random = new Random(seed);
-            string Script() => string.Join(
-                "; ", random.GetItems(verbs, 6).Select(v => v == "+t" ? v : $"{v} {string.Join(' ', random.GetItems(words, random.Next(6)))}"));
+            string Step(string verb) => verb == "+t" ? verb : $"{verb} {string.Join(' ', random.GetItems(words, random.Next(6)))}";
+            string Script() => string.Join("; ", random.GetItems(verbs, 6).Select(Step));
             var original = After(Script(), isOwn: false);
             var resumed = new Numberings(original.State);
             var rest = Script();

@@ -89,7 +89,8 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         var there = new SchemaOrder("shop", [], "shop");
         var taken = await Assert.ThrowsAsync<RestoreRefusedException>(() => RestoreAsync(server, plan, there));
         Assert.Contains("the cluster has a schema ‹shop› already", taken.Message, StringComparison.Ordinal);
-        await FailsAsync(new SchemaOrder("Shop", [], "new"), "no table in a schema ‹Shop› at that moment; there were: ‹other›, ‹shop›");
+        await FailsAsync(
+            new SchemaOrder("Shop", [], "new"), "no table in a schema ‹Shop› at that moment; there were: ‹odd›, ‹other›, ‹shop›");
         await FailsAsync(new SchemaOrder("shop", ["order"], "new"), "‹shop› had no table ‹order› at that moment; it had: ‹orders›");
         await FailsAsync(new SchemaOrder("shop", [], "new"), "cannot create view new.stock ‹Unknown database 'other'›");
         await FailsAsync(new SchemaOrder("odd", ["bits"], "new"), "holds a BLOB, BINARY or BIT value");
