@@ -17,6 +17,7 @@ internal static class NumberingScenarios
         s.AllBut(0).ToList().ForEach(n => n.Step(new DefectFound(DataDefect.OfTable(SimMysqld.Table, "a row has another id"))));
         s[0].LosePower();
         s.Demand("MajorityLeads", s.Within("a follower leads", () => s.AllBut(0).Any(Script.Writable), 10), "one table stops all writes");
+        s.AllBut(0).ToList().ForEach(n => n.Step(new ChecksNoted(DataChecks.None)));
     });
 
     public static readonly Scenario HandBack = new("the node with the right ids leads again", 3, s =>
