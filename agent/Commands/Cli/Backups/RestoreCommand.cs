@@ -75,7 +75,11 @@ internal static class RestoreCommand
             RestorePlanText.Write(planned, origin.Vault, isJson ? TextWriter.Null : messages);
             if (!isDry)
             {
-                var run = new RestoreRun(archive, mysqld, directory) { AssumedZone = RestoreOptions.ZoneOf(parse) };
+                var run = new RestoreRun(archive, mysqld, directory)
+                {
+                    AssumedZone = RestoreOptions.ZoneOf(parse),
+                    AcceptsNewIds = parse.GetValue(RestoreOptions.AcceptNewIds),
+                };
                 notes = await CarryOutAsync(run, planned, directory, messages, cancellation);
             }
 

@@ -190,7 +190,7 @@ internal sealed class ClientRouting(NodeContext node)
             return false;
         }
 
-        var hasValidRows = report.Defect is null || report.Leading;
+        var hasValidRows = report is { Defect: null, Checks: not { HasUnprovedIds: true } } || report.Leading;
         return hasValidRows && IsHeard(member);
     }
 
@@ -208,7 +208,7 @@ internal sealed class ClientRouting(NodeContext node)
     private bool MayBeRead(MemberReport report, bool unbounded)
     {
         var follows = report is { CatchingUp: false, Leading: false, Status.Writable: false };
-        var isSound = report is { Defect: null, CannotReceive: null }
+        var isSound = report is { Defect: null, CannotReceive: null, Checks: not { HasUnprovedIds: true } }
             && report.Settings?.AreLacking() != true;
         var isCurrent = report.Status is { ReceiverRunning: true, ApplierRunning: true }
             && report.Status.LagSeconds <= node.Options.MostLag.TotalSeconds;

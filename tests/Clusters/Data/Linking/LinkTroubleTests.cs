@@ -138,7 +138,9 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
 
         await Old.DoAsync("DROP SCHEMA bad", "DROP USER native, app", "SET GLOBAL event_scheduler = ON");
         _ = await LinkAsync(Refused, ["check", .. Source[..^1], Path.Combine(Path.GetDirectoryName(Old.CaFile)!, "client-cert.pem")]);
-        Assert.Contains("of the source: time_zone=+02:00;", await LinkAsync(0, ["check", .. Source]), StringComparison.Ordinal);
+        var said = await LinkAsync(0, ["check", .. Source]);
+        Assert.Matches("before the switch: .* run 'mysqlha config set time_zone=\\+02:00", said);
+        Assert.Contains("before the switch: with binlog_format=MIXED", said, StringComparison.Ordinal);
     }
 
     private async Task SkipAsync()
