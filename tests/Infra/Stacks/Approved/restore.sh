@@ -10,6 +10,7 @@ ENDPOINT=''
 CREDENTIALS=''
 FROM='s3://shop/mysql'
 TO='latest'
+ZONE=''
 KEY='a key
 another'
 <Scripts/common.sh>
