@@ -103,7 +103,10 @@ public static class SandboxCommand
         };
         var oneFlush = Switch("--one-flush", "Let a commit wait for one disk flush instead of two (default: unchanged, else two)");
         var twoFlushes = Switch("--no-one-flush", "Return to two disk flushes for a commit");
-        var command = new Command("up", Purpose) { nodes, timing, mysqld, group, ringOf, backup, from, to, zone, oneFlush, twoFlushes, Json };
+        var command = new Command("up", Purpose)
+        {
+            nodes, timing, mysqld, group, ringOf, backup, from, to, zone, oneFlush, twoFlushes, Json,
+        };
         StandbyOptions.AddTo(command);
         command.Validators.Add(result =>
         {

@@ -66,7 +66,8 @@ internal sealed class RestoredSettings
             var statement = PlainText.OneLine(string.Join(' ', query.Beginning.Split(' ').Take(3)));
             throw new RestoreFailedException(
                 $"the result of '{statement}' in the log depends on the time zone of the cluster's machines,"
-                + " which these backups do not record; name it, such as with --time-zone UTC, or on AWS as system_time_zone in mysqlSettings")
+                + " which these backups do not record;"
+                + " name it, such as with --time-zone UTC, or on AWS as system_time_zone in mysqlSettings")
             {
                 IsPassing = true,
             };

@@ -10,8 +10,8 @@ internal static class Archiving
         await Eventually.HoldsAsync("the work has ended", async () =>
         {
             _ = await server.ArchiveAsync();
-            return await Task.WhenAny(work, Task.Delay(100)) == work;
-        }, seconds: 600);
+            return work.IsCompleted;
+        }, seconds: 600, every: TimeSpan.FromMilliseconds(100));
         await work;
     }
 }
