@@ -7,7 +7,7 @@ using MySqlHa.SqlText;
 namespace MySqlHa.Administration;
 
 /// <summary>
-/// R30: gives each scheduled event of a writable server the state that its owner last gave it. The server knows that state unless an
+/// Gives each scheduled event of a writable server the state that its owner last gave it. The server knows that state unless an
 /// applier ran the last statement, or that said DISABLE ON REPLICA. Then the log decides (<see cref="EventStates"/>).
 /// </summary>
 public sealed class EventKeeper

@@ -38,6 +38,7 @@ public sealed partial class EventCodesTests
             "agent/Node/Runtime/Mysqld/MysqldHost.cs",
             "agent/Node/Runtime/Proxies/SuspectEvents.cs",
             "agent/Node/Runtime/Upkeep/EngineUpkeep.cs",
+            "agent/Node/Runtime/Upkeep/EventUpkeep.cs",
         ];
         var keeper = string.Join('\n', taskFiles.SelectMany(Repository.Lines));
         var accounts = EventReason().Matches(keeper).Select(m => m.Groups[1].Value);
