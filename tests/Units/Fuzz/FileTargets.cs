@@ -73,6 +73,8 @@ internal static class FileTargets
             path => _ = NodeIdentity.LoadOrMake(path), e => e is StorageException),
         new("client.cnf", Texts("# made by the agent\n[client]\nuser = app\npassword = \"a\\\"b\"\n"),
             bytes => _ = ClientAccount.Parse(Text(bytes).Split('\n'))?.Password.Length, _ => false),
+        OnDisk("carried settings", "mysqlha-settings.txt", Texts("sql_mode=ANSI\nsystem_time_zone=Europe/Berlin\n"),
+            path => _ = CarriedSettings.Read(Folder(path)).Values.Count(ServerZone.IsKnown)),
         new("persisted settings",
             Texts("""{"Version":2,"mysql_dynamic_variables":{"max_connections":{"Value":"77","Metadata":{"User":"root"}}}}"""),
             bytes => _ = PersistedSettings.Of(bytes).Count, e => e is System.Text.Json.JsonException or InvalidOperationException),

@@ -137,6 +137,11 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
 
         CheckSettings();
         await FullTextAsync();
+        Add(
+            _obstacles,
+            (await ReadOnlySchemas.OfSourceAsync(both.Source, source)).WithEvents,
+            "these schemas are READ ONLY, but would be writable in the cluster, whose leaders have to alter their events",
+            "drop the events, or run ALTER SCHEMA … READ ONLY = 0");
         await ReplicationAsync();
         await RdsRetentionAsync();
         await LogNotesAsync();

@@ -21,10 +21,6 @@ internal sealed class UncopiedState(LinkSessions both, Action<string> begin)
             "this code names an engine that the cluster refuses, and will fail there",
             OtherEngines.Remedy);
         Note(
-            (await ReadOnlySchemas.OfSourceAsync(both.Source, source)).WithEvents,
-            "these schemas are READ ONLY, but will be writable in the cluster, whose leaders have to alter their events",
-            "drop the events before the copy");
-        Note(
             await both.Source.ColumnAsync("SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE DEFAULT_ENCRYPTION = 'YES'"),
             "the cluster will not encrypt new tables in these schemas",
             "encrypt its disks");

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Clusters.Rolling;
@@ -18,7 +19,7 @@ public sealed class ClusterZoneTests : OwnCluster
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task A_new_cluster_has_one_zone_and_takes_emoji()
+    public async Task A_new_cluster_has_one_zone_takes_emoji_and_refuses_a_MERGE_table()
     {
         var leader = await StartAsync();
 
@@ -27,6 +28,11 @@ public sealed class ClusterZoneTests : OwnCluster
         Assert.All(await NoonsAsync(), noon => Assert.Equal(SummerNoon[zone], noon));
         await leader.DoAsync(3306, "CREATE DATABASE shop", "CREATE TABLE shop.t (v TEXT)", "INSERT shop.t VALUES ('😀')");
         Assert.Equal(["😀"], await leader.ReadAsync("TABLE shop.t"));
+
+        var merge = await Assert.ThrowsAnyAsync<DbException>(
+            () => leader.DoAsync(6450, "CREATE TABLE shop.m (v TEXT) ENGINE = MERGE UNION = (shop.t)"));
+        Assert.StartsWith("Storage engine MERGE is disabled", merge.Message, StringComparison.Ordinal);
+        await leader.DoAsync(6450, "CREATE TABLE shop.m (v TEXT) ENGINE = MyISAM");
 
         var refused = await leader.TryCliAsync("config", "set", "system_time_zone=Mars/Olympus");
         refused.Expect(4);

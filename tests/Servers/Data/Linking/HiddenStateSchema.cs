@@ -34,7 +34,7 @@ internal static class HiddenStateSchema
     /// <summary>Patterns for the notes of the check.</summary>
     public static readonly string[] Notes =
     [
-        "engine .*: procedure other.report;", "READ ONLY, but .*: busy;", "encrypt new tables .*: secret;", "spatial .*: 990001;",
+        "engine .*: procedure other.report;", "encrypt new tables .*: secret;", "spatial .*: 990001;",
         "histograms .*: frozen.t;", "stop words .* are the table ‹other/list› on the source, and will be .*: other.own;",
     ];
 

@@ -51,13 +51,16 @@ public sealed class LinkStepTests(MysqldTemplate template) : IClassFixture<Mysql
             "CREATE TABLE s.days (at TIMESTAMP, day DATE AS (DATE(at)), KEY (day))");
         await Source.DoAsync(HiddenStateSchema.OnSource);
         var findings = await Link.StartAsync();
-        Assert.Contains("time zone in: s.days; drop it", Assert.Single(findings.Obstacles), StringComparison.Ordinal);
+        Assert.Collection(
+            findings.Obstacles,
+            obstacle => Assert.Matches("READ ONLY, but .*: busy;", obstacle),
+            obstacle => Assert.Contains("time zone in: s.days; drop it", obstacle, StringComparison.Ordinal));
         var notes = string.Join('\n', findings.Notes);
         Assert.True(notes.Contains("the source: restrict_fk_on_non_standard_key=OFF;", StringComparison.Ordinal), notes);
         Assert.Contains($"run 'mysqlha config set {Deciding}', or", findings.BeforeSwitch[0], StringComparison.Ordinal);
         Assert.All(HiddenStateSchema.Notes, note => Assert.Matches(note, notes));
 
-        await Source.DoAsync("DROP INDEX day ON s.days");
+        await Source.DoAsync("DROP INDEX day ON s.days", "ALTER SCHEMA busy READ ONLY = 0");
         Assert.Empty((await Link.StartAsync()).Obstacles);
         await A_trigger_with_a_dropped_column_stops_the_copy_before_its_rows();
         await Link.CopyAsync();

@@ -35,6 +35,8 @@ internal sealed class ArchivedServer : IAsyncDisposable
     /// <summary>See <see cref="RestoreRun.AssumedZone"/>.</summary>
     public string? AssumedZone { get; set; } = "UTC";
 
+    public bool AcceptsNewIds { get; set; }
+
     public TestNode Node { get; private set; }
 
     public static async Task<ArchivedServer> StartAsync(MysqldTemplate template, int number)
@@ -123,6 +125,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
         {
             BatchLength = batchLength,
             AssumedZone = AssumedZone,
+            AcceptsNewIds = AcceptsNewIds,
         };
         return (directory, await run.RunAsync(plan, new Progress<RestoreProgress>(), TestNode.Within(600)));
     }

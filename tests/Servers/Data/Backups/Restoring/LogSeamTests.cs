@@ -96,6 +96,10 @@ public sealed class LogSeamTests(MysqldTemplate template) : IClassFixture<Mysqld
         Assert.Equal(
             ["added#unproved", "keyed", "renamed#unproved", "vacant"],
             (await server.QueryAsync(directory, "SHOW TABLES FROM shop")).Select(row => row.First));
+        server.AcceptsNewIds = true;
+        var (accepted, _) = await server.RestoreAsync(await server.PlanAsync("latest"));
+        var kept = await server.QueryAsync(accepted, "SHOW TABLES FROM shop");
+        Assert.Equal(["added", "keyed", "renamed", "vacant"], kept.Select(row => row.First));
         var schema = new SchemaRestore(new SchemaOrder("shop", ["added"], "back"), null!, new Progress<RestoreProgress>());
         schema.RequireSameIds([new TableName("shop", "renamed"), new TableName("other", "added")]);
         _ = Assert.Throws<RestoreFailedException>(() => schema.RequireSameIds([new TableName("shop", "added")]));
