@@ -10,8 +10,8 @@ internal static class SettingDifferences
 {
     private const string TimeZone = "time_zone";
 
-    /// <summary>They decide results, but could break the agents' own sessions, so the cluster's configuration refuses them.</summary>
-    private static readonly string[] OnlyInFile = ["autocommit", "completion_type", "explicit_defaults_for_timestamp"];
+    /// <summary>It decides results, and no operator can set it in the cluster.</summary>
+    private const string Owned = "init_connect";
 
     /// <summary>Identity, files, logs, replication, transport, memory and speed, and what has a check of its own.</summary>
     private static readonly string[] Harmless =
@@ -63,12 +63,15 @@ internal static class SettingDifferences
             yield return SettingValues.RestartAdvice(pending, isSingleNode: view!.Members.Length == 1);
         }
 
-        foreach (var alike in isTaken[false].GroupBy(one => OnlyInFile.Contains(one.Key)))
+        foreach (var alike in isTaken[false].GroupBy(one => (InFile: SettingsRecord.IsOnlyInFile(one.Key), IsOwned: one.Key == Owned)))
         {
             var values = alike.Select(one => $"{one.Key}={one.Value}").ToArray();
-            var remedy = alike.Key
-                ? $"add {string.Join(", ", values)} to 'settings' in each node's agent.yaml and restart its agent and mysqld"
-                : $"run 'mysqlha config set {ShellWords.Of(values)}'";
+            var remedy = alike.Key switch
+            {
+                { IsOwned: true } => $"move the statements of {Owned} into the applications and clear it on the source",
+                { InFile: true } => $"add {string.Join(", ", values)} to 'settings' in each agent.yaml and restart the agents and servers",
+                _ => $"run 'mysqlha config set {ShellWords.Of(values)}'",
+            };
             var accepted = string.Join(' ', alike.Select(one => $"--accept-difference {one.Key}"));
             yield return $"applications would get other results than on the source; {remedy}, or switch with {accepted}";
         }

@@ -14,8 +14,8 @@ internal sealed record AdoptedSettings(string Zone, ImmutableSortedDictionary<st
     {
         var carried = adopts ? CarriedBy(options.MysqldDirectory) : SettingValues.Empty;
         var own = options.Settings.Keys.Select(ClusterWideSettings.Bare).ToList();
-        var lacking = carried.Where(one => !SettingRules.IsForAll(one.Key) && !own.Contains(one.Key)).ToList();
-        if (lacking.Exists(one => SettingsRecord.DecidesResults(one.Key)))
+        var lacking = carried.Where(one => SettingsRecord.IsOnlyInFile(one.Key) && !own.Contains(one.Key)).ToList();
+        if (lacking.Count > 0)
         {
             throw new SupervisionException(
                 SupervisionError.WrongOptions,

@@ -45,6 +45,9 @@ public sealed record SettingsRecord(ImmutableSortedDictionary<string, string> De
 
     public static bool DecidesResults(string name) => Deciding.Contains(name);
 
+    /// <summary>The setting decides results, and only agent.yaml can set it.</summary>
+    public static bool IsOnlyInFile(string name) => name is "autocommit" or "completion_type" or "explicit_defaults_for_timestamp";
+
     /// <summary>The setting has to fit the machines, so it does not go along with the data.</summary>
     public static bool IsSize(string name) => Array.Exists(Sizes, pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
 

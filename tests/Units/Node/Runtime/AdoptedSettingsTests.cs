@@ -18,11 +18,11 @@ public sealed class AdoptedSettingsTests : IDisposable
     [Fact]
     public void The_zone_becomes_the_default_and_the_rest_become_settings()
     {
-        var options = WithData("system_time_zone=+09:00\ncollation_server=utf8mb4_0900_ai_ci\ninit_connect=SET @a=1\ngtid_mode=OFF\n");
+        var options = WithData("system_time_zone=+09:00\ncollation_server=utf8mb4_0900_ai_ci\noptimizer_switch=mrr=on\ngtid_mode=OFF\n");
 
         var adopted = AdoptedSettings.Of(options, adopts: true);
 
-        Assert.Equal(("+09:00", "init_connect=SET @a=1"), (adopted.Zone, SettingValues.Describe(adopted.Settings, [])));
+        Assert.Equal(("+09:00", "optimizer_switch=mrr=on"), (adopted.Zone, SettingValues.Describe(adopted.Settings, [])));
         Assert.Empty(AdoptedSettings.Of(options, adopts: false).Settings);
     }
 
