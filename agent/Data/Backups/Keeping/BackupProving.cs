@@ -2,7 +2,6 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 
@@ -317,7 +316,7 @@ internal sealed class BackupProving(
             following is null || following.Turn.Generation == Following?.Turn.Generation,
         Node = node.Name,
         Mysqld = node.Mysqld.Command,
-        Zone = node.Record.Zone() ?? ServerZone.OfMachine,
+        Zone = node.Record.Zone(),
         Agent = node.Agent,
         Scratch = Scratch,
         Applier = node.View is { Standalone: true } ? null : Pause,

@@ -1,7 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
 using MySqlHa.Connections;
 using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 
@@ -14,8 +16,9 @@ internal sealed record ProofOrder
     /// <summary>The server program.</summary>
     public required string Mysqld { get; init; }
 
-    /// <summary>The time zone of this node's server.</summary>
-    public string? Zone { get; init; }
+    /// <summary>The time zone of this node's server. Until the cluster has recorded one, that is the machine's.</summary>
+    [AllowNull]
+    public string Zone { get => field ?? ServerZone.OfMachine; init; }
 
     /// <summary>Access to this node's own server.</summary>
     public required ServerAccess Agent { get; init; }

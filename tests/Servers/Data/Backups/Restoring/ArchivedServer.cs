@@ -33,16 +33,18 @@ internal sealed class ArchivedServer : IAsyncDisposable
     public SettingsRecord? Record { get; set; }
 
     /// <summary>See <see cref="RestoreRun.AssumedZone"/>.</summary>
-    public string? AssumedZone { get; set; } = "UTC";
+    public string? AssumedZone { get; set; }
 
     public bool AcceptsNewIds { get; set; }
 
     public TestNode Node { get; private set; }
 
-    public static async Task<ArchivedServer> StartAsync(MysqldTemplate template, int number)
+    public static async Task<ArchivedServer> StartAsync(MysqldTemplate template, int number, bool recordsZone = true)
     {
         var home = Directory.CreateTempSubdirectory("ha-restoring").FullName;
         var server = new ArchivedServer(await TestNode.StartAsync(template, number), home);
+        var defaults = SettingValues.Empty.Add(SettingsRecord.ZoneKey, ServerZone.OfMachine);
+        server.Record = recordsZone ? SettingsRecord.Empty with { Defaults = defaults } : null;
         _ = Directory.CreateDirectory(server.Store);
         try
         {

@@ -13,7 +13,7 @@ public sealed class RestoredSettingsTests(MysqldTemplate template) : IClassFixtu
     [Trait(Tier.Name, Tier.Full)]
     public async Task Each_part_of_the_log_is_replayed_with_the_settings_that_it_was_written_with()
     {
-        await using var server = await ArchivedServer.StartAsync(template, 85);
+        await using var server = await ArchivedServer.StartAsync(template, 85, recordsZone: false);
         _ = await server.DoAsync("CREATE DATABASE s", "CREATE TABLE s.early (id INT PRIMARY KEY)");
         await server.Node.KillAsync();
         var settings = server.Node.Options.Settings.Add("ngram_token_size", "3").Add("innodb_default_row_format", "compact")
@@ -28,10 +28,13 @@ public sealed class RestoredSettingsTests(MysqldTemplate template) : IClassFixtu
             "CREATE TABLE s.times (at DATETIME)", "INSERT s.times VALUES ('2026-07-01 21:00:00')",
             "ALTER TABLE s.times MODIFY at TIMESTAMP");
 
-        server.AssumedZone = null;
         var unknown = await Assert.ThrowsAsync<RestoreFailedException>(
             async () => await server.RestoreAsync(await server.PlanAsync("latest")));
         Assert.Contains("'ALTER TABLE s.times' in the log depends on the time zone", unknown.Message, StringComparison.Ordinal);
+        server.AssumedZone = "Asia/Seoul";
+        var (named, _) = await server.RestoreAsync(await server.PlanAsync("latest"));
+        Assert.Equal("1782907200", (await server.QueryAsync(named, "SELECT CONCAT(UNIX_TIMESTAMP(at)) FROM s.times"))[0].First);
+        server.AssumedZone = null;
 
         // After an upgrade the cluster records its zone, which also counts for the older objects. The last change has no commit after it.
         server.Record = SettingsRecord.Empty with { Defaults = SettingValues.Empty.Add(SettingsRecord.ZoneKey, "Asia/Seoul") };
