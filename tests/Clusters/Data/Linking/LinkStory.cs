@@ -12,6 +12,8 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
 {
     private protected const int Refused = 4;
 
+    private const string SettingsAdvice = "applications would get other results than on the source; run 'mysqlha ";
+
     private protected SandboxCluster Cluster => cluster;
 
     private protected OldServer Old { get; } = new();
@@ -72,19 +74,22 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
         }
     }
 
-    /// <summary>Takes the source's settings over, with the command that the link names.</summary>
     private protected async Task<LinkView> ReadyAsync()
     {
-        const string Advice = "applications would get other results than on the source; run 'mysqlha ";
-        var link = await UntilAsync(
-            "at most settings are in the way", link => link.WaitsFor.All(why => why.StartsWith(Advice, StringComparison.Ordinal)));
-        foreach (var why in link.WaitsFor)
-        {
-            await SandboxProgram.RunAsync(why[Advice.Length..why.IndexOf("', or", StringComparison.Ordinal)].Split(' '));
-        }
-
+        await TakeSettingsAsync(await UntilAsync("at most settings are in the way", link => link.WaitsFor.All(IsAboutSettings)));
         return await UntilAsync("nothing is in the way", link => link.WaitsFor.IsEmpty);
     }
+
+    /// <summary>Takes the source's settings over, with the command that the link names.</summary>
+    private protected static async Task TakeSettingsAsync(LinkView link)
+    {
+        foreach (var why in link.WaitsFor.Where(IsAboutSettings))
+        {
+            await SandboxProgram.RunAsync(why[SettingsAdvice.Length..why.IndexOf("', or", StringComparison.Ordinal)].Split(' '));
+        }
+    }
+
+    private static bool IsAboutSettings(string obstacle) => obstacle.StartsWith(SettingsAdvice, StringComparison.Ordinal);
 
     /// <summary>On a busy machine a change of direction may be refused or undone because of its time limit.</summary>
     private protected async Task<string> ChangeAsync(string verb, Customers? customers = null)

@@ -80,7 +80,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         await Old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: false, "--gtid-mode=OFF", "--performance-schema=OFF");
         await Old.DoAsync([.. OldShop.Statements(1)]);
         await NewClusterAsync(["--link-from", .. Source]);
-        _ = await UntilAsync("the rows are equal", link => link is { Phase: LinkPhase.Following, EqualAt: not null });
+        await TakeSettingsAsync(await UntilAsync("the rows are equal", link => link is { Phase: LinkPhase.Following, EqualAt: not null }));
         await SwitchOverInALongTransactionAsync();
         Assert.Contains("--no-way-back", await LinkAsync(Refused, "switch"), StringComparison.Ordinal);
         _ = await LinkAsync(0, "end", "--abandon", "--yes");
