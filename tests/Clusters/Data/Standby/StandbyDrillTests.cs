@@ -49,6 +49,7 @@ public sealed class StandbyDrillTests
         // The two builds have other default character sets, but the clusters have the same.
         await pair.Primary.UntilViewAsync(
             "it names only the series", view => view.Standby is { Problem: null, Standbys: [{ LacksWayBack: true, Settings: null }] });
+        await pair.Standby.UntilViewAsync("it knows the series too", view => view.Standby is { Standbys: [{ LacksWayBack: true }] });
         await pair.Standby.RefusesAsync("there is no way back", "promote", "--dry-run");
 
         var said = await pair.Standby.RunAsync("promote");

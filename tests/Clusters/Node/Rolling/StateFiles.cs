@@ -38,6 +38,7 @@ internal static class StateFiles
                     "announced" => long.TryParse(File.ReadAllText(target), out _) ? [] : [$"{file} is no number"],
                     "checks.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.CheckRecord),
                     "altered.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.QueuedTableArray),
+                    "numberings.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.SavedNumberings),
                     "trends-hour.jsonl" or "trends-week.jsonl" => File.ReadAllLines(target).Where(line => line.Length > 0)
                         .SelectMany(line => Json(file, Encoding.UTF8.GetBytes(line), ViewJson.Default.Trend)),
                     "raft/lock" or "sync-probe" => [],
