@@ -23,6 +23,9 @@ internal sealed class LinkSteps(
         "the switch was made without a way back; run 'mysqlha link end'";
     private const int Interrupted = 1317;
 
+    /// <summary>The search for obstacles lists all tables of the source, so it may take only a twentieth of the time.</summary>
+    private const int RestPerSearch = 19;
+
     /// <summary>Three seconds in all. After that the request is refused, and names what it waits for.</summary>
     private const int ComparisonLooks = 30;
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
@@ -31,6 +34,7 @@ internal sealed class LinkSteps(
     private readonly WayBack _back = new();
     private readonly AutoIncrements _counters = new(new LongWork<Nothing>(answerAfter, leads));
     private readonly LongWork<TableFindings> _tableChecks = new(answerAfter, leads);
+    private (List<string> Found, long Until) _obstacles = ([], 0);
     private (CancellationTokenSource Stop, Task Running)? _job;
     private (long Revision, FirstCopy Copy, Task<Outcome<LinkRecord>> Result)? _copy;
     private LinkComparison? _comparison;
@@ -254,36 +258,44 @@ internal sealed class LinkSteps(
         var address = await Enrolment.ResolveAsync(source.Host, source.Address, both.Cancellation);
         var position = await _in.KeepAsync(both, link) ?? link.Position;
         var next = link with { Source = source with { Address = address }, Position = position };
-        var progress = await InProgressAsync(both, link, withWayBack: true, accepted: []);
+        var progress = await InProgressAsync(both, link, request: null);
         return new LinkResult { Link = next == link ? null : next, Progress = progress };
     }
 
-    private async Task<LinkProgress> InProgressAsync(
-        LinkSessions both, LinkRecord link, bool withWayBack, IReadOnlyCollection<string> accepted)
+    /// <param name="request">Null: nobody asks for a switch, so the obstacles may be those of an earlier step.</param>
+    private async Task<LinkProgress> InProgressAsync(LinkSessions both, LinkRecord link, LinkRequest? request)
     {
         _source = await ServerProfile.ReadAsync(both.Source);
-        var cluster = await ServerProfile.ReadAsync(both.Cluster);
         await ScheduledEvents.ObserveAsync(both, _source);
         var comparison = await ComparisonAsync(both, link, isWayIn: true);
         var progress = comparison.AddTo(await WayIn.ProgressAsync(both, link));
-        var wayBackObstacles = withWayBack ? await WayBack.ObstaclesAsync(both, _source) : [];
-        var hasOtherRemedy = RdsLimits.NoWayBack(_source) is null;
-        var noWayBack = wayBackObstacles
-            .Select(why => hasOtherRemedy ? $"{why}, or switch with --no-way-back" : why);
         var longWork = await Writers.LongWorkAsync(both.Source, both.Cluster);
-        var obstacles = await SourceCheck.BeforeSwitchAsync(both, _source, cluster, accepted);
-        return progress with
+        var obstacles = _obstacles.Found;
+        if (request is not null || Environment.TickCount64 >= _obstacles.Until)
         {
-            Copied = 1,
-            WaitsFor = [.. progress.WaitsFor, .. longWork, .. obstacles, .. noWayBack],
-        };
+            var begun = Environment.TickCount64;
+            obstacles = await ObstaclesAsync(both, _source, request);
+            var ended = Environment.TickCount64;
+            _obstacles = (obstacles, request is null ? ended + ((ended - begun) * RestPerSearch) : 0);
+        }
+
+        return progress with { Copied = 1, WaitsFor = [.. progress.WaitsFor, .. longWork, .. obstacles] };
+    }
+
+    private static async Task<List<string>> ObstaclesAsync(LinkSessions both, ServerProfile source, LinkRequest? request)
+    {
+        var cluster = await ServerProfile.ReadAsync(both.Cluster);
+        var obstacles = await SourceCheck.BeforeSwitchAsync(both, source, cluster, request?.AcceptDifferences ?? []);
+        var noWayBack = request is { Force: true } ? [] : await WayBack.ObstaclesAsync(both, source);
+        var hasOtherRemedy = RdsLimits.NoWayBack(source) is null;
+        return [.. obstacles, .. noWayBack.Select(why => hasOtherRemedy ? $"{why}, or switch with --no-way-back" : why)];
     }
 
     private async Task<LinkResult> PrepareSwitchAsync(LinkSessions both, LinkRecord link, LinkRequest request)
     {
         var withWayBack = !request.Force;
         await AwaitComparisonAsync(both, link, isWayIn: true);
-        var progress = await InProgressAsync(both, link, withWayBack, request.AcceptDifferences ?? []);
+        var progress = await InProgressAsync(both, link, request);
         Require(progress.WaitsFor);
         await _counters.RaiseAsync(node, link.Source);
         if (withWayBack)

@@ -10,8 +10,6 @@ namespace MySqlHa.Standby;
 /// <summary>The leader's server, as far as it decides whether the primary's transactions have the same effect there.</summary>
 internal sealed record ApplyingServer(string Version, ImmutableSortedDictionary<string, string> Settings, ZoneOffsets Zone)
 {
-    private (string Name, bool Fits)? _lastZone;
-
     /// <summary>The object's settings; null: this server has the same.</summary>
     public ImmutableSortedDictionary<string, string>? Lacks(LogHead head)
     {
@@ -39,20 +37,7 @@ internal sealed record ApplyingServer(string Version, ImmutableSortedDictionary<
     }
 
     /// <summary>Null: the object has this server's zone, or records none.</summary>
-    private string? OtherZone(LogHead head)
-    {
-        if (head.Record?.Zone() is not { } zone)
-        {
-            return null;
-        }
-
-        if (_lastZone?.Name != zone)
-        {
-            _lastZone = (zone, Zone.Fits(zone));
-        }
-
-        return _lastZone.Value.Fits ? null : zone;
-    }
+    private string? OtherZone(LogHead head) => head.Record?.Zone() is { } zone && !Zone.Fits(zone) ? zone : null;
 }
 
 /// <summary>Passes the primary's archived log to the leader's channel, in the background. It stays a limited amount ahead of it.</summary>

@@ -16,11 +16,11 @@ internal sealed record SavedNumberings(NumberingState State, string Log, long Of
 /// <summary>R29: on each node, follows its own binary log with <see cref="Numberings"/>, and reports the result. Thread-safe.</summary>
 internal sealed class NumberingWatch
 {
-    /// <summary>How soon a follower notices the statement, while it has a table that one could harm.</summary>
-    private static readonly TimeSpan Closely = TimeSpan.FromMilliseconds(50);
+    /// <summary>Between two readings of a busy log, on a leader with a table that the statement could harm.</summary>
+    private static readonly TimeSpan Closely = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The other rounds only ask whether the present file has grown, and would miss a new one.</summary>
-    private const int RoundsPerRead = 20;
+    /// <summary>Between two readings of any other busy log.</summary>
+    private static readonly TimeSpan Loosely = TimeSpan.FromMilliseconds(25);
 
     /// <summary>Limits what is read again after a restart.</summary>
     private static readonly TimeSpan SaveEvery = TimeSpan.FromSeconds(30);
@@ -35,6 +35,7 @@ internal sealed class NumberingWatch
     private CancellationToken _life;
     private (long Version, long Offset, long At) _saved = (-1, 0, 0);
     private GtidSet? _lastNumbering;
+    private volatile bool _leads;
 
     public NumberingWatch(IVerifiedNode node, CheckLedger ledger)
     {
@@ -83,6 +84,7 @@ internal sealed class NumberingWatch
                 _life = _node.Life;
                 _log = NewLog();
                 _numberings.WantsListing = true;
+                _ledger.UpdateChecks(checks => checks with { Numbered = GtidSet.Empty });
             }
 
             if (_position is null)
@@ -93,12 +95,12 @@ internal sealed class NumberingWatch
 
             try
             {
-                _log.ReadNew(_position, leads: _node.Self is { Role: MemberRole.Leader });
+                _log.ReadNew(_position, Leads);
             }
             catch (FileNotFoundException)
             {
                 // A log was purged meanwhile, and the index no longer names it.
-                _log.ReadNew(_position, leads: _node.Self is { Role: MemberRole.Leader });
+                _log.ReadNew(_position, Leads);
             }
             catch (SupervisionException e)
             {
@@ -112,23 +114,49 @@ internal sealed class NumberingWatch
         }
     }
 
-    /// <summary>Reads the log once, or again and again while a follower has rows without a key.</summary>
+    /// <summary>Reads the log whenever it has grown, until mysqld ends.</summary>
     public async Task WatchAsync(CancellationToken cancellation)
     {
-        for (var round = 0; IsRunning; round++)
+        using var changes = new FileChanges();
+        changes.WatchRenames(_node.MysqldDirectory); // mysqld replaces the index when it has begun a log
+        var watched = "";
+        while (!cancellation.IsCancellationRequested)
         {
-            if (round % RoundsPerRead == 0 || Locked(() => _position?.HasGrown != false))
+            Read();
+            var (log, isAtRisk) = Locked(() => (_position?.Place.Path ?? "", _numberings.Keyless.Any(table => table.IsFilled)));
+            if (log != watched && log.Length > 0)
             {
-                Read();
+                changes.WatchWrites(watched = log);
+                continue;
             }
 
-            if (_node.Self is { Role: MemberRole.Leader } || !Locked(() => _numberings.Keyless.Any(table => table.IsFilled)))
-            {
-                return;
-            }
-
-            await Task.Delay(Closely, cancellation);
+            await Task.Delay(isAtRisk && _leads ? Closely : Loosely, cancellation);
+            await changes.NextAsync(cancellation);
         }
+    }
+
+    /// <summary>Reads the log. A follower that has applied the leader's last numbering then says so, even if it saw no risk in it.</summary>
+    public Task ConfirmAsync(CancellationToken cancellation)
+    {
+        if (!IsRunning || _node.View is not { } view)
+        {
+            return Task.CompletedTask;
+        }
+
+        _leads = view.Leader == view.Self;
+        var announced = !_leads && view.Leader is { } leader ? view.Member(leader)?.Checks?.Numbered : null;
+        lock (_gate)
+        {
+            Read();
+            cancellation.ThrowIfCancellationRequested();
+            var known = _ledger.Record.Checks.Numbered;
+            if (announced is not null && known?.Contains(announced) != true && view.Member(view.Self)!.Executed.Contains(announced))
+            {
+                _ledger.UpdateChecks(checks => checks with { Numbered = announced });
+            }
+        }
+
+        return Task.CompletedTask;
     }
 
     /// <summary>After a start and after DDL: replaces what the log suggests about keys by what the server says.</summary>
@@ -242,10 +270,13 @@ internal sealed class NumberingWatch
         {
             Unproved = OrNull(_numberings.Unproved),
             Held = OrNull(_numberings.Held),
+            Numbered = hasNumbered ? last : checks.Numbered,
             CopyAfter = hasNumbered ? DateTimeOffset.UtcNow : checks.CopyAfter,
         });
         return true;
     }
+
+    private bool Leads() => _node.Self is { Role: MemberRole.Leader };
 
     private NumberingLog NewLog() => new(_numberings) { Defined = tables => Defined(tables) };
 

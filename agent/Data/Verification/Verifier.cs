@@ -56,6 +56,7 @@ public sealed class Verifier
         (string Name, Func<CancellationToken, Task> Run)[] checks =
         [
             ("the binary log's numberings", _numberings.WatchAsync),
+            ("the leader's numberings", _numberings.ConfirmAsync),
             ("the tables without a key", _numberings.ListAsync),
             ("the ids of numbered rows", _ids.ProveAsync),
             ("the tables that are set aside", _ids.PutBackAsync),

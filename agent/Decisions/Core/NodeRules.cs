@@ -170,4 +170,7 @@ public sealed record NodeRules
 
     /// <summary>R27: a failover does not wait for the backlog of a follower that alone has received the last commits.</summary>
     public bool FetchLastCommits { get; internal init; } = true;
+
+    /// <summary>R29: readers leave the followers when the leader has numbered rows, before these apply the statement.</summary>
+    public bool AnnounceNumberings { get; internal init; } = true;
 }

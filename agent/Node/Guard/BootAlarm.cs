@@ -11,15 +11,13 @@ namespace MySqlHa.Guard;
 internal sealed class BootAlarm : IDisposable
 {
     private const int Absolute = 1;
-    private const uint Modified = 2;
-    private readonly int _changes;
+    private readonly FileChanges _changes = new();
     private readonly int _timer;
 
     public BootAlarm(string file)
     {
-        _changes = Check(Libc.inotify_init1(Libc.CloseOnExec | Libc.NonBlocking), "a watch on files");
         _timer = Check(Libc.timerfd_create(Libc.ClockBoottime, Libc.CloseOnExec | Libc.NonBlocking), "a timer");
-        _ = Check(Libc.inotify_add_watch(_changes, file, Modified), $"a watch on {file}");
+        _changes.WatchWrites(file);
     }
 
     /// <summary>May return early.</summary>
@@ -36,23 +34,19 @@ internal sealed class BootAlarm : IDisposable
 
         _ = Check(Libc.timerfd_settime(_timer, Absolute, at, null), "setting a timer");
         var waited = stackalloc Libc.PollFd[3];
-        waited[0] = new Libc.PollFd { Descriptor = connection ?? _changes, Events = Libc.PollIn };
+        waited[0] = new Libc.PollFd { Descriptor = connection ?? _changes.Descriptor, Events = Libc.PollIn };
         waited[1] = new Libc.PollFd { Descriptor = _timer, Events = Libc.PollIn };
         waited[2] = new Libc.PollFd { Descriptor = listener, Events = Libc.PollIn };
         _ = Libc.poll(waited, 3, -1);
     }
 
     /// <summary>Returns whether the file has changed since the last call.</summary>
-    public unsafe bool ForgetChanges()
-    {
-        var events = stackalloc byte[4096];
-        return Libc.read(_changes, events, 4096) > 0;
-    }
+    public bool ForgetChanges() => _changes.Forget();
 
     public void Dispose()
     {
         _ = Libc.close(_timer);
-        _ = Libc.close(_changes);
+        _changes.Dispose();
     }
 
     private static int Check(int result, string what) =>

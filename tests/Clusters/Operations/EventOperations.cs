@@ -45,6 +45,9 @@ internal static partial class EventOperations
         var file = year.NewPath("dump");
         year.Note($"mysqldump --host {host} --port {YearChecks.ReadersPort} {string.Join(' ', words)} >{file}");
         var dump = await new ClientProgram(MysqldOnThisMachine.Mysqldump, host, YearChecks.ReadersPort, year.Application).RunAsync(words);
+
+        // MySQL keeps the semicolon between two statements in the body of an event, and then cannot load its own dump.
+        dump = dump.Replace("); */", ") */", StringComparison.Ordinal);
         await File.WriteAllTextAsync(file, dump);
         await year.SqlAsync($"DROP DATABASE {EventView.Schema}");
         foreach (var zone in ZoneInDump().Matches(dump).Select(match => match.Groups["zone"].Value))

@@ -9,6 +9,20 @@ internal static class NumberingScenarios
 {
     private static readonly TableName Aside = UnprovedTable.AsideNames(SimMysqld.Table).First();
 
+    public static readonly Scenario Announced = new("readers leave before the followers apply a numbering", 3, s =>
+    {
+        var numbering = s[0].Core!.View(s[0].LocalNow).Member(s[0].Id)!.Executed;
+        s.AllBut(0).ToList().ForEach(n => n.Step(new ChecksNoted(new DataChecks { Numbered = GtidSet.Empty })));
+        s[0].Step(new ChecksNoted(new DataChecks { Numbered = numbering }));
+        s.For(0.1);
+        s.Demand(
+            "RoutesToTheOpen", s.AllBut(0).All(n => n.Core!.Routes.Readers.IsEmpty), "readers are sent to a node that will number rows");
+        s[1].Step(new ChecksNoted(new DataChecks { Numbered = numbering }));
+        s.Until("n1 alone is read", () => s[2].Core!.Routes.Readers is [var one] && one.Node == s[1].Id);
+        s[2].Step(new ChecksNoted(DataChecks.None));
+        s.Until("a node that does not say is read too", () => s[0].Core!.Routes.Readers.Length == 2);
+    });
+
     public static readonly Scenario Failover = new("followers with other ids serve no reader, but take over", 3, s =>
     {
         Note(s.AllBut(0), new UnprovedTable(SimMysqld.Table));

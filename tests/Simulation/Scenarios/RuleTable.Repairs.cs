@@ -22,6 +22,8 @@ internal static partial class RuleTable
             new() { Mysqld = new MysqldRules { OnlySoundDonors = false } }, "DamageStays"),
         new("R17", RepairScenarios.AlteredTable, "a switchover does not wait for comparisons",
             new() { Controller = new ControllerRules { CompareBeforeSwitchover = false } }, "NothingLost"),
+        new("R29", NumberingScenarios.Announced, "readers leave only when a follower has numbered rows",
+            new() { Core = new NodeRules { AnnounceNumberings = false } }, "RoutesToTheOpen"),
         new("R29", NumberingScenarios.Failover, "other ids keep a node from leading",
             new() { Controller = new ControllerRules { LeadDespiteOtherIds = false } }, "MajorityLeads"),
         new("R29", NumberingScenarios.HandBack, "a leader stays although another node has the right ids",

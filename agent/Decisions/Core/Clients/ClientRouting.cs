@@ -190,8 +190,14 @@ internal sealed class ClientRouting(NodeContext node)
             return false;
         }
 
-        var hasValidRows = report is { Defect: null, Checks: not { HasUnprovedIds: true } } || report.Leading;
+        var hasValidRows = (report.Defect is null && !MayShowOtherIds(report)) || report.Leading;
         return hasValidRows && IsHeard(member);
+    }
+
+    private bool MayShowOtherIds(MemberReport report)
+    {
+        var leader = node.State.Current is { } epoch && node.Options.Rules.AnnounceNumberings ? node.Reports.Of(epoch.Leader) : null;
+        return report.Checks?.MayShowOtherIds(leader?.Checks) == true;
     }
 
     private bool IsHeard(NodeId member) => node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
@@ -208,8 +214,7 @@ internal sealed class ClientRouting(NodeContext node)
     private bool MayBeRead(MemberReport report, bool unbounded)
     {
         var follows = report is { CatchingUp: false, Leading: false, Status.Writable: false };
-        var isSound = report is { Defect: null, CannotReceive: null, Checks: not { HasUnprovedIds: true } }
-            && report.Settings?.AreLacking() != true;
+        var isSound = report is { Defect: null, CannotReceive: null } && !MayShowOtherIds(report) && report.Settings?.AreLacking() != true;
         var isCurrent = report.Status is { ReceiverRunning: true, ApplierRunning: true }
             && report.Status.LagSeconds <= node.Options.MostLag.TotalSeconds;
         return follows && isSound && !IsWithdrawn(report) && (unbounded || isCurrent) && !Staleness.IsStale(report.Node);

@@ -14,6 +14,7 @@ public sealed record ZoneOffsets(string Offsets)
     private const int Samples = 1770;
     private static readonly DateTime First = new(1970, 1, 3, 12, 0, 0, DateTimeKind.Utc);
     private static readonly ConcurrentDictionary<string, string[]> NamesByOffsets = [];
+    private static readonly ConcurrentDictionary<string, ZoneOffsets?> OffsetsByName = [];
 
     /// <summary>The query for the zone that SYSTEM means.</summary>
     public static string OfSystem { get; } = QueryOf($"'{Keyword}'");
@@ -44,8 +45,10 @@ public sealed record ZoneOffsets(string Offsets)
     public bool IsLike(ZoneOffsets other) => Offsets == other.Offsets || Names.Intersect(other.Names).Any();
 
     /// <summary>Whether a server in the zone of this name or offset has these offsets.</summary>
-    public bool Fits(string zone) => Names.Contains(zone)
-        || (TimeZoneInfo.TryFindSystemTimeZoneById(zone, out var known) && IsLike(new ZoneOffsets(string.Join(',', MinutesOf(known)))));
+    public bool Fits(string zone) => Names.Contains(zone) || (OffsetsByName.GetOrAdd(zone, Named) is { } known && IsLike(known));
+
+    private static ZoneOffsets? Named(string zone) =>
+        TimeZoneInfo.TryFindSystemTimeZoneById(zone, out var known) ? new ZoneOffsets(string.Join(',', MinutesOf(known))) : null;
 
     private static IEnumerable<int> MinutesOf(TimeZoneInfo zone) =>
         Enumerable.Range(0, Samples).Select(sample => (int)zone.GetUtcOffset(First.AddDays(Days * sample)).TotalMinutes);

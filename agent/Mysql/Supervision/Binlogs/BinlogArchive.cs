@@ -90,6 +90,9 @@ public static class BinlogArchive
         Directory.EnumerateFiles(directory, $"{name}.*")
             .Select(f => (Path: f, Number: NumberOf(f))).Where(f => f.Number is not null).OrderBy(f => f.Number).Select(f => f.Path);
 
+    /// <summary>The name that mysqld gives to the log after this one.</summary>
+    internal static string NextAfter(string log) => Path.ChangeExtension(log, FormattableString.Invariant($"{NumberOf(log) + 1:000000}"));
+
     /// <summary>Null: the file is not a log ("binlog", "binlog.", "binlog.index").</summary>
     private static int? NumberOf(string path) =>
         Path.GetExtension(path) is ['.', .. var text] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)

@@ -13,9 +13,6 @@ public sealed class BinlogPosition(string dataDirectory)
 
     public (string Path, long At) Place => (_path, _at);
 
-    /// <summary>The log at which reading resumes has more than was read, or is gone.</summary>
-    public bool HasGrown => !IsSet || new FileInfo(_path) is not { Exists: true } file || file.Length > _at;
-
     /// <summary>Skips everything that was written so far.</summary>
     public void SkipToEnd()
     {
@@ -35,7 +32,7 @@ public sealed class BinlogPosition(string dataDirectory)
     /// <param name="cancellation">Checked between two logs.</param>
     public void ReadNew(Func<BinlogReader, long> read, CancellationToken cancellation)
     {
-        foreach (var path in BinlogArchive.LogFiles(dataDirectory, "binlog").SkipWhile(p => string.CompareOrdinal(p, _path) < 0).ToList())
+        foreach (var path in Unread())
         {
             cancellation.ThrowIfCancellationRequested();
             using var log = Open(path);
@@ -52,4 +49,10 @@ public sealed class BinlogPosition(string dataDirectory)
     public static BinlogReader Open(string path) => BinlogReader.Open(path)
         ?? throw new SupervisionException(
             SupervisionError.ArchiveFailed, $"{Path.GetFileName(path)} is encrypted, so this agent cannot read it.");
+
+    /// <summary>The directory has an entry for each schema, so it is listed only after a change of logs. A new log begins empty.</summary>
+    private List<string> Unread() => File.Exists(_path) && !File.Exists(BinlogArchive.NextAfter(_path))
+        ? [_path]
+        : [.. BinlogArchive.LogFiles(dataDirectory, "binlog").SkipWhile(path => string.CompareOrdinal(path, _path) < 0)
+            .Where(path => new FileInfo(path).Length > 0)];
 }

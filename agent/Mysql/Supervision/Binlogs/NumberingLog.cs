@@ -32,13 +32,13 @@ public sealed class NumberingLog(Numberings numberings)
         using var log = BinlogReader.Open(new MemoryStream(events, writable: false));
         while (log?.Next() == true)
         {
-            Add(log, isOwn: false);
+            Add(log, leads: null);
         }
     }
 
     /// <summary>Reads what a running server has logged since the last call. Throws <see cref="SupervisionException"/>.</summary>
     /// <param name="leads">Clients see this server's results, even of the statements that it replays for a link or as a standby.</param>
-    public void ReadNew(BinlogPosition position, bool leads) => position.ReadNew(
+    public void ReadNew(BinlogPosition position, Func<bool> leads) => position.ReadNew(
         log =>
         {
             // The end of a log that is being written may be within an event.
@@ -48,7 +48,7 @@ public sealed class NumberingLog(Numberings numberings)
             {
                 if (log.End > skipped)
                 {
-                    Add(log, leads || _isFirstHand);
+                    Add(log, leads);
                 }
             }
 
@@ -66,7 +66,8 @@ public sealed class NumberingLog(Numberings numberings)
         static string Text(ReadOnlySpan<byte> map, int at) => Encoding.UTF8.GetString(map.Slice(at + 1, map[at]));
     }
 
-    private void Add(BinlogReader log, bool isOwn)
+    /// <param name="leads">Null: another server has logged the event.</param>
+    private void Add(BinlogReader log, Func<bool>? leads)
     {
         if (log.Type is BinlogEvent.Gtid or BinlogEvent.TaggedGtid)
         {
@@ -85,7 +86,7 @@ public sealed class NumberingLog(Numberings numberings)
             && BinlogQuery.Read(log.Body(LongestStatement), LongestStatement) is { OnlyFrames: false } query && Counts(Last))
         {
             var statement = query.ToStatement();
-            numberings.Add(statement, Last, isOwn);
+            numberings.Add(statement, Last, isOwn: leads is not null && (_isFirstHand || leads()));
             Defined(statement.Ddl?.Tables ?? []);
         }
     }

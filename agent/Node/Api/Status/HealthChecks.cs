@@ -162,7 +162,7 @@ internal static class HealthChecks
             reasons.Add(new Reason("closed", "mysqld does not accept clients yet"));
         }
 
-        if (me.Checks is { HasUnprovedIds: true })
+        if (me.Checks?.MayShowOtherIds(view.Leader is { } leader ? view.Member(leader)?.Checks : null) == true)
         {
             reasons.Add(new Reason("unproved-ids", "this node has not compared the rows that it numbered yet"));
         }

@@ -63,6 +63,12 @@ public sealed record DataChecks
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImmutableArray<HeldTable>? Held { get; init; }
 
+    /// <summary>
+    /// A recent statement that numbered rows, and that <see cref="Unproved"/> covers: on the leader, its last one. Null: the node does not say.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public GtidSet? Numbered { get; init; }
+
     /// <summary>A restore from an older base copy would not be exact, because the log lacks a result; null: any copy is enough.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CopyAfter { get; init; }
@@ -73,4 +79,8 @@ public sealed record DataChecks
 
     /// <summary>On a follower: the ids of the leader's <see cref="Altered"/> tables that are equal here.</summary>
     public ImmutableArray<long> Confirmed { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>R29: this follower has unproved ids, or will get them from a statement that the leader has announced.</summary>
+    public bool MayShowOtherIds(DataChecks? leader) =>
+        HasUnprovedIds || (leader?.Numbered is { } announced && Numbered?.Contains(announced) == false);
 }

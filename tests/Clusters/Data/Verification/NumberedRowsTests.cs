@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
@@ -36,6 +37,31 @@ public sealed class NumberedRowsTests(RepairCluster cluster)
         await cluster.StartAsync(l);
         await AllJoinRightAsync("lost");
         await cluster.SqlAsync((await cluster.RolesAsync()).L, "DROP SCHEMA lost");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Port_6447_gives_no_other_ids_right_after_rows_were_numbered()
+    {
+        var (l, f, _) = await cluster.RolesAsync();
+        await NumberAsync(l, "seen", AddsKey);
+        string? id = null;
+        for (var waited = Stopwatch.StartNew(); id is null && waited.Elapsed.TotalSeconds < Patience;)
+        {
+            try
+            {
+                await using var reader = await cluster.ConnectThroughAsync(f, 6447, Patience);
+                id = (await reader.QueryAsync("SELECT id FROM seen.tag WHERE name = 'private'")) is [var row] ? row.First : null;
+            }
+            catch (DbException)
+            {
+                // The follower has no such column yet, or was withdrawn.
+            }
+        }
+
+        Assert.Equal("2", id);
+        await AllJoinRightAsync("seen");
+        await cluster.SqlAsync(l, "DROP SCHEMA seen");
     }
 
     [Fact]
