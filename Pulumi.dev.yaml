@@ -117,6 +117,8 @@ config:
   # latest, a time like 2026-03-08T14:20:00Z, or a transaction. A cluster that has data is not changed.
   # mysql-ha-stack:restoreFrom: s3://my-backups/mysql
   # mysql-ha-stack:restoreTo: latest
+  # A restore stops at XA transactions that are prepared at that moment, and names them. End them with commit, rollback, or a list.
+  # mysql-ha-stack:restorePreparedXa: rollback
   # Copies and follows a running MySQL server, once, if the cluster has no tables. Also run `pulumi config set --secret linkPassword`,
   # and `pulumi config set linkCa < bundle.pem` to verify the server.
   # mysql-ha-stack:linkFrom: admin@shop.example.com:3306

@@ -266,6 +266,10 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("restoreKey")]
     public Input<string>? RestoreKey { get; set; }
 
+    /// <summary>How XA transactions end that are prepared at that moment: commit, rollback or a list. By default it stops.</summary>
+    [Input("restorePreparedXa")]
+    public Input<string>? RestorePreparedXa { get; set; }
+
     /// <summary>USER@HOST or USER@HOST:PORT of a running MySQL server, which an empty cluster copies and follows.</summary>
     [Input("linkFrom")]
     public Input<string>? LinkFrom { get; set; }

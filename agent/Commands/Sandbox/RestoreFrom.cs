@@ -6,7 +6,8 @@ namespace MySqlHa.Sandbox;
 /// <param name="Folder">Absolute path.</param>
 /// <param name="To">As in 'mysqlha restore --to'; null: latest.</param>
 /// <param name="Zone">As in 'mysqlha restore --time-zone'.</param>
-internal sealed record RestoreFrom(string Folder, string? To, string? Zone = null)
+/// <param name="PreparedXa">As in 'mysqlha restore --prepared-xa'.</param>
+internal sealed record RestoreFrom(string Folder, string? To, string? Zone = null, string? PreparedXa = null)
 {
     /// <summary>Runs 'mysqlha restore', which shows its progress. Throws <see cref="SandboxException"/> if it fails.</summary>
     public async Task RunAsync(SandboxPlace place, TextWriter output, CancellationToken cancellation)
@@ -15,6 +16,7 @@ internal sealed record RestoreFrom(string Folder, string? To, string? Zone = nul
         [
             "restore", "--backups", Folder, "--key", place.BackupKeyFile, "--data", Path.Combine(place.Nodes[0].DataDirectory, "mysql"),
             "--mysqld", place.Settings!.Mysqld, "--to", To ?? "latest", .. Zone is null ? [] : new[] { "--time-zone", Zone },
+            .. PreparedXa is null ? [] : new[] { "--prepared-xa", PreparedXa },
         ];
         var code = await OwnCommand.RunAsync(words, output, cancellation);
         if (code != 0)

@@ -101,11 +101,15 @@ public static class SandboxCommand
         {
             Description = "With --restore-from: time zone of the cluster's machines, for backups that record none", HelpName = "ZONE",
         };
+        var xa = new Option<string?>("--prepared-xa")
+        {
+            Description = "With --restore-from: how prepared XA transactions end, as in 'mysqlha restore'", HelpName = "HOW",
+        };
         var oneFlush = Switch("--one-flush", "Let a commit wait for one disk flush instead of two (default: unchanged, else two)");
         var twoFlushes = Switch("--no-one-flush", "Return to two disk flushes for a commit");
         var command = new Command("up", Purpose)
         {
-            nodes, timing, mysqld, group, ringOf, backup, from, to, zone, oneFlush, twoFlushes, Json,
+            nodes, timing, mysqld, group, ringOf, backup, from, to, zone, xa, oneFlush, twoFlushes, Json,
         };
         StandbyOptions.AddTo(command);
         command.Validators.Add(result =>
@@ -115,7 +119,7 @@ public static class SandboxCommand
                 result.AddError("--one-flush and --no-one-flush: pass only one of them");
             }
 
-            if (Array.Find([to, zone], option => result.GetValue(option) is not null) is { } given && result.GetValue(from) is null)
+            if (Array.Find([to, zone, xa], option => result.GetValue(option) is not null) is { } given && result.GetValue(from) is null)
             {
                 result.AddError($"{given.Name}: requires --restore-from");
             }
@@ -135,7 +139,7 @@ public static class SandboxCommand
                     OneFlush = parsed.GetValue(oneFlush) ? true : parsed.GetValue(twoFlushes) ? false : null,
                     Backup = parsed.GetValue(backup) is { } folder ? Path.GetFullPath(folder) : null,
                     Restore = parsed.GetValue(from) is { } copies
-                        ? new RestoreFrom(Path.GetFullPath(copies), parsed.GetValue(to), parsed.GetValue(zone))
+                        ? new RestoreFrom(Path.GetFullPath(copies), parsed.GetValue(to), parsed.GetValue(zone), parsed.GetValue(xa))
                         : null,
                 },
                 cancellation));

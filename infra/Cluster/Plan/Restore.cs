@@ -11,8 +11,12 @@ internal sealed partial record Restore(string From, string To, string Key)
     private const string FromKey = "restoreFrom";
     private const string ToKey = "restoreTo";
     private const string KeyKey = "restoreKey";
+    private const string XaKey = "restorePreparedXa";
 
-    public static IReadOnlyList<string> Keys { get; } = [FromKey, ToKey, KeyKey];
+    public static IReadOnlyList<string> Keys { get; } = [FromKey, ToKey, KeyKey, XaKey];
+
+    /// <summary>As in 'mysqlha restore --prepared-xa'; null: the restore stops at such a transaction.</summary>
+    public string? PreparedXa { get; init; }
 
     /// <summary>The bucket's name.</summary>
     public string Bucket => From["s3://".Length..].Split('/')[0];
@@ -22,6 +26,7 @@ internal sealed partial record Restore(string From, string To, string Key)
     {
         var to = read.Text(
             ToKey, MomentPattern(), "latest, a time like 2026-03-08T14:20:00Z, a transaction (UUID:NUMBER), or a base copy", "latest");
+        var xa = read.Optional(XaKey, XaPattern(), "commit or rollback, or a list like commit:6F31,rollback:6F32 with global ids in hex");
         var key = read.Raw(KeyKey);
         if (key?.Contains("MYSQLHA-BACKUP-KEY-", StringComparison.Ordinal) == false)
         {
@@ -48,8 +53,11 @@ internal sealed partial record Restore(string From, string To, string Key)
             read.Refuse(FromKey, $"'{from}'", "without backups of its own the cluster cannot read this bucket: set instanceProfile");
         }
 
-        return from.Length > 0 && key is not null ? new Restore(from, to, key) : null;
+        return from.Length > 0 && key is not null ? new Restore(from, to, key) { PreparedXa = xa } : null;
     }
+
+    [GeneratedRegex(@"\A((commit|rollback)(:([0-9a-fA-F]{2})*)?(,(?!\z)|\z))+\z")]
+    private static partial Regex XaPattern();
 
     [GeneratedRegex(
         @"\A(latest|\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d{1,7})?)?Z|[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}:[1-9]\d*"

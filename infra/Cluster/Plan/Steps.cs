@@ -109,6 +109,7 @@ internal static class Steps
                 ("FROM", restore.From),
                 ("TO", restore.To),
                 ("ZONE", plan.Settings.MysqlSettings.GetValueOrDefault("system_time_zone", "")),
+                ("XA", restore.PreparedXa ?? ""),
                 ("KEY", restore.Key),
             ]);
     }

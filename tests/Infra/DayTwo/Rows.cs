@@ -66,6 +66,7 @@ internal static class Rows
         One("backup", "a first one", """{"to": "new"}""", ("backup", """{"to": "none"}""")),
         Many("restoreFrom", "a cluster that has data", Restore),
         Many("restoreTo", "another moment", [.. Restore, ("restoreTo", "2026-03-08T14:20:00Z")]),
+        Many("restorePreparedXa", "a decision", [.. Restore, ("restorePreparedXa", "commit")]),
         Many("restoreKey", "another key", [Restore[0], ("restoreKey", "MYSQLHA-BACKUP-KEY-1 b b")], Restore),
         One("tags", "a wish", """{"node3": {"nofailover": true}}"""),
         One("clientUser", "another", "shop"),

@@ -21,6 +21,7 @@ public sealed class RestoreTests : IDisposable
     [InlineData("restoreFrom", "/srv/backups", "restoreFrom '/srv/backups': use a bucket with backups")]
     [InlineData("restoreTo", "yesterday", "restoreTo 'yesterday': use latest, a time like 2026-03-08T14:20:00Z")]
     [InlineData("restoreKey", "5f0c1e0d2b7a9c44", "restoreKey (not shown): use the text of the file")]
+    [InlineData("restorePreparedXa", "commit,", "restorePreparedXa 'commit,': use commit or rollback")]
     [InlineData("restoreKey", null, "restoreFrom 's3://shop-backups/mysql': the backup key is missing")]
     [InlineData("restoreFrom", null, "restoreKey is given without restoreFrom")]
     [InlineData("backup", """{"to": "none"}""", "restoreFrom 's3://shop-backups/mysql': without backups of its own")]
@@ -73,6 +74,8 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(1, code);
         Assert.Contains(
             "no such bucket\nnode1 (10.20.0.11): nothing was restored from s3://shop-backups/mysql", output, StringComparison.Ordinal);
+        (_, output) = await RunAsync(founded: 3, ("restorePreparedXa", "commit:6F31,rollback"));
+        Assert.Contains(" --prepared-xa commit:6F31,rollback ", output, StringComparison.Ordinal);
         (code, output) = await RunAsync();
         Assert.True(code == 0, output);
         Assert.Contains("restore --backups s3://shop-backups/mysql --region eu-central-1 --key ", output, StringComparison.Ordinal);
@@ -85,9 +88,9 @@ public sealed class RestoreTests : IDisposable
 
     /// <summary>Runs the step in a temporary folder, as the current user.</summary>
     /// <param name="founded">The exit code of <c>mysqlha stack founded</c>.</param>
-    private Task<(int Code, string Output)> RunAsync(int founded = 3)
+    private Task<(int Code, string Output)> RunAsync(int founded = 3, params (string Key, string Value)[] more)
     {
-        var plan = Good.Plan(Config);
+        var plan = Good.Plan([.. Config, .. more]);
         return LocalShell.RunAsync("-s", $"export FOUNDED={founded}\n" + Steps.Restore(plan, plan.Nodes[0], "1", plan.Settings.Restore!)
             .Replace(Paths.Data, Path.Combine(_machine.FullName, "data"), StringComparison.Ordinal)
             .Replace("/etc/mysqlha", Path.Combine(_machine.FullName, "etc"), StringComparison.Ordinal)

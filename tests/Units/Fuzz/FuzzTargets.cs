@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Consensus;
 using MySqlHa.Core;
@@ -40,6 +41,7 @@ internal static class FuzzTargets
             Texts("1s", "250ms", "1.5 s", "2m"),
             bytes => DurationText.TryParse(Encoding.Latin1.GetString(bytes), out _),
             _ => false),
+        new("decisions about XA", Texts("commit:6F31,rollback"), bytes => XaDecisions.Parse(Encoding.Latin1.GetString(bytes)), _ => false),
         Configuration(),
         Log(),
         Record(),

@@ -25,12 +25,21 @@ internal static class RestoreCommand
         Description = "Only show what would be restored, and how much disk space and time it needs",
     };
 
+    private static readonly Option<string?> PreparedXa = new("--prepared-xa")
+    {
+        Description = $"How XA transactions end that are prepared at that moment: {XaDecisions.Allowed}. "
+            + "Default: the restore stops, and names them",
+        HelpName = "HOW",
+    };
+
     public static Command Build()
     {
-        var command = new Command("restore", Description) { Data, DryRun, ClientOptions.Json };
+        var command = new Command("restore", Description) { Data, DryRun, PreparedXa, ClientOptions.Json };
         RestoreOptions.AddTo(command);
         command.Validators.Add(result =>
         {
+            BackupSource.Check(
+                result, PreparedXa, text => XaDecisions.Parse(text) is null ? $"is not allowed; allowed: {XaDecisions.Allowed}" : null);
             if (result.GetValue(Data) is null && !result.GetValue(DryRun))
             {
                 result.AddError("--data: is missing; pass an empty or new directory");
@@ -79,6 +88,7 @@ internal static class RestoreCommand
                 {
                     AssumedZone = RestoreOptions.ZoneOf(parse),
                     AcceptsNewIds = parse.GetValue(RestoreOptions.AcceptNewIds),
+                    PreparedXa = parse.GetValue(PreparedXa) is { } how ? XaDecisions.Parse(how)! : XaDecisions.None,
                 };
                 notes = await CarryOutAsync(run, planned, directory, messages, cancellation);
             }
@@ -121,7 +131,7 @@ internal static class RestoreCommand
         {
             return await run.RunAsync(plan, progress, cancellation);
         }
-        catch (Exception e) when (e is BackupStorageException or RestoreFailedException
+        catch (Exception e) when (e is BackupStorageException or RestoreFailedException or RestoreRefusedException { AwaitsDecision: true }
             && RestoreRun.CanResume(directory))
         {
             messages.WriteLine(

@@ -212,6 +212,7 @@ internal sealed class BackupProof
         {
             InBackground = true,
             AssumedZone = _order.Zone,
+            PreparedXa = XaDecisions.RollBack,
             Rate = Pace.RateFor(_order.Rate, _order.Longest, plan.CopyBytes),
             Strain = _order.Strain,
         };

@@ -61,6 +61,9 @@ public sealed class RestoreRefusedException(string sentence) : Exception(sentenc
     /// <summary>The backups are of a newer series of MySQL than the program.</summary>
     public bool NeedsNewerServer { get; init; }
 
+    /// <summary>Unlike other refusals, it came after the replay. The fetched files stay for a restore with other options.</summary>
+    public bool AwaitsDecision { get; init; }
+
     /// <summary>The place has the backups of several clusters.</summary>
     public bool IsAmbiguous { get; init; }
 

@@ -52,6 +52,9 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <summary>False: a restore for a new cluster sets the <see cref="Renumbered"/> tables aside.</summary>
     public bool AcceptsNewIds { get; init; }
 
+    /// <summary>A restore for a new cluster stops at a prepared XA transaction that these do not decide.</summary>
+    public XaDecisions PreparedXa { get; init; } = XaDecisions.None;
+
     /// <summary>After the replay: the tables whose rows it has numbered, so that they may have other ids than in the cluster.</summary>
     public IReadOnlyList<TableName> Renumbered { get; private set; } = [];
 
@@ -80,7 +83,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <summary>
     /// Returns remarks for the operator about the restored data. Throws <see cref="RestoreRefusedException"/> before anything is written,
     /// and <see cref="RestoreFailedException"/>, <see cref="BackupDamagedException"/> or <see cref="BackupStorageException"/> later. Then
-    /// the directory is as it was before, unless the fault may pass: see <see cref="CanResume"/>.
+    /// the directory is as it was before, unless the fault may pass or a decision is missing: see <see cref="CanResume"/>.
     /// </summary>
     public Task<ImmutableArray<string>> RunAsync(
         RestorePlan plan, IProgress<RestoreProgress> progress, CancellationToken cancellation) =>
@@ -178,6 +181,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     private static bool MayPass(Exception e) =>
         e is BackupStorageException
             or RestoreFailedException { IsPassing: true }
+            or RestoreRefusedException { AwaitsDecision: true }
             or SupervisionException { Error: SupervisionError.Stalled };
 
     private async Task FetchAsync(
@@ -251,13 +255,16 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             }
 
             progress.Report(new RestoreProgress(RestoreStep.Finish, 0, 0));
+
+            // Their locks would block the statements that follow.
+            var ended = ForStandby is null ? await PreparedXa.CarryOutAsync(host.Access, cancellation) : [];
             var aside = AcceptsNewIds || ForStandby is not null ? [] : await numbered.SetAsideAsync(host.Access, cancellation);
             var settling = ForStandby is { } own
                 ? server.SettleForStandbyAsync(own, cancellation)
                 : server.SettleAsync(cancellation);
             var notes = RestoreFailedException.Of(await settling);
             await host.ShutDownAsync(cancellation);
-            return [.. notes, .. aside];
+            return [.. ended, .. notes, .. aside];
         }
         catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is [_, ..] errors)
         {

@@ -42,13 +42,6 @@ public static class RestoredData
     public static async Task<ImmutableArray<string>> SettleAsync(DbConnection connection)
     {
         var notes = ImmutableArray.CreateBuilder<string>();
-        foreach (var row in await connection.QueryAsync(PreparedBranches.List))
-        {
-            var branch = Branch(row);
-            await connection.ExecuteAsync($"XA ROLLBACK {branch}");
-            notes.Add($"the XA transaction {branch} was prepared and not decided at that moment: it was rolled back");
-        }
-
         try
         {
             // The list of disabled events is in the schema that is removed.

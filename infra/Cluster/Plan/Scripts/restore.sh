@@ -20,6 +20,7 @@ main() {
     [ -z "$ENDPOINT" ] || service+=(--endpoint "$ENDPOINT")
     [ -z "$CREDENTIALS" ] || service+=(--credentials "$CREDENTIALS")
     [ -z "$ZONE" ] || service+=(--time-zone "$ZONE")
+    [ -z "$XA" ] || service+=(--prepared-xa "$XA")
     runuser -u mysqlha -- "$mysqlha" restore --backups "$FROM" "${service[@]}" --key "$key" --data "$DATA/mysql" --mysqld /usr/sbin/mysqld --to "$TO" ||
         good=no
     rm -f "$key"

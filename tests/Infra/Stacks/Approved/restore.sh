@@ -11,6 +11,7 @@ CREDENTIALS=''
 FROM='s3://shop/mysql'
 TO='latest'
 ZONE=''
+XA=''
 KEY='a key
 another'
 <Scripts/common.sh>

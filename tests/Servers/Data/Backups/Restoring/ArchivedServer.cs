@@ -37,6 +37,8 @@ internal sealed class ArchivedServer : IAsyncDisposable
 
     public bool AcceptsNewIds { get; set; }
 
+    public XaDecisions PreparedXa { get; set; } = XaDecisions.None;
+
     public TestNode Node { get; private set; }
 
     public static async Task<ArchivedServer> StartAsync(MysqldTemplate template, int number, bool recordsZone = true)
@@ -128,6 +130,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
             BatchLength = batchLength,
             AssumedZone = AssumedZone,
             AcceptsNewIds = AcceptsNewIds,
+            PreparedXa = PreparedXa,
         };
         return (directory, await run.RunAsync(plan, new Progress<RestoreProgress>(), TestNode.Within(600)));
     }

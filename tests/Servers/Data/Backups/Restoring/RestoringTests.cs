@@ -83,8 +83,9 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
         _ = await server.DoAsync("ALTER EVENT shop.off ENABLE", "ALTER EVENT shop.tidy DISABLE");
         _ = await server.DoAsync("XA START 'open'", "INSERT INTO shop.orders VALUES (1)", "XA END 'open'", "XA PREPARE 'open'");
         var plan = await server.PlanAsync("latest");
+        server.PreparedXa = XaDecisions.RollBack;
         var (directory, notes) = await server.RestoreAsync(plan);
-        Assert.Contains("XA transaction X'6F70656E',X'',1 was prepared", Assert.Single(notes), StringComparison.Ordinal);
+        Assert.Contains("XA ROLLBACK X'6F70656E',X'',1", Assert.Single(notes), StringComparison.Ordinal);
 
         // Adopt the data as an agent does.
         var version = (await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(60))).Version;
