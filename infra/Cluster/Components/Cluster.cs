@@ -74,8 +74,8 @@ internal sealed class Cluster
             : new BackupKey("backup-key", plan, installations[0].FirstBackupKey(), login, machines, member, Below());
         if (backupKey is not null)
         {
-            installations.ForEach(installation => installation.PutBackupKey(backupKey.Now));
-            backups?.StoreKey(backupKey.Now);
+            var stored = backups?.StoreKey(backupKey.Now);
+            installations.ForEach(installation => installation.PutBackupKey(backupKey.Now, stored));
             Log.Info(
                 backups is null
                     ? "a restore needs the backup key, and `pulumi destroy` deletes it: keep the secret output backupKey somewhere else"

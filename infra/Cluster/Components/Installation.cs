@@ -92,7 +92,15 @@ internal sealed class Installation : ComponentResource
     public void Restore(Restore from) => _steps.Add(
         Machine.Step("restore", Output.CreateSecret(Steps.Restore(_plan, Machine.Node, Release.Version, from)), this, [.. _steps]));
 
-    /// <summary>Installs the backup key in the same way as the ring key.</summary>
-    public void PutBackupKey(Output<string> key) =>
-        _steps.Add(Machine.Once("backup-key", Steps.PutBackupKey(Machine.Node), key, this, [Staged], Change));
+    /// <summary>
+    /// Installs the backup key in the same way as the ring key. Then it tells the agent which keys the stack has, so that a key which an
+    /// operator adds seals nothing before the stack has read it.
+    /// </summary>
+    /// <param name="stored">The copy in Secrets Manager; null: there is none.</param>
+    public void PutBackupKey(Output<string> key, Resource? stored)
+    {
+        var put = Machine.Once("backup-key", Steps.PutBackupKey(Machine.Node), key, this, [Staged], Change);
+        var list = Steps.ListSavedBackupKeys(Machine.Node);
+        _steps.AddRange(put, Machine.PerInput("saved-backup-keys", list, key, this, stored is null ? [put] : [put, stored]));
+    }
 }

@@ -189,6 +189,10 @@ internal sealed class NodeMachine : ComponentResource
         string name, string command, Input<string> stdin, Resource parent, IEnumerable<Resource> after, params object[] change) =>
         Run(name, command, stdin, parent, after, change, ["stdin"]);
 
+    /// <summary>Runs a command once per machine and input. Secret input stays secret.</summary>
+    public Remote.Command PerInput(string name, string command, Input<string> stdin, Resource parent, IEnumerable<Resource> after) =>
+        Run(name, command, stdin, parent, after, [], []);
+
     /// <summary>Runs a step until it has succeeded once. Neither a change nor a new machine reruns it.</summary>
     internal Remote.Command OncePerCluster(string name, Input<string> text, Resource parent, IEnumerable<Resource> after) => new(
         _plan.Resource(name),

@@ -57,7 +57,7 @@ internal sealed class OwnBackups : ComponentResource
 
     /// <summary>Stores the key in Secrets Manager, because the stack's state is deleted with the stack.</summary>
     /// <param name="key">Secret.</param>
-    public void StoreKey(Output<string> key)
+    public Resource StoreKey(Output<string> key)
     {
         var secret = new Aws.SecretsManager.Secret(_plan.Resource($"{_name}-key"), new Aws.SecretsManager.SecretArgs
         {
@@ -66,7 +66,7 @@ internal sealed class OwnBackups : ComponentResource
             Description = "Opens the backups of a MySQL cluster. Without it they are lost.",
             Tags = Tags.Of(_plan, _name),
         }, Retained(unchanged: "name"));
-        _ = new Aws.SecretsManager.SecretVersion(
+        return new Aws.SecretsManager.SecretVersion(
             _plan.Resource($"{_name}-key-text"),
             new Aws.SecretsManager.SecretVersionArgs { SecretId = secret.Id, SecretString = key, Region = Region },
             Retained());

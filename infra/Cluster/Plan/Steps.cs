@@ -92,6 +92,10 @@ internal static class Steps
     /// <summary>A command. Takes the backup keys from standard input, for a machine that has none yet.</summary>
     public static string PutBackupKey(PlannedNode node) => Shell.Command("backup-key", ("NODE", node.Name), ("ADDRESS", node.PrivateIp));
 
+    /// <summary>A command. Takes the stack's copy of the backup keys from standard input, and lists their ids for the agent.</summary>
+    public static string ListSavedBackupKeys(PlannedNode node) =>
+        Shell.Command("saved-backup-keys", ("NODE", node.Name), ("ADDRESS", node.PrivateIp));
+
     /// <summary>Restores backups into a cluster that has no data yet. The script is secret.</summary>
     public static string Restore(ClusterPlan plan, PlannedNode node, string version, Restore restore)
     {

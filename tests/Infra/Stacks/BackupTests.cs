@@ -85,6 +85,9 @@ public sealed class BackupTests : IDisposable
             ],
             kept.Order(StringComparer.Ordinal));
         Assert.Equal($"{StackRun.Marker}-backup-key-now", run.Named("backups-key-text").Text("secretString"));
+        var listed = run.Named("node2-saved-backup-keys");
+        Assert.Equal($"{StackRun.Marker}-backup-key-now", listed.Text("stdin"));
+        Assert.True(run.Named("backups-key-text").Position < listed.Position);
         Assert.Matches("^echo The backups stay in s3://backups-bucket-id and [A-Za-z0-9 ./-]+$", run.Named("backups-kept").Text("delete"));
     }
 
@@ -164,6 +167,22 @@ public sealed class BackupTests : IDisposable
         Assert.Equal((0, "one"), await RunAsync(Steps.CurrentBackupKey(), "the first"));
         var file = Assert.Single(_etc.GetFiles());
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, file.UnixFileMode);
+    }
+
+    [Fact(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
+    public async Task A_machine_lists_the_saved_keys_unless_it_has_begun_with_another()
+    {
+        const string Old = "MYSQLHA-BACKUP-KEY-1 0a secret\n";
+        const string Both = $"\uFEFF# MYSQLHA-BACKUP-KEY-1 0c no\r\n\tMYSQLHA-BACKUP-KEY-1 0B secret # new\r{Old}";
+        var (list, key) = (Steps.ListSavedBackupKeys(Good.Plan().Nodes[1]), Path.Combine(_etc.FullName, "backup.key"));
+        await File.WriteAllTextAsync(key, Both);
+
+        var (code, output) = await RunAsync(list, Old);
+        Assert.Equal((1, false), (code, File.Exists($"{key}.saved")));
+        Assert.Matches("no copy of its backup key 0b: .*--replace", output);
+
+        Assert.Equal((0, ""), await RunAsync(list, Both));
+        Assert.Equal("0b\n0a\n", await File.ReadAllTextAsync($"{key}.saved"));
     }
 
     private static ImmutableDictionary<string, object> Tags(StackRun run) =>

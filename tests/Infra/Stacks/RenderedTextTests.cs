@@ -35,6 +35,7 @@ public sealed class RenderedTextTests
         ["put-ring-key.sh"] = Steps.PutRingKey(Node),
         ["current-backup-key.sh"] = Steps.CurrentBackupKey(),
         ["put-backup-key.sh"] = Steps.PutBackupKey(Node),
+        ["saved-backup-keys.sh"] = Steps.ListSavedBackupKeys(Node),
         ["restore.sh"] = Steps.Restore(Plan, Plan.Nodes[0], Release.Version, new Restore("s3://shop/mysql", "latest", "a key\nanother")),
         ["first-round.sh"] = Steps.ActivateOnFollower(Plan, Node, Release),
         ["second-round.sh"] = Steps.ActivateOnLeader(Plan, Node, Release),

@@ -6,7 +6,8 @@ namespace MySqlHa.Backups;
 
 /// <summary>
 /// Reads and writes the file with the backup keys, in the format of <see cref="BackupKeyText"/>. A file that other users can access is
-/// refused.
+/// refused. Whoever keeps the copy of the keys, as the stack does, can list the ids of that copy in the file PATH.saved. Then no other key
+/// seals a backup.
 /// </summary>
 public static class BackupKeyFile
 {
@@ -22,7 +23,7 @@ public static class BackupKeyFile
         """;
 
     /// <summary>
-    /// Throws <see cref="BackupKeyException"/> if the file is missing, accessible to other users, too long, or without a key.
+    /// Throws <see cref="BackupKeyException"/> if the file is missing, accessible to other users, too long, or without a key that may seal.
     /// </summary>
     public static BackupKeys Read(string path)
     {
@@ -48,7 +49,7 @@ public static class BackupKeyFile
             }
 
             using var reader = new StreamReader(file, Encoding.UTF8);
-            return BackupKeyText.Parse(reader.ReadToEnd());
+            return SavedFirst(BackupKeyText.Parse(reader.ReadToEnd()), path);
         }
         catch (FormatException e)
         {
@@ -108,5 +109,21 @@ public static class BackupKeyFile
             throw new BackupKeyException(
                 $"backup key {path} cannot be written: {FileTrouble.Of(e)}", e);
         }
+    }
+
+    private static BackupKeys SavedFirst(BackupKeys keys, string path)
+    {
+        var list = $"{path}.saved";
+        if (!File.Exists(list))
+        {
+            return keys;
+        }
+
+        var saved = File.ReadAllLines(list);
+        var sealing = keys.All.FirstOrDefault(key => saved.Contains(key.Id, StringComparer.OrdinalIgnoreCase))
+            ?? throw new BackupKeyException(
+                $"backup key {path} has none of the keys that the stack has saved ({list}): add the former key's line again,"
+                + " and run pulumi up --replace '**backup-key-now'");
+        return new BackupKeys([sealing, .. keys.All.Remove(sealing)]);
     }
 }

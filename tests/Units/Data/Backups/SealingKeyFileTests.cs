@@ -27,6 +27,21 @@ public sealed class SealingKeyFileTests : IDisposable
         Assert.Equal(Ids(_keys), Ids(BackupKeyFile.Read(Path)));
     }
 
+    [Fact]
+    public void Only_a_key_that_is_listed_as_saved_seals()
+    {
+        var (added, former) = (_keys.All[0].Id, _keys.All[1].Id);
+        BackupKeyFile.Create(Path, _keys);
+        File.WriteAllLines($"{Path}.saved", [former]);
+        Assert.Equal([former, added], Ids(BackupKeyFile.Read(Path)));
+
+        File.WriteAllLines($"{Path}.saved", [former, added]);
+        Assert.Equal([added, former], Ids(BackupKeyFile.Read(Path)));
+
+        File.WriteAllLines($"{Path}.saved", [BackupKey.Make().Id]);
+        Assert.Contains("--replace", Assert.Throws<BackupKeyException>(() => BackupKeyFile.Read(Path)).Message, StringComparison.Ordinal);
+    }
+
     public static TheoryData<string, string> Saved => new()
     {
         { "as it is", "K1\nK2\n" },

@@ -1,0 +1,2 @@
+root=; [ "$(id -u)" = 0 ] || root='sudo -n'; $root true || { echo "$(hostname): $(id -un) may not use sudo without a password: set loginUser to one who may" >&2; exit 1; }; $root env NODE='node2' ADDRESS='10.20.1.11' sh -c '<Scripts/saved-backup-keys.sh>
+'
