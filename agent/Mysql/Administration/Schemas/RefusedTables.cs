@@ -12,9 +12,10 @@ namespace MySqlHa.Administration;
 /// </summary>
 public static class RefusedTables
 {
-    /// <summary>CREATE TABLE IF NOT EXISTS is also logged for a table that has been in use for years.</summary>
+    /// <summary>A new leader's log can be old, and have tables that an earlier release left in use.</summary>
     private const string NewTables =
-        "SELECT 1 AS one FROM information_schema.TABLES WHERE NOT @@global.read_only AND CREATE_TIME > NOW() - INTERVAL 10 MINUTE";
+        "SELECT 1 AS one FROM information_schema.TABLES WHERE NOT @@global.read_only AND TABLE_TYPE = 'BASE TABLE'"
+        + " AND CREATE_TIME > NOW() - INTERVAL 10 MINUTE";
 
     /// <summary>
     /// The warnings include "Using storage engine InnoDB for table …". They are counted when a statement ends, so it is in the binary log

@@ -42,6 +42,13 @@ public sealed partial class LoggedStatement
     /// <summary>It was logged together with a change of the data dictionary.</summary>
     public bool ChangedDictionary { get; init; }
 
+    /// <summary>
+    /// MySQL logs CREATE TABLE IF NOT EXISTS also if the table exists, but then without a change of the dictionary. One that has a SELECT
+    /// is logged only if it creates the table, as the start of a transaction.
+    /// </summary>
+    public bool KeptExistingTable =>
+        Ddl?.Verb == "CREATE TABLE" && Tokens[2] == "IF" && !ChangedDictionary && Tokens[Tokens.Count - 1] != "TRANSACTION";
+
     public StatementKind Kind => (Tokens[0], Tokens[1]) switch
     {
         _ when Ddl is not null => StatementKind.Tables,

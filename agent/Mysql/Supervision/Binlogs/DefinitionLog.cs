@@ -15,9 +15,12 @@ public sealed class DefinitionLog(string dataDirectory)
     public void SkipToEnd() => _position.SkipToEnd();
 
     /// <summary>Reads the events since the last call. Throws <see cref="SupervisionException"/> if a log cannot be read.</summary>
-    public IReadOnlyList<TableStatement> ReadNew(CancellationToken cancellation)
+    public IReadOnlyList<TableStatement> ReadNew(CancellationToken cancellation) => ReadLogged(cancellation).ConvertAll(one => one.Ddl!);
+
+    /// <summary>The same, with what the log says about each statement.</summary>
+    internal List<LoggedStatement> ReadLogged(CancellationToken cancellation)
     {
-        var found = new List<TableStatement>();
+        var found = new List<LoggedStatement>();
         _position.ReadNew(
             log =>
             {
@@ -28,7 +31,7 @@ public sealed class DefinitionLog(string dataDirectory)
                 {
                     if (log.End > skipped && log.Type == BinlogEvent.Query
                         && BinlogQuery.Read(log.Body(LongestStatement), LongestStatement) is { Text: not "BEGIN" } query
-                        && query.ToStatement().Ddl is { } statement)
+                        && query.ToStatement() is { Ddl: not null } statement)
                     {
                         found.Add(statement);
                     }

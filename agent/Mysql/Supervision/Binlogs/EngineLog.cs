@@ -7,7 +7,7 @@ namespace MySqlHa.Supervision;
 /// <summary>A table that was created with InnoDB although another engine was requested.</summary>
 public sealed record ReplacedEngine(TableName Table, string Engine)
 {
-    /// <summary>The engine has a meaning of its own, the statement created the table, and no later one gave its name to another.</summary>
+    /// <summary>The engine has a meaning of its own, the statement created the table, and no later one took or gave its name.</summary>
     public bool IsRefused { get; init; }
 }
 
@@ -21,19 +21,19 @@ public sealed class EngineLog(string dataDirectory)
     public void SkipToEnd() => _log.SkipToEnd();
 
     /// <inheritdoc cref="DefinitionLog.ReadNew"/>
-    public IReadOnlyList<ReplacedEngine> ReadNew(CancellationToken cancellation) => Among(_log.ReadNew(cancellation));
+    public IReadOnlyList<ReplacedEngine> ReadNew(CancellationToken cancellation) => Among(_log.ReadLogged(cancellation));
 
     /// <summary>Reads all of the newest log, for what a former leader may have missed, and goes on after it.</summary>
     public IReadOnlyList<ReplacedEngine> ReadNewest(CancellationToken cancellation)
     {
         SkipToEnd();
-        var found = new List<TableStatement>();
+        var found = new List<LoggedStatement>();
         using var log = BinlogArchive.LogFiles(dataDirectory, "binlog").LastOrDefault() is { } last ? BinlogReader.Open(last) : null;
         while (!cancellation.IsCancellationRequested && log?.Next() == true)
         {
             if (log.Type == BinlogEvent.Query
                 && BinlogQuery.Read(log.Body(LongestStatement), LongestStatement) is { OnlyFrames: false } query
-                && query.ToStatement().Ddl is { } statement)
+                && query.ToStatement() is { Ddl: not null } statement)
             {
                 found.Add(statement);
             }
@@ -42,20 +42,23 @@ public sealed class EngineLog(string dataDirectory)
         return Among(found);
     }
 
-    internal static List<ReplacedEngine> Among(IReadOnlyList<TableStatement> statements)
+    internal static List<ReplacedEngine> Among(IReadOnlyList<LoggedStatement> statements)
     {
         var found = new List<ReplacedEngine>();
-        var namedLater = new HashSet<TableName>();
-        foreach (var statement in statements.Reverse())
+        var namingLater = new List<TableStatement>();
+        foreach (var statement in statements.Where(one => !one.KeptExistingTable).Select(one => one.Ddl!).Reverse())
         {
             var creates = statement.Verb == "CREATE TABLE";
             if (In(statement) is { } replaced)
             {
-                var isNew = creates && !namedLater.Contains(statement.Table);
-                found.Add(replaced with { IsRefused = isNew && OwnEngines.Include(replaced.Engine) });
+                var isRefused = creates && OwnEngines.Include(replaced.Engine) && !namingLater.Exists(one => one.MayName(replaced.Table));
+                found.Add(replaced with { IsRefused = isRefused });
             }
 
-            namedLater.UnionWith(creates ? [statement.Table] : statement.NewNames);
+            if (creates || statement.Verb == "DROP TABLE" || !statement.NewNames.IsEmpty)
+            {
+                namingLater.Add(statement);
+            }
         }
 
         found.Reverse();

@@ -30,9 +30,15 @@ public sealed class EngineTests(MysqldTemplate template) : IClassFixture<MysqldT
         await client.ExecuteAsync("SET sql_mode = ''; CREATE TABLE shop.both (id INT PRIMARY KEY) ENGINE=MERGE UNION=(shop.old)");
         await client.ExecuteAsync("CREATE TABLE shop.sink (id INT PRIMARY KEY) ENGINE=BLACKHOLE; ALTER TABLE shop.old ENGINE=MERGE");
         await client.ExecuteAsync("CREATE TABLE shop.far (id INT PRIMARY KEY) ENGINE=FEDERATED; INSERT INTO shop.far VALUES (7)");
+        await client.ExecuteAsync("CREATE TABLE IF NOT EXISTS shop.maybe (id INT PRIMARY KEY) ENGINE=BLACKHOLE");
+
+        // These create nothing.
+        await client.ExecuteAsync("CREATE TABLE IF NOT EXISTS shop.maybe (id INT PRIMARY KEY) ENGINE=BLACKHOLE");
+        await client.ExecuteAsync("CREATE TABLE IF NOT EXISTS shop.old (id INT PRIMARY KEY) ENGINE=BLACKHOLE");
+        await client.ExecuteAsync("CREATE TABLE IF NOT EXISTS shop.cache (id INT PRIMARY KEY) ENGINE=MERGE");
         var refused = new EngineLog(nodes[0].Options.DataDirectory).ReadNewest(TestNode.Within(40)).Where(one => one.IsRefused);
         var notes = await nodes[0].Server.RefuseTablesAsync(refused.Select(one => (one.Table, one.Engine)), TestNode.Within(40));
-        Assert.Equal(["shop.both", "shop.sink", "shop.far"], notes.OrThrow().Select(note => note.Split(' ')[2]));
+        Assert.Equal(["shop.both", "shop.sink", "shop.far", "shop.maybe"], notes.OrThrow().Select(note => note.Split(' ')[2]));
         var aside = await nodes[0].ClientReadsAsync("table_name FROM information_schema.tables WHERE table_name LIKE 'far_refused%'");
         Assert.Equal("7", await nodes[0].ClientReadsAsync($"id FROM shop.{aside}"));
         await client.ExecuteAsync($"DROP TABLE shop.{aside}");

@@ -27,8 +27,21 @@ public sealed class EngineLogTests
             "CREATE TABLE b (i INT)", "CREATE TABLE c (i INT) ENGINE = FEDERATED", "RENAME TABLE c TO old, b TO c",
             "ALTER TABLE d ENGINE = FEDERATED",
         ];
-        var found = EngineLog.Among([.. log.Select(statement => TableStatement.Read("shop", statement)!)]);
+        var found = EngineLog.Among([.. log.Select(statement => Logged(statement))]);
         Assert.Equal([("a", true), ("b", false), ("c", false), ("d", false)], found.Select(one => (one.Table.Name, one.IsRefused)));
+    }
+
+    [Theory]
+    [InlineData("CREATE TABLE IF NOT EXISTS a (i INT) ENGINE = BLACKHOLE", false, true)]
+    [InlineData("CREATE TABLE IF NOT EXISTS a (i INT) START TRANSACTION", false, false)]
+    [InlineData("CREATE TABLE A (i INT)", true, false)]
+    [InlineData("DROP TABLE b, a", true, false)]
+    [InlineData("ALTER TABLE a RENAME b", true, false)]
+    [InlineData("ALTER TABLE a ADD j INT", true, true)]
+    public void A_table_is_refused_only_while_the_name_is_surely_its_own(string later, bool changedDictionary, bool isRefused)
+    {
+        var created = Logged("CREATE TABLE IF NOT EXISTS a (i INT) ENGINE = BLACKHOLE");
+        Assert.Equal(isRefused, Assert.Single(EngineLog.Among([created, Logged(later, changedDictionary)])).IsRefused);
     }
 
     [Theory]
@@ -39,4 +52,7 @@ public sealed class EngineLogTests
     [InlineData("DROP TABLE a /* ENGINE=MyISAM */")]
     public void InnoDB_and_other_statements_are_ignored(string statement) =>
         Assert.Null(EngineLog.In(TableStatement.Read("shop", statement)));
+
+    private static LoggedStatement Logged(string text, bool changedDictionary = true) =>
+        new("shop", text) { ChangedDictionary = changedDictionary };
 }
