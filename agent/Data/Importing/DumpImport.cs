@@ -29,6 +29,9 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
     /// <summary>See <see cref="Plan.KeepsZeroKeys"/>.</summary>
     public bool KeepsZeroKeys { get; init; }
 
+    /// <summary>The user consents to the <see cref="Plan.Differences"/>.</summary>
+    public bool AcceptsDifferences { get; set; }
+
     /// <summary>How long the next leader is waited for. It may have many rows to apply first.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(10);
 
@@ -181,11 +184,16 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
         }
     }
 
-    private static void RequireNoObstacle(Plan plan)
+    private void RequireNoObstacle(Plan plan)
     {
         if (plan.Obstacles.First is { } obstacle)
         {
             throw new ImportException(obstacle.Place, obstacle.Text);
+        }
+
+        if (!AcceptsDifferences && plan.Differences.First is { } difference)
+        {
+            throw new ImportException(difference.Place, $"{difference.Text}; pass --yes to accept that");
         }
     }
 

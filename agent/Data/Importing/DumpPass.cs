@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace MySqlHa.Importing;
 
 /// <summary>Reads a dump once, and passes its steps to the trial or the loader.</summary>
@@ -55,13 +57,13 @@ internal sealed class DumpPass(
         var (stream, wasUtf16) = file.Unpack(CountBytes, cancellation);
         await using var opened = stream;
         var planner = new Planner(plan, file, wasUtf16);
-        var end = await StatementsAsync(planner, file, stream, depth: 0);
+        var end = await StatementsAsync(planner, file, stream, wasUtf16, depth: 0);
         planner.Finish(end);
     }
 
     /// <summary>Returns the end of the file. One that it includes runs in the same session.</summary>
     private async Task<Place> StatementsAsync(
-        Planner planner, DumpFile file, Stream stream, int depth)
+        Planner planner, DumpFile file, Stream stream, bool wasUtf16, int depth)
     {
         var reader = new DumpReader(stream, file, server.Limit, server.Version);
         while (plan.Obstacles.Count <= Findings.Limit)
@@ -76,11 +78,18 @@ internal sealed class DumpPass(
             if (statement.Includes is { } path)
             {
                 var included = source.Include(statement.Place, path, depth);
-                await using var text = included.Unpack(cancellation: cancellation).Text;
-                _ = await StatementsAsync(planner, included, text, depth + 1);
+                var unpacked = included.Unpack(cancellation: cancellation);
+                await using var text = unpacked.Text;
+                _ = await StatementsAsync(planner, included, text, unpacked.WasUtf16, depth + 1);
             }
             else
             {
+                if (wasUtf16 && !statement.IsComment && !Ascii.IsValid(statement.Text.Span))
+                {
+                    plan.Differences.Add(
+                        statement.Place, "characters outside of ASCII may have been damaged when the dump was saved as UTF-16");
+                }
+
                 await CollectAsync(() => StatementAsync(planner, statement));
             }
         }

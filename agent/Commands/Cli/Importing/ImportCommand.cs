@@ -122,6 +122,7 @@ internal static class ImportCommand
             {
                 Jobs = hasJobs ? jobs : DumpImport.DefaultJobs,
                 KeepsZeroKeys = parse.GetValue(KeepZeroKeys),
+                AcceptsDifferences = parse.GetValue(Confirmation.Yes),
             };
             var messages = CommandOutput.Messages(parse);
             var run = new ImportRun(import, source, messages, parse.InvocationConfiguration.Error)
@@ -131,6 +132,7 @@ internal static class ImportCommand
                 MayOverwrite = parse.GetValue(Confirmation.Yes),
                 Confirm = () => Confirmation.IsGiven(
                     parse, "that existing data is changed", [], "this word", "overwrite"),
+                ConfirmDifferences = () => Confirmation.IsGiven(parse, "that results may differ", [], "this word", "accept"),
             };
             return await run.RunAsync(cancellation);
         }

@@ -19,6 +19,8 @@ internal sealed class ImportReport
 
     public List<ImportFinding> Overwrites { get; } = [];
 
+    public List<ImportFinding> Differences { get; } = [];
+
     public List<ImportFinding> Adapted { get; } = [];
 
     public List<ImportFinding> Warnings { get; } = [];

@@ -19,6 +19,9 @@ internal sealed class ImportRun(
     /// <summary>Asks whether the listed objects may be overwritten.</summary>
     public Func<bool> Confirm { get; init; } = () => false;
 
+    /// <summary>Asks whether the listed differences are accepted.</summary>
+    public Func<bool> ConfirmDifferences { get; init; } = () => false;
+
     public ImportReport Report { get; init; } = new();
 
     /// <summary>Returns the exit code. Throws <see cref="ImportException"/> only while nothing is changed.</summary>
@@ -50,19 +53,20 @@ internal sealed class ImportRun(
             return Succeed(ChangeOutcome.Possible, "No obstacle was found. Nothing was changed.");
         }
 
-        if (plan.Overwrites.Count == 0 || MayOverwrite)
+        import.AcceptsDifferences = import.AcceptsDifferences || (plan.Differences.Count > 0 && ConfirmDifferences());
+        if (plan.Differences.Count > 0 && !import.AcceptsDifferences)
         {
-            return null;
+            return Unconfirmed("the differences from the dump's server");
         }
 
-        MayOverwrite = Confirm();
-        if (MayOverwrite)
-        {
-            return null;
-        }
+        MayOverwrite = MayOverwrite || (plan.Overwrites.Count > 0 && Confirm());
+        return plan.Overwrites.Count > 0 && !MayOverwrite ? Unconfirmed("changes of existing data") : null;
+    }
 
+    private int Unconfirmed(string what)
+    {
         Report.Outcome = ChangeOutcome.Refused;
-        Report.Message = "changes of existing data were not confirmed; pass --yes";
+        Report.Message = $"{what} were not confirmed; pass --yes";
         return ExitCodes.Refused;
     }
 
@@ -197,6 +201,7 @@ internal sealed class ImportRun(
         {
             Print(output, "adapted", plan.Adapted, Report.Adapted);
             Print(output, "warning", plan.Warnings, Report.Warnings);
+            Print(error, "differs", plan.Differences, Report.Differences);
         }
     }
 

@@ -3,25 +3,31 @@ namespace MySqlHa.Importing;
 /// <summary>Replaces MariaDB's collations by the nearest ones of MySQL. Those for one language are left to the user.</summary>
 internal static class Collations
 {
-    public static string Adapt(string name, Place place, Findings adapted)
+    public static string Adapt(string name, Place place, Plan plan)
     {
         var nearest = Nearest(name);
         if (nearest is not null)
         {
-            adapted.Add(place, $"the collation {name} becomes {nearest}; some texts may sort or compare differently");
+            plan.Adapted.Add(place, $"the collation {name} becomes {nearest}");
+        }
+
+        // Only this one is the same under another name.
+        if (nearest is not (null or "utf8mb4_0900_bin"))
+        {
+            plan.Differences.Add(place, $"MySQL lacks the collation {name}, so some texts may sort or compare differently");
         }
 
         return nearest ?? name;
     }
 
-    public static void Adapt(Tokens t, Findings adapted)
+    public static void Adapt(Tokens t, Plan plan)
     {
         for (var at = t.Find("COLLATE"); at < t.Count; at = t.Find("COLLATE", at + 1))
         {
             var value = t.Skip(at + 1, "=");
             if (Nearest(t.Lower(value)) is not null)
             {
-                t.Replace(value, " " + Adapt(t.Lower(value), t.PlaceOf(at), adapted));
+                t.Replace(value, " " + Adapt(t.Lower(value), t.PlaceOf(at), plan));
             }
         }
     }

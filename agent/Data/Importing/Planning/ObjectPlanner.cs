@@ -31,7 +31,7 @@ internal sealed class ObjectPlanner(
             return Insert(t);
         }
 
-        Collations.Adapt(t, plan.Adapted);
+        Collations.Adapt(t, plan);
         HiddenState.OfIndexes(t, plan.Warnings);
         var kind = KindAt(t);
         var at = t.Skip(kind + 1, "IF", "NOT", "EXISTS");

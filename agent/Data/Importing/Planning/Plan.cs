@@ -22,6 +22,9 @@ public sealed class Plan(Inventory inventory, string? target)
     /// <summary>Changes of what the cluster had before.</summary>
     public Findings Overwrites { get; } = new();
 
+    /// <summary>Why the cluster may give other results than the dump's server. Like overwrites, they need consent.</summary>
+    public Findings Differences { get; } = new();
+
     /// <summary>The schemas that the dump uses.</summary>
     public HashSet<string> Schemas { get; } = new(inventory.Schemas.Comparer);
 

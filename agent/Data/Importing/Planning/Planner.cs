@@ -18,7 +18,7 @@ internal sealed class Planner
     {
         _plan = plan;
         _file = file;
-        _settings = new SetStatements(plan.Adapted, _marks, wasUtf16, plan.Inventory.DefaultMode)
+        _settings = new SetStatements(plan, _marks, wasUtf16, plan.Inventory.DefaultMode)
         {
             Current = file.Settings with
             {

@@ -4,8 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Importing;
 
 /// <summary>Follows the SET statements of one file without a server.</summary>
-internal sealed class SetStatements(
-    Findings adapted, EndMarks marks, bool wasUtf16, string defaultMode)
+internal sealed class SetStatements(Plan plan, EndMarks marks, bool wasUtf16, string defaultMode)
 {
     /// <summary>Bound the stack and the memory for nested expressions. All modes together have fewer than 500 characters.</summary>
     private const int MaxDepth = 20;
@@ -100,7 +99,7 @@ internal sealed class SetStatements(
         var isGlobal = t[scope] is "GLOBAL" or "PERSIST" or "PERSIST_ONLY";
         if (isGlobal || ClusterSettings.Contains(name))
         {
-            adapted.Add(t.Place, $"left out the setting {Quoted.Of(name)}, which is the cluster's");
+            plan.Adapted.Add(t.Place, $"left out the setting {Quoted.Of(name)}, which is the cluster's");
             return true;
         }
 
@@ -110,7 +109,7 @@ internal sealed class SetStatements(
         string Characters(string? text) =>
             wasUtf16 || text is null ? "utf8mb4" : text.ToLowerInvariant();
         string Collation(string? text) =>
-            Collations.Adapt(text?.ToLowerInvariant() ?? "utf8mb4", t.Place, adapted);
+            Collations.Adapt(text?.ToLowerInvariant() ?? "utf8mb4", t.Place, plan);
         var first = t.Skip(at + 1, "SET");
         var changed = name switch
         {
@@ -203,7 +202,7 @@ internal sealed class SetStatements(
 
         foreach (var unknown in all.Except(Modes))
         {
-            adapted.Add(
+            plan.Adapted.Add(
                 place,
                 $"left out the SQL mode {Quoted.Of(unknown)}, which this MySQL does not have");
         }

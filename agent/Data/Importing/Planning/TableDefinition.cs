@@ -25,7 +25,7 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
             }
             else if ((Creates || at > from) && !isIndex && t[at] != "CHECK")
             {
-                AdaptColumn(at + (t[from] == "CHANGE" ? 2 : 1), to, plan.Adapted);
+                AdaptColumn(at + (t[from] == "CHANGE" ? 2 : 1), to, plan);
             }
         }
 
@@ -105,7 +105,7 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
         }
     }
 
-    private void AdaptColumn(int type, int to, Findings adapted)
+    private void AdaptColumn(int type, int to, Plan plan)
     {
         var text = t[type] switch
         {
@@ -117,8 +117,8 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
         if (text is not null)
         {
             t.Replace(type, text);
-            adapted.Add(
-                t.PlaceOf(type), $"MariaDB's type {t[type]} becomes {text}, which sorts as text");
+            plan.Adapted.Add(t.PlaceOf(type), $"MariaDB's type {t[type]} becomes {text}");
+            plan.Differences.Add(t.PlaceOf(type), $"MySQL lacks the type {t[type]}, so its values sort and compare as text");
         }
 
         for (var value = type + 2; value < to; value++)
@@ -129,7 +129,7 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
                 var last = t[value + 1] == "(" ? t.Closing(value + 1) : t.Skip(value + 1, "'") - 1;
                 t.Replace(value, "(" + t.Current(value));
                 t.Replace(last, t.Current(last) + ")");
-                adapted.Add(
+                plan.Adapted.Add(
                     t.PlaceOf(value), "a column's default is put in brackets, as MySQL needs it");
             }
         }

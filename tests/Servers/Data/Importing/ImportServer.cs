@@ -72,7 +72,7 @@ public sealed class ImportServer : IAsyncLifetime
         int exit, DumpSource source, string? schema, bool yes, bool isDry = false, ImportReport? report = null, bool keepsZeroKeys = false)
     {
         using var said = new StringWriter();
-        var import = new DumpImport(source, schema, FindAsync) { KeepsZeroKeys = keepsZeroKeys };
+        var import = new DumpImport(source, schema, FindAsync) { KeepsZeroKeys = keepsZeroKeys, AcceptsDifferences = yes };
         var run = new ImportRun(import, source, said, said) { MayOverwrite = yes, IsDry = isDry, Report = report ?? new() };
         var code = await run.RunAsync(TestNode.Within(600));
         Assert.True(code == exit, $"exit code {code}: {said}");

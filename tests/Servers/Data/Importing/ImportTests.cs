@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MySqlHa.ApiClient;
@@ -31,7 +32,8 @@ public sealed partial class ImportTests(ImportServer server) : IClassFixture<Imp
             INSERT INTO c VALUES ('123e4567-e89b-12d3-a456-426614174000', '2001-02-30', 0, 1);
             CREATE DEFINER = 'admin'@'%' VIEW v AS SELECT CONCAT_WS('|', id, engine, HEX(b), e, uuid, d, g) AS x FROM p, c;
             """,
-            schema: null);
+            schema: null,
+            yes: true);
 
         Assert.Equal(
             "0|a;\nSET @@SESSION.SQL_LOG_BIN= 0;|FF00||123e4567-e89b-12d3-a456-426614174000|2001-02-30|1",
@@ -44,6 +46,29 @@ public sealed partial class ImportTests(ImportServer server) : IClassFixture<Imp
             ],
             line => Assert.True(Regex.IsMatch(said, $"adapted: d:{line}"), said));
         Assert.Matches(@"a\.c +1 +1\na\.p +1 +1\n", said);
+    }
+
+    [Theory]
+    [InlineData("collated", "CREATE TABLE t (v CHAR(9)) COLLATE utf8mb4_uca1400_ai_ci;", "utf-8", "lacks the collation")]
+    [InlineData("viewed", "SET collation_connection = utf8mb4_uca1400_ai_ci; CREATE VIEW t AS SELECT 1;", "utf-8", "lacks the collation")]
+    [InlineData("typed", "CREATE TABLE t (v uuid);", "utf-8", "lacks the type UUID")]
+    [InlineData("accented", "CREATE TABLE t (v CHAR(9) DEFAULT 'Zoë');", "utf-16", "outside of ASCII")]
+    [InlineData("unaccented", "-- Zoë\nCREATE TABLE t (v CHAR(9));", "utf-16", null)]
+    [InlineData("renamed", "CREATE TABLE t (v CHAR(9) DEFAULT 'Zoë') COLLATE utf8mb4_nopad_bin;", "utf-8", null)]
+    public async Task What_may_change_results_is_loaded_only_with_consent(string name, string text, string encoding, string? difference)
+    {
+        var (dump, schema) = (Encoding.Latin1.GetString(Encoding.GetEncoding(encoding).GetBytes($"\uFEFF{text}")), $"differs_{name}");
+        var tables = $"COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = '{schema}'";
+        if (difference is not null)
+        {
+            Assert.Matches($"differs: d:1: .*{difference}", await server.ImportAsync(ExitCodes.Refused, dump, schema));
+            var piped = await Assert.ThrowsAsync<ImportException>(() => server.ImportAsync(ExitCodes.Refused, dump, schema, asPipe: true));
+            Assert.Matches($"{difference}.*--yes", piped.Message);
+            Assert.Equal("0", await server.ReadAsync(tables));
+        }
+
+        _ = await server.ImportAsync(ExitCodes.Ok, dump, schema, yes: difference is not null);
+        Assert.Equal("1", await server.ReadAsync(tables));
     }
 
     [Fact]
