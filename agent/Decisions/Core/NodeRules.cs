@@ -120,6 +120,9 @@ public sealed record NodeRules
     /// <summary>Clients stop logging in to the next leader if the switchover is dropped.</summary>
     public bool ForgetFailedSuccessor { get; internal init; } = true;
 
+    /// <summary>A follower that is too far behind loses the readers that it has.</summary>
+    public bool CloseStaleReaders { get; internal init; } = true;
+
     /// <summary>A cluster is founded by members of one service group.</summary>
     public bool FoundWithinGroup { get; internal init; } = true;
 

@@ -372,6 +372,7 @@ internal static partial class RuleTable
         ["ControllerRules.RestartOneAtATime"] = "Simulation/Scenarios/SettingsScenarioTests",
         ["ControllerRules.StopWithLostDriver"] = "Simulation/Scenarios/RollingScenarioTests",
         ["ControllerRules.RequireClusterSettings"] = "Simulation/Scenarios/SettingsScenarioTests",
+        ["NodeRules.CloseStaleReaders"] = "Simulation/Scenarios/StaleReaderTests",
         ["NodeRules.FallBackToGoodSettings"] = "Simulation/Scenarios/SettingsScenarioTests",
     };
 

@@ -2,13 +2,14 @@ using MySqlHa.Core;
 using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
 using Xunit;
+using Xunit.Sdk;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>When the proxies close the readers of n1. The limit is the default of 30 s.</summary>
 public sealed class StaleReaderTests
 {
-    private readonly Script _script = new(3, seed: 1, mutation: null, verbose: false);
+    private Script _script = new(3, seed: 1, mutation: null, verbose: false);
 
     [Fact]
     public void A_follower_that_is_cut_off_loses_its_own_nodes_readers_and_gets_them_back()
@@ -37,6 +38,14 @@ public sealed class StaleReaderTests
 
         Write(seconds: 4);
         Assert.Equal([0, 1, 2], Closing());
+    }
+
+    [Fact]
+    public void Without_the_rule_such_a_follower_keeps_its_readers()
+    {
+        _script = new(3, seed: 1, new Mutation { Core = new NodeRules { CloseStaleReaders = false } }, verbose: false);
+        _ = Assert.Throws<EqualException>(A_follower_that_gets_nothing_loses_its_readers_on_every_node_but_only_when_it_lacks_something);
+        Assert.Empty(Closing());
     }
 
     [Fact]

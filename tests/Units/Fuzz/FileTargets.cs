@@ -197,7 +197,7 @@ internal static class FileTargets
 
     private static string Folder(string path) => Path.GetDirectoryName(path)!;
 
-    private static FuzzTarget OnDisk(
+    internal static FuzzTarget OnDisk(
         string name, string file, IReadOnlyList<byte[]> samples, Action<string> read, Func<Exception, bool>? refuses = null) =>
         new(name, samples, bytes =>
         {

@@ -47,6 +47,7 @@ internal static class FuzzTargets
         Record(),
         Commands(),
         .. FileTargets.All,
+        .. StatementLogTargets.All,
         .. BackupTargets.All,
         .. SessionTargets.All,
         .. DumpTargets.All,

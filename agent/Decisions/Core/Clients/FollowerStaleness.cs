@@ -35,7 +35,7 @@ internal sealed class FollowerStaleness(NodeContext node)
     /// <summary>The reports that are compared may be of different ages, so a shorter time cannot be measured.</summary>
     private TimeSpan Limit => Longer(node.Options.CloseLag ?? Longer(3 * node.Options.MostLag, UsualLimit), 2 * node.Timing.ReportFresh);
 
-    public bool IsStale(NodeId member) => AgeOf(member) > Limit;
+    public bool IsStale(NodeId member) => node.Options.Rules.CloseStaleReaders && AgeOf(member) > Limit;
 
     public void Observe()
     {

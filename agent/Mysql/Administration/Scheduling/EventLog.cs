@@ -31,9 +31,15 @@ internal sealed class EventLog
 
         var logs = await connection.QueryAsync("SHOW BINARY LOGS");
         var newestFirst = logs.Reverse().Select(log => new FileInfo(Path.Combine(Path.GetDirectoryName(name)!, log.Text("Log_name"))));
+        return After([.. newestFirst], known);
+    }
+
+    /// <summary>The same for these files.</summary>
+    public List<EventStatement> After(List<FileInfo> newestFirst, GtidSet known)
+    {
         try
         {
-            var tail = Tail([.. newestFirst], known);
+            var tail = Tail(newestFirst, known);
             _files = tail.ToDictionary(file => file.Path);
             return [.. tail.SelectMany(file => file.Found).Where(one => !known.Contains(one.Transaction)).Select(one => one.Statement)];
         }
