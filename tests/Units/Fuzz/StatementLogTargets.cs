@@ -34,8 +34,8 @@ internal static class StatementLogTargets
     private static void ReadNumberings(string path)
     {
         var (log, position) = (Numbering(), new BinlogPosition(Path.GetDirectoryName(path)!));
-        log.ReadNew(position, leads: false);
-        log.ReadNew(position, leads: true);
+        log.ReadNew(position, leads: () => false);
+        log.ReadNew(position, leads: () => true);
     }
 
     private static byte[] Logged(params string[] statements)
