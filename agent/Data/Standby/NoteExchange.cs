@@ -9,8 +9,8 @@ using MySqlHa.Tables;
 namespace MySqlHa.Standby;
 
 /// <summary>
-/// Sends a standby's status to its primary, and the application's password and the settings the other way. It runs beside the steps, so
-/// that a slow bucket delays none of them.
+/// Sends a standby's status to its primary, and the application's password, the settings and the stop words the other way. It runs
+/// beside the steps, so that a slow bucket delays none of them.
 /// </summary>
 internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, CancellationToken leads)
 {
@@ -22,7 +22,7 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
     private Dictionary<string, DateTimeOffset> _expectedSince = [];
     private Task _running = Task.CompletedTask;
     private long _begun;
-    private (SharedLogin? Login, string Key, string Settings)? _posted;
+    private (SharedLogin? Login, string Key, string Settings, string StopWords)? _posted;
     private long _sharedVersion;
     private long _postedAt;
     private string? _failure;
@@ -108,10 +108,12 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
         var isKnown = record.Root == Self || record.Login is not null || password.Salt.Length > 0;
         var login = isKnown ? new SharedLogin(account.User, password.Salt, account.Password) : null;
         var shared = OwnSettings.Of(node);
-        var content = (login, backups.VaultOf(Self).Key, OwnSettings.TextOf(shared));
+        var words = await node.ListStopWords(cancellation);
+        var content = (login, backups.VaultOf(Self).Key, OwnSettings.TextOf(shared), string.Concat(words));
         if (_posted != content || Stopwatch.GetElapsedTime(_postedAt) > NoteBoard.Renewal)
         {
-            await PostAsync(new ClusterNote(record.Root, DateTimeOffset.UtcNow, Login: login) { Settings = shared }, cancellation);
+            var note = new ClusterNote(record.Root, DateTimeOffset.UtcNow, Login: login);
+            await PostAsync(note with { Settings = shared, StopWords = words.IsEmpty ? null : words }, cancellation);
             _posted = content;
             _postedAt = Stopwatch.GetTimestamp();
         }

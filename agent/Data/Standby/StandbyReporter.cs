@@ -17,6 +17,8 @@ internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, Can
 
     public SettingsFollower Settings { get; } = new(node, leads);
 
+    public StopWordFollower StopWords { get; } = new(node, leads);
+
     public StandbyResult Complete(StandbyRecord record, StandbyResult result, StandbyWork work)
     {
         var note = notes.NoteOf(record);
@@ -35,8 +37,11 @@ internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, Can
 
         var proof = ProofOf(record, work);
         result = result with { Applied = WithoutProved(result.Applied, record, proof) };
-        var status = StatusOf(result, work, PromotionRisks.Joined(settingsRisk, RowsRisk(result, work, proof))) with
+        var wordsRisk = work.Copy is null ? StopWords.Risk : null;
+        var lasting = PromotionRisks.Joined(settingsRisk, RowsRisk(result, work, proof), StopWords.IsAtWork ? null : wordsRisk);
+        var status = StatusOf(result, work, lasting) with
         {
+            Risk = lasting ?? wordsRisk,
             EqualAt = proof is { Holds: true } ? proof.Begun : null,
             Settings = differences.IsEmpty ? null : [.. differences],
             Caveat = PromotionRisks.Caveat(note?.Settings, mine, differences),
@@ -129,7 +134,6 @@ internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, Can
             Idle = work.Channel is { IsIdle: true } && age < IdleFor,
             Copying = work.Copy?.Doing,
             CopyRuns = work.Copy is { Problem: null },
-            Risk = risk,
             Problem = result.Problem ?? late ?? alarming ?? notes.Problem,
         };
     }

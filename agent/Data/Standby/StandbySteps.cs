@@ -171,6 +171,8 @@ internal sealed class StandbySteps : IAsyncDisposable
         var channel = ChannelOf(record);
         var hasNewSetting = channel.Awaited is not null && _reporter.Settings is { WasJustAtWork: true, IsAtWork: false };
         var result = await channel.KeepAsync(_session, atOnce: hasNewSetting);
+        var note = _notes.NoteOf(record);
+        await _reporter.StopWords.AdvanceAsync(note?.StopWords, mayRebuild: result.Applied?.Until >= note?.At);
         return Complete(record, result, isAtEnd: false);
     }
 
@@ -182,6 +184,7 @@ internal sealed class StandbySteps : IAsyncDisposable
         await _notes.ExchangeNowAsync(record);
         var applied = await applying;
         var isAtEnd = applied is { IsBehind: false, Problem: null, Break: null };
+        await _reporter.StopWords.AdvanceAsync(_notes.NoteOf(record)?.StopWords, mayRebuild: false);
         var waited = Stopwatch.StartNew();
         var result = Complete(record, applied, isAtEnd);
         while (isAtEnd && _reporter.Settings.IsAtWork && waited.Elapsed < SettingsTimeout)

@@ -10,6 +10,7 @@ public sealed class StopWordChecks(IVerifiedNode node, LeaderLink link)
 {
     /// <summary>The tables that statements have defined since their last check. After a restart, the pass finds them.</summary>
     private readonly ConcurrentDictionary<TableName, bool> _defined = new();
+    private DateTimeOffset? _leaderRebuilt;
 
     public void Defined(IEnumerable<TableName> tables)
     {
@@ -22,7 +23,19 @@ public sealed class StopWordChecks(IVerifiedNode node, LeaderLink link)
     /// <summary>Checks the tables that were defined lately.</summary>
     public async Task ContinueAsync(CancellationToken cancellation)
     {
-        if (_defined.IsEmpty || link.Leader is not { } leader)
+        if (link.Leader is not { } leader)
+        {
+            return;
+        }
+
+        if (leader.Checks?.Rebuilt is { } rebuilt && rebuilt != _leaderRebuilt)
+        {
+            await using var server = new TableReader(node.Agent, cancellation);
+            Defined(await StopWords.TablesAsync(server));
+            _leaderRebuilt = rebuilt;
+        }
+
+        if (_defined.IsEmpty)
         {
             return;
         }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Model;
@@ -24,6 +25,7 @@ public sealed class Verifier
     private readonly NumberingWatch _numberings;
     private readonly NumberedIds _ids;
     private readonly StopWordChecks _stopWords;
+    private readonly LeaderStopWords _leaderWords;
     private readonly PageChecks _pages;
     private readonly DamageSigns _signs;
     private readonly ConcurrentDictionary<string, string> _failures = new();
@@ -36,7 +38,8 @@ public sealed class Verifier
             new CheckLedger(Path.Combine(node.StateDirectory, "checks.json"), node.ReportChecks);
         _altered = new AlteredTables(node, _ledger);
         _stopWords = new StopWordChecks(node, _link);
-        _numberings = new NumberingWatch(node, _ledger) { Defined = _stopWords.Defined };
+        _numberings = new NumberingWatch(node, _ledger) { Defined = Defined };
+        _leaderWords = new LeaderStopWords(node, _ledger, _numberings.Read);
         _ids = new NumberedIds(node, _link, _numberings);
         _pages = new PageChecks(node, _ledger);
         _signs = new DamageSigns(node, _pages);
@@ -61,6 +64,7 @@ public sealed class Verifier
             ("the ids of numbered rows", _ids.ProveAsync),
             ("the tables that are set aside", _ids.PutBackAsync),
             ("the stop words", _stopWords.ContinueAsync),
+            ("the leader's stop words", _leaderWords.ContinueAsync),
             ("the rows", rows.ContinueAsync),
             ("the altered tables", rows.ConfirmAsync),
             ("the tables' files", _altered.ReadFilesAsync),
@@ -108,6 +112,12 @@ public sealed class Verifier
     /// <inheritdoc cref="NumberingWatch.HasNumbered"/>
     public bool HasNumbered(GtidSet transaction) => _numberings.HasNumbered(transaction);
 
+    /// <inheritdoc cref="LeaderStopWords.ListAsync"/>
+    public Task<ImmutableArray<TableStopWords>> ListStopWordsAsync(CancellationToken cancellation) => _leaderWords.ListAsync(cancellation);
+
+    /// <inheritdoc cref="LeaderStopWords.RebuildAsync"/>
+    public Task RebuildAsync(TableStopWords wanted, CancellationToken cancellation) => _leaderWords.RebuildAsync(wanted, cancellation);
+
     /// <summary>After a start of mysqld: when this returns, the core has been told of the damage that mysqld reported.</summary>
     public Task StartedAsync(bool endedByItself) =>
         TryAsync("mysqld's log", () => _signs.ReadLogAsync(endedByItself, _node.Life));
@@ -137,6 +147,12 @@ public sealed class Verifier
         }
 
         return await _link.RepairAsync(epoch, valid => ReplaceRowsAsync(leader, [.. tables], stopWords, valid), cancellation);
+    }
+
+    private void Defined(IEnumerable<TableName> tables)
+    {
+        _stopWords.Defined(tables);
+        _leaderWords.Defined(tables);
     }
 
     private void Save()

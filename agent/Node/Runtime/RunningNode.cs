@@ -81,6 +81,10 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public Func<GtidSet, bool> HasNumbered { get; set; } = _ => true;
 
+    public Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> ListStopWords { get; set; } = null!;
+
+    public Func<TableStopWords, CancellationToken, Task> Rebuild { get; set; } = null!;
+
     public bool LeaseRuns() => loop.LeaseRuns();
 
     public Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation) =>

@@ -36,5 +36,9 @@ internal static class LeaderCrash
         }
 
         await region.UntilWholeAsync();
+        await region.UntilViewAsync(
+            "no table is set aside",
+            view => view.Members.All(member => member.Checks is { Held: null } checks && checks.Unproved?.Any(one => one.IsAside) != true));
+        await region.UntilWholeAsync();
     }
 }

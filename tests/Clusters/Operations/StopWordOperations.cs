@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Clusters.Operations;
 /// <summary>A full-text index takes its stop words from the session that creates it, and the binary log does not record them.</summary>
 internal static class StopWordOperations
 {
-    /// <summary>For the followers to notice their other stop words and rebuild the index.</summary>
+    /// <summary>For the followers and the standby to notice their other stop words and rebuild the index.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private static readonly TimeSpan UntilCopied = TimeSpan.FromSeconds(30);
@@ -24,13 +24,14 @@ internal static class StopWordOperations
             + $" INSERT app.{name} VALUES (1, 'about'), (2, 'teapot'), (3, 'saucer')");
         await using var judge = await PlainJudge.ConnectAsync(year.Application);
         var searches = await ApplicationView.SearchesAsync(judge);
+        Region[] regions = year.OtherRole == OtherRegion.Follows ? [year.Primary, year.Other] : [year.Primary];
         if (!await Eventually.HoldsInTimeAsync(AllFindAlikeAsync, Patience.TotalSeconds, every: TimeSpan.FromSeconds(1)))
         {
             year.Found("searches on followers", $"after {Patience.TotalSeconds} s, one still finds other rows in app.{name}");
             return;
         }
 
-        await year.Primary.UntilWholeAsync();
+        await Task.WhenAll(regions.Select(region => region.UntilWholeAsync()));
 
         // If no copy follows, a later restore shows whether that matters.
         _ = await Eventually.HoldsInTimeAsync(IsCopiedAsync, UntilCopied.TotalSeconds, every: TimeSpan.FromSeconds(1));
@@ -41,9 +42,9 @@ internal static class StopWordOperations
         {
             try
             {
-                foreach (var node in year.Primary.Nodes)
+                foreach (var (region, node) in regions.SelectMany(region => region.Nodes.Select(node => (region, node))))
                 {
-                    await using var connection = await year.Primary.ConnectAsync(node, node.MysqlPort);
+                    await using var connection = await region.ConnectAsync(node, node.MysqlPort, Year.Writer);
                     if (!searches.SequenceEqual(await ApplicationView.SearchesAsync(connection)))
                     {
                         return false;

@@ -45,6 +45,15 @@ public static class StopWords
         _ => $"the table {Quoted.Of(table)}",
     };
 
+    /// <summary>The words of a table that is built by a session which chooses none, as a replayed statement is.</summary>
+    public static async Task<string> UsualAsync(TableReader server)
+    {
+        var row = await server.RowAsync(
+            "SELECT @@global.innodb_ft_enable_stopword AS enabled, COALESCE(NULLIF(@@global.innodb_ft_user_stopword_table, ''),"
+            + " @@global.innodb_ft_server_stopword_table, '') AS list");
+        return Describe(row.Flag("enabled"), row.Text("list"));
+    }
+
     /// <summary>The table that has these words, as <c>schema/table</c>; null: they are none, or MySQL's list.</summary>
     /// <param name="words">A result of <see cref="Describe"/>.</param>
     public static string? ListOf(string words) => words.Split('‹', '›') is [_, var list, _] ? list : null;

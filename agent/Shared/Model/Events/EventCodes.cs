@@ -136,6 +136,8 @@ public static class EventCodes
             "A statement on port 6450 may have killed the last leader. The message "
             + "names it without its values, its account and the reason",
             "applications/proxy.md#a-statement-that-may-have-killed-its-server"),
+        new("stop-words-taken", Node, "A standby has rebuilt a table with its primary's stop words",
+            "operation/hidden-state.md#stop-words"),
         new("suitability", Node, "The answer of the hook `suitability` changed"),
         new("switchover-dropped", Cluster, "A switchover was dropped"),
         new("switchover-planned", Cluster, "A switchover was planned"),

@@ -69,6 +69,10 @@ public sealed record DataChecks
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GtidSet? Numbered { get; init; }
 
+    /// <summary>On a standby's leader: when it last gave a table other stop words, which its log does not show; null: never.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Rebuilt { get; init; }
+
     /// <summary>A restore from an older base copy would not be exact, because the log lacks a result; null: any copy is enough.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CopyAfter { get; init; }

@@ -16,6 +16,7 @@ namespace MySqlHa.Tests.Clusters.Standby;
 public sealed class StandbyStoryTests
 {
     private const string Settings = "SELECT @@global.time_zone, @@global.div_precision_increment, @@global.lock_wait_timeout";
+    private const string Search = "SELECT COUNT(*) FROM clock.words WHERE MATCH (t) AGAINST ('about' IN BOOLEAN MODE)";
 
     private static readonly ClientAccount Early = new("early", "Before-the-copy-1");
     private static readonly ClientAccount Late = new("late", "After-the-copy-2");
@@ -48,6 +49,9 @@ public sealed class StandbyStoryTests
             "CREATE DATABASE clock; CREATE TABLE clock.ticks (id SERIAL PRIMARY KEY, address VARCHAR(40));"
             + " CREATE EVENT clock.tick ON SCHEDULE EVERY 1 SECOND DO INSERT clock.ticks (address) VALUES (@@bind_address)");
         await pair.Primary.DoAsync(Shop.Ddl(0));
+        await pair.Primary.DoAsync(
+            "SET innodb_ft_enable_stopword = OFF; CREATE TABLE clock.words (id SERIAL, t TEXT, FULLTEXT (t));"
+            + " INSERT clock.words VALUES (1, 'about'); SET innodb_ft_enable_stopword = DEFAULT");
         await pair.UntilEqualAsync();
 
         foreach (var account in new[] { Early, Late, pair.Primary.Account })
@@ -58,6 +62,13 @@ public sealed class StandbyStoryTests
         await Shop.AssertReadOnlyAsync(pair.Standby);
         await Shop.AssertReadOnlyAsync(pair.Standby, ClusterNode.LeaderPort);
         await Shop.AssertReadOnlyAsync(pair.Standby, port: 6450);
+        foreach (var node in pair.Standby.Nodes)
+        {
+            await pair.Standby.UntilAsync(
+                $"{node.Name} has the primary's stop words", async () => await pair.Standby.ReadAsync(Search, node) is ["1"]);
+        }
+
+        await pair.Standby.UntilWholeAsync();
     }
 
     private static async Task FailOverAndProveAsync(RegionPair pair)
