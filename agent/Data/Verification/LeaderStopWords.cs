@@ -72,8 +72,9 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
         finally
         {
             _unread[wanted.Table] = false;
-            ledger.UpdateChecks(checks => checks with { Rebuilt = DateTimeOffset.UtcNow, CopyAfter = DateTimeOffset.UtcNow });
         }
+
+        ledger.UpdateChecks(checks => checks with { Rebuilt = DateTimeOffset.UtcNow, CopyAfter = DateTimeOffset.UtcNow });
     }
 
     /// <summary>Null: the table is locked. A statement is logged before its commit, so the first query waits for that.</summary>
