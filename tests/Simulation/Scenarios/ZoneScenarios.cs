@@ -1,5 +1,6 @@
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
@@ -35,10 +36,33 @@ internal static class ZoneScenarios
         s.Demand("Answered", areRestarted && s.Leads(s[0], 1), "a follower stays in its machine's time zone");
     });
 
+    public static readonly Scenario LeaderFirst = new("the leader is the first to find its zone wrong", 3, s =>
+    {
+        s[0].Step(new LeaderZoneMeasured(new ClusterZone(1, Machines[0])));
+        s.Until("all have the zone", () => s.World.Nodes.All(node => node.Disk.Local.Zone is not null));
+        s.AllBut(0).ToList().ForEach(node => MeasureOther(node, wanted: Machines[1]));
+        s.For(0.3);
+        MeasureOther(s[0], wanted: Machines[0]);
+        s.For(5);
+        s.Demand("Undisturbed", s.Leads(s[0], 1), "the leader has handed over to a server in the same zone");
+        s.AllBut(0).ToList().ForEach(node => MeasureOther(node, wanted: Machines[0]));
+        s.Until("all are restarted", () => s[0].Core!.State.Rolling is { End.Outcome: OperatorOutcome.Done }, seconds: 120);
+    });
+
+    public static readonly Scenario DuringSwitchover = new("a rolling restart is asked for during a switchover", 3, s =>
+    {
+        s.AskSwitchover(to: s[1]);
+        s.Ask(s.Controller!, new RollingRequest(0, true, false));
+        s.Until("it is over", () => s[2].Core!.State.Rolling is { EndedAt: > 0 }, seconds: 120);
+        s.Demand("Answered", s[2].Core!.State.Rolling!.End!.Outcome == OperatorOutcome.Done, "the rolling restart has stopped");
+    });
+
     public static readonly RuleRow[] Rows =
     [
         new("R28", TwoZones, "each member keeps its first zone", new() { Core = new() { TakeEarliestZone = false } }, "Answered"),
         new("R28", OtherZones, "no server is restarted for its zone", new() { Controller = new() { RestartForZone = false } }, "Answered"),
+        new("R28", LeaderFirst, "only a node's own report counts", new() { Controller = new() { CompareZones = false } }, "Undisturbed"),
+        new("R28", DuringSwitchover, "a step begins at any time", new() { Controller = new() { AwaitSwitchover = false } }, "Answered"),
     ];
 
     /// <summary>Each server runs in the zone of its machine, and the leader's becomes the cluster's.</summary>
@@ -52,4 +76,7 @@ internal static class ZoneScenarios
             node.Step(new OwnZoneMeasured(pid, Machines[0], Machines[node.Number], isInstalled));
         }
     }
+
+    private static void MeasureOther(SimNode node, string wanted) =>
+        node.Step(new OwnZoneMeasured(node.Core!.View(node.LocalNow).Member(node.Id)!.MysqldPid, wanted, Machines[1]));
 }

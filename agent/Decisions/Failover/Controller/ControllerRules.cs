@@ -71,6 +71,12 @@ public sealed record ControllerRules
     /// <summary>R28: members whose mysqld runs in another time zone are restarted.</summary>
     public bool RestartForZone { get; internal init; } = true;
 
+    /// <summary>R28: a leader in another time zone does not hand over to a server in that same zone.</summary>
+    public bool CompareZones { get; internal init; } = true;
+
+    /// <summary>R28: no step of a rolling restart begins during a switchover, whose target it could take.</summary>
+    public bool AwaitSwitchover { get; internal init; } = true;
+
     /// <summary>R13: while the cluster is paused, only an operator's request changes the leader.</summary>
     public bool HonourPause { get; internal init; } = true;
 

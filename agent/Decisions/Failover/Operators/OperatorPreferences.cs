@@ -43,7 +43,7 @@ public static class OperatorPreferences
             return new Reason("nofailover", $"{input.NameOf(node)} is tagged nofailover");
         }
 
-        var lacksSettings = input.ReportOf(node)?.Settings?.AreLacking() == true;
+        var lacksSettings = input.ReportOf(node)?.Settings?.AreLacking() == true || ZoneRestarts.SharesOtherZone(input, node);
         if (lacksSettings && input.Rules.RequireClusterSettings)
         {
             return new Reason(

@@ -216,6 +216,11 @@ public static class RollingPolicy
                 : End(input, rolling, OperatorOutcome.Refused, why);
         }
 
+        if (input.State.Switchover is not null && input.Rules.AwaitSwitchover && progress.For < PassingTimeout)
+        {
+            return RollingAct.Wait;
+        }
+
         var order = rolling.ForZone ? [.. ZoneRestarts.Order(input)] : Order(input, rolling.All, [.. rolling.Done]);
         if (order is not [var node, ..])
         {

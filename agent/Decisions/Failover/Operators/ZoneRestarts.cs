@@ -23,7 +23,9 @@ public static class ZoneRestarts
         var follower = order.Where(node => node != input.State.Current!.Leader).Take(1);
         var isObstructed = input.State.Paused || input.State.Switchover is not null
             || follower.Any(node => !SettingsPolicy.RestartRefusals(input, node, interruptWrites: false).IsEmpty);
-        if (order is [] || isObstructed)
+        var lacksSuccessor = order is [var only] && only == input.State.Current!.Leader
+            && !ControllerPolicy.SwitchoverTargets(input).Any(node => node != only);
+        if (order is [] || isObstructed || lacksSuccessor)
         {
             return null;
         }
@@ -32,6 +34,11 @@ public static class ZoneRestarts
         var names = RollingPolicy.Names(input, all: true, [.. order]);
         return new SetRolling(begun, $"a rolling restart begins for the cluster's time zone, in this order: {names}");
     }
+
+    /// <summary>After a change of the zone, one member reports a moment before the others that its server's zone is wrong.</summary>
+    internal static bool SharesOtherZone(ControllerInput input, NodeId node) => input.Rules.CompareZones
+        && input.ReportOf(node)?.Settings?.RunsIn is { } zone
+        && input.Reports.Values.Any(other => other.Settings is { HasOtherZone: true } wrong && wrong.RunsIn == zone);
 
     internal static List<NodeId> Order(ControllerInput input) =>
         [.. RollingPolicy.Order(input, all: false, []).Where(node => input.ReportOf(node) is { Settings.HasOtherZone: true })];
