@@ -15,6 +15,8 @@ namespace MySqlHa.Backups;
 /// </summary>
 internal sealed class BackupProof
 {
+    private const string Numbered = "its rows were numbered after the base copy; the next copy has their ids";
+
     private readonly ProofOrder _order;
     private readonly BackupVault _vault;
     private readonly IProgress<ProofProgress> _progress;
@@ -212,6 +214,7 @@ internal sealed class BackupProof
         {
             InBackground = true,
             AssumedZone = _order.Zone,
+            AcceptsNewIds = true,
             PreparedXa = XaDecisions.RollBack,
             Rate = Pace.RateFor(_order.Rate, _order.Longest, plan.CopyBytes),
             Strain = _order.Strain,
@@ -219,6 +222,7 @@ internal sealed class BackupProof
         var steps = new InlineProgress(
             step => _progress.Report(new ProofProgress(ProofStep.Restore, 0, 0) { Restore = step }));
         _ = await run.RunAsync(plan, steps, cancellation);
+        tables = [.. tables.Select(table => run.Renumbered.Contains(table.Shape.Name) ? table with { Runs = [], Why = Numbered } : table)];
         var options = new ScratchOptions
         {
             Command = _order.Mysqld,

@@ -69,7 +69,8 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
             "CREATE TABLE shop.same (id INT PRIMARY KEY)", "CREATE TABLE shop.gone (id INT PRIMARY KEY)",
             "CREATE TABLE shop.keyed (v INT, KEY (v))", "CREATE VIEW shop.seen AS SELECT 1", "CREATE PROCEDURE shop.kept () DO 1",
             "CREATE EVENT shop.daily ON SCHEDULE EVERY 1 DAY DO DO 1", "CREATE TABLE shop.twins SELECT 1 AS v UNION ALL SELECT 1",
-            "CREATE DATABASE `shop.a`", "CREATE TABLE `shop.a`.b (v INT)", "CREATE TABLE shop.`a.b` (v INT)");
+            "CREATE DATABASE `shop.a`", "CREATE TABLE `shop.a`.b (v INT)", "CREATE TABLE shop.`a.b` (v INT)",
+            "CREATE TABLE shop.numbered SELECT 1 AS v", "ALTER TABLE shop.numbered ADD id SERIAL");
         await using var follower = await FollowerAsync(leader, 78);
         await using (var agent = await follower.AgentAsync())
         {
@@ -90,6 +91,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
                 "shop.keyed has another definition in the backup", "view shop.seen is in the backup, and was not in the cluster",
             ],
             proof.Differences.Select(d => d.Split(" > ")[0]));
+        Assert.Equal("shop.numbered", Assert.Single(proof.NotCompared).Table);
         var limits = proof.Differences[1].Split(' ').Where(w => int.TryParse(w, out _)).Select(int.Parse).ToList();
         Assert.True(limits[0] < 300 && limits.Skip(1).All(l => l >= 300), proof.Differences[1]);
         await AssertCleanedUpAsync(follower);
