@@ -8,8 +8,8 @@ using MySqlHa.Tables;
 namespace MySqlHa.Verification;
 
 /// <summary>
-/// On a leader: knows the stop words of its full-text tables, for those who replay its log and cannot ask it. These are standbys, and the
-/// restores of a single node. Thread-safe.
+/// On a leader: knows the stop words of its full-text tables, for those who replay its log and cannot ask it: standbys and
+/// restores. Thread-safe.
 /// </summary>
 /// <param name="readLog">Calls <see cref="Defined"/> for all that is logged.</param>
 internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Action readLog)
@@ -23,40 +23,44 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
 
     private readonly Lock _gate = new();
 
-    /// <summary>The tables that have to be read. True: a statement has defined the table.</summary>
+    /// <summary>The tables that have to be read. True: the table was built anew or renamed.</summary>
     private readonly ConcurrentDictionary<TableName, bool> _unread = new();
+    private readonly ConcurrentDictionary<TableName, string> _news = new();
     private ImmutableDictionary<TableName, string> _known = [];
     private long? _listedIn;
     private Task _reading = Task.CompletedTask;
 
     public void Defined(IEnumerable<TableName> tables) => tables.ToList().ForEach(table => _unread[table] = true);
 
-    /// <summary>Reads the tables that were defined lately, if anybody needs their words.</summary>
+    /// <summary>Reads the tables that were defined lately.</summary>
     public Task ContinueAsync(CancellationToken cancellation)
     {
-        var view = node.View!;
-        if (view.Leader == view.Self && (view.Members.Length == 1 || _listedIn == view.Epoch))
+        var role = node.Self?.Role;
+        if (role == MemberRole.Follower)
         {
-            return _unread.IsEmpty ? Task.CompletedTask : Reading(listIn: null).WaitAsync(cancellation);
+            _unread.Clear();
+            _news.Clear();
         }
 
-        lock (_gate)
+        return role == MemberRole.Leader ? Reading(listIn: null).WaitAsync(cancellation) : Task.CompletedTask;
+    }
+
+    /// <summary>The full-text tables that were built anew or renamed since the last call.</summary>
+    /// <param name="afterDdl">Waits a moment for those that the log has now.</param>
+    public async Task<ImmutableArray<TableStopWords>> TakeNewsAsync(bool afterDdl, CancellationToken cancellation)
+    {
+        if (afterDdl)
         {
-            if (_reading.IsCompleted)
-            {
-                _listedIn = null;
-                _unread.Clear();
-            }
+            await ReadLoggedAsync(listIn: null, cancellation);
         }
 
-        return Task.CompletedTask;
+        return [.. _news.Where(_news.TryRemove).Select(one => new TableStopWords(one.Key, one.Value))];
     }
 
     /// <summary>The tables that could be read so far, in the order of their names.</summary>
     public async Task<ImmutableArray<TableStopWords>> ListAsync(CancellationToken cancellation)
     {
-        readLog();
-        _ = await Reading(listIn: node.View!.Epoch).EndsWithinAsync(Patience, cancellation);
+        await ReadLoggedAsync(listIn: node.View!.Epoch, cancellation);
         return [.. _known.Select(one => new TableStopWords(one.Key, one.Value)).OrderBy(one => $"{one.Table}", StringComparer.Ordinal)];
     }
 
@@ -64,14 +68,13 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
     public async Task RebuildAsync(TableStopWords wanted, CancellationToken cancellation)
     {
         await using var server = new TableReader(node.Agent, cancellation) { LimitsScans = false };
-        _ = await server.RunAsync($"{DefinitionWriter.AgentSession}, sql_log_bin = 0, sql_require_primary_key = 0");
         try
         {
-            await StopWords.RebuildAsync(server, wanted.Table, wanted.Words);
+            _ = await StopWords.RebuildUnloggedAsync(server, wanted);
         }
         finally
         {
-            _unread[wanted.Table] = false;
+            _unread[wanted.Table] = true;
         }
 
         ledger.UpdateChecks(checks => checks with { Rebuilt = DateTimeOffset.UtcNow, CopyAfter = DateTimeOffset.UtcNow });
@@ -90,6 +93,19 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
         {
             // Any other error is that of a view, or of a table that cannot be searched either.
             return MysqlDriver.ErrorNumber(e) == LockTimeout ? null : StopWords.NoIndex;
+        }
+    }
+
+    private async Task ReadLoggedAsync(long? listIn, CancellationToken cancellation)
+    {
+        readLog();
+        _ = await TwiceAsync().EndsWithinAsync(Patience, cancellation);
+
+        // A reading that is under way may have passed these tables.
+        async Task TwiceAsync()
+        {
+            await Reading(listIn);
+            await Reading(listIn);
         }
     }
 
@@ -114,7 +130,6 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
             _listedIn = listIn;
         }
 
-        var usual = await StopWords.UsualAsync(server);
         foreach (var table in _unread.Keys)
         {
             // A statement that comes meanwhile enters the table again.
@@ -130,9 +145,9 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
                 _ = words is null && _unread.TryAdd(table, wasDefined);
             }
 
-            if (wasDefined && words is not (null or StopWords.NoIndex) && words != usual)
+            if (wasDefined && words is not (null or StopWords.NoIndex))
             {
-                ledger.UpdateChecks(checks => checks with { CopyAfter = DateTimeOffset.UtcNow });
+                _news[table] = words;
             }
         }
     }

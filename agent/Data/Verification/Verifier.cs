@@ -115,6 +115,10 @@ public sealed class Verifier
     /// <inheritdoc cref="LeaderStopWords.ListAsync"/>
     public Task<ImmutableArray<TableStopWords>> ListStopWordsAsync(CancellationToken cancellation) => _leaderWords.ListAsync(cancellation);
 
+    /// <inheritdoc cref="LeaderStopWords.TakeNewsAsync"/>
+    public Task<ImmutableArray<TableStopWords>> TakeStopWordsAsync(bool afterDdl, CancellationToken cancellation) =>
+        _leaderWords.TakeNewsAsync(afterDdl, cancellation);
+
     /// <inheritdoc cref="LeaderStopWords.RebuildAsync"/>
     public Task RebuildAsync(TableStopWords wanted, CancellationToken cancellation) => _leaderWords.RebuildAsync(wanted, cancellation);
 

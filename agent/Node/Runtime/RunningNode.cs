@@ -83,6 +83,8 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> ListStopWords { get; set; } = null!;
 
+    public Func<bool, CancellationToken, Task<ImmutableArray<TableStopWords>>> TakeStopWords { get; set; } = null!;
+
     public Func<TableStopWords, CancellationToken, Task> Rebuild { get; set; } = null!;
 
     public bool LeaseRuns() => loop.LeaseRuns();

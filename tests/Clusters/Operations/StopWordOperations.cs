@@ -9,8 +9,6 @@ internal static class StopWordOperations
     /// <summary>For the followers and the standby to notice their other stop words and rebuild the index.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
-    private static readonly TimeSpan UntilCopied = TimeSpan.FromSeconds(30);
-
     public static async Task CreateAsync(Year year, Random random)
     {
         var name = year.NewName("t");
@@ -18,7 +16,6 @@ internal static class StopWordOperations
             ? "SET innodb_ft_enable_stopword = OFF"
             : $"CREATE TABLE app.{name}_list (value VARCHAR(30) PRIMARY KEY); INSERT app.{name}_list VALUES ('teapot');"
                 + $" SET innodb_ft_user_stopword_table = 'app/{name}_list'";
-        var created = DateTimeOffset.UtcNow;
         await year.SqlAsync(
             $"{choice}; CREATE TABLE app.{name} (id INT PRIMARY KEY, {ApplicationView.Words} TEXT, FULLTEXT ({ApplicationView.Words}));"
             + $" INSERT app.{name} VALUES (1, 'about'), (2, 'teapot'), (3, 'saucer')");
@@ -32,11 +29,6 @@ internal static class StopWordOperations
         }
 
         await Task.WhenAll(regions.Select(region => region.UntilWholeAsync()));
-
-        // If no copy follows, a later restore shows whether that matters.
-        _ = await Eventually.HoldsInTimeAsync(IsCopiedAsync, UntilCopied.TotalSeconds, every: TimeSpan.FromSeconds(1));
-
-        async Task<bool> IsCopiedAsync() => (await year.Primary.ViewAsync()).Backups?.Copied > created;
 
         async Task<bool> AllFindAlikeAsync()
         {

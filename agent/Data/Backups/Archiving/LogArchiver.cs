@@ -24,6 +24,7 @@ internal sealed class LogArchiver(
     private SettingsRecord? _writtenRecord;
     private TimedJob? _filling;
     private long _noDdlFrom;
+    private ImmutableArray<TableStopWords> _unwrittenWords = [];
     private ImmutableSortedDictionary<string, string>? _settings;
     private (GtidSet Executed, DateTimeOffset Read) _round = (GtidSet.Empty, default);
 
@@ -44,6 +45,10 @@ internal sealed class LogArchiver(
 
     /// <summary>Whether a statement that may number rows has met a table with rows and no key. Its text does not tell.</summary>
     public Func<GtidSet, bool> HasNumbered { get; init; } = _ => true;
+
+    /// <summary>Returns the full-text tables that were built since the last call. True: the next object has DDL.</summary>
+    public Func<bool, CancellationToken, Task<ImmutableArray<TableStopWords>>> TakeStopWords { get; init; } =
+        (_, _) => Task.FromResult(ImmutableArray<TableStopWords>.Empty);
 
     /// <summary>The end of the archive; null: not known yet.</summary>
     public ArchivePosition? End =>
@@ -285,11 +290,13 @@ internal sealed class LogArchiver(
         var log = new LogObject(head, events);
         var mayHaveDdl = LogEvents.MayHaveDdl(log);
         var numbered = mayHaveDdl ? LogEvents.Numberings(log).LastOrDefault(one => HasNumbered(one.Transaction)) : null;
-        head = head with { Numbered = numbered ?? end.Numbered };
+        _unwrittenWords = _unwrittenWords.AddRange(await TakeStopWords(mayHaveDdl, cancellation));
+        head = head with { Numbered = numbered ?? end.Numbered, StopWords = _unwrittenWords.IsEmpty ? null : _unwrittenWords };
         var content = LogObjectFormat.Write(new LogObject(head, events));
         await vault.WriteAsync(ObjectNames.Log(head.Epoch, head.Number), content, cancellation);
         _lastWrite = clock.GetUtcNow();
         _writtenRecord = head.Record;
+        _unwrittenWords = [];
         if (mayHaveDdl)
         {
             _noDdlFrom = head.Number + 1;

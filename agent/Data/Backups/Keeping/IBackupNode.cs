@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -42,6 +43,9 @@ public interface IBackupNode
 
     /// <summary>See <see cref="LogArchiver.HasNumbered"/>.</summary>
     Func<GtidSet, bool> HasNumbered { get; }
+
+    /// <summary>See <see cref="LogArchiver.TakeStopWords"/>.</summary>
+    Func<bool, CancellationToken, Task<ImmutableArray<TableStopWords>>> TakeStopWords { get; }
 
     bool LeaseRuns();
 

@@ -142,6 +142,7 @@ internal sealed class LogArchiving(
             {
                 CopyMark = node.Standby?.Mark,
                 HasNumbered = node.HasNumbered,
+                TakeStopWords = node.TakeStopWords,
             };
             _vault = vault;
             _epoch = epoch;

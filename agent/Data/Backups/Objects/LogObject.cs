@@ -93,4 +93,8 @@ public sealed record LogHead
     /// <summary>The last such statement in this object or an earlier one; null: none is recorded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NumberedRows? Numbered { get; init; }
+
+    /// <summary>The full-text tables that the leader has built or renamed since the last object; null: none is recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableArray<TableStopWords>? StopWords { get; init; }
 }

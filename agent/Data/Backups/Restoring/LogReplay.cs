@@ -39,6 +39,8 @@ internal sealed class LogReplay(
     /// <summary>Is given each object that is replayed.</summary>
     public required NumberedTables Numbered { get; init; }
 
+    public RestoredStopWords StopWords { get; } = new();
+
     /// <summary>Returns when the server has applied all transactions of the plan. Throws <see cref="RestoreFailedException"/>.</summary>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
@@ -114,6 +116,7 @@ internal sealed class LogReplay(
             Settings.Replays(objects.Current.Log);
             batch.Add(objects.Current.Name, objects.Current.Log, settings);
             Numbered.Add(objects.Current.Log);
+            StopWords.Add(objects.Current.Log.Head);
         }
 
         return batch;

@@ -247,6 +247,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             server = await host.WithAsync(null, cancellation);
             await RequireAsync(server, plan.Transactions, "the restored data", cancellation);
             Renumbered = numbered.Tables;
+            var otherWords = await logReplay.StopWords.RebuildAsync(host.Access, cancellation);
             if (visit is not null)
             {
                 isVisited = true; // a later failure is not this server's fault
@@ -264,7 +265,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
                 : server.SettleAsync(cancellation);
             var notes = RestoreFailedException.Of(await settling);
             await host.ShutDownAsync(cancellation);
-            return [.. ended, .. notes, .. aside];
+            return [.. ended, .. notes, .. aside, .. otherWords];
         }
         catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is [_, ..] errors)
         {

@@ -45,15 +45,6 @@ public static class StopWords
         _ => $"the table {Quoted.Of(table)}",
     };
 
-    /// <summary>The words of a table that is built by a session which chooses none, as a replayed statement is.</summary>
-    public static async Task<string> UsualAsync(TableReader server)
-    {
-        var row = await server.RowAsync(
-            "SELECT @@global.innodb_ft_enable_stopword AS enabled, COALESCE(NULLIF(@@global.innodb_ft_user_stopword_table, ''),"
-            + " @@global.innodb_ft_server_stopword_table, '') AS list");
-        return Describe(row.Flag("enabled"), row.Text("list"));
-    }
-
     /// <summary>The table that has these words, as <c>schema/table</c>; null: they are none, or MySQL's list.</summary>
     /// <param name="words">A result of <see cref="Describe"/>.</param>
     public static string? ListOf(string words) => words.Split('‹', '›') is [_, var list, _] ? list : null;
@@ -85,6 +76,14 @@ public static class StopWords
         {
             throw new RefusedException(RefusalReason.Unfit, $"This server cannot give {table} the leader's stop words, so it is cloned.");
         }
+    }
+
+    /// <summary>The same outside of a repair. The session writes no binary log from then on.</summary>
+    public static async Task<Nothing> RebuildUnloggedAsync(TableReader server, TableStopWords wanted)
+    {
+        _ = await server.RunAsync($"{DefinitionWriter.AgentSession}, sql_log_bin = 0, sql_require_primary_key = 0");
+        await RebuildAsync(server, wanted.Table, wanted.Words);
+        return default;
     }
 
     /// <summary>Adds the stop words of this server's full-text tables to their definitions, as far as they can be read.</summary>

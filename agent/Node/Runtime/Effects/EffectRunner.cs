@@ -48,6 +48,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         Verifier = new Verifier(node);
         node.HasNumbered = Verifier.HasNumbered;
         node.ListStopWords = Verifier.ListStopWordsAsync;
+        node.TakeStopWords = Verifier.TakeStopWordsAsync;
         node.Rebuild = Verifier.RebuildAsync;
         Backups = new BackupKeeper(node, () => Verifier.Requested.CompareAllAsync(self, node.Life), logger);
         _link = new LinkRunner(node);

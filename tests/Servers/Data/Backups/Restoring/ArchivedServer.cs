@@ -73,11 +73,17 @@ internal sealed class ArchivedServer : IAsyncDisposable
         return path;
     }
 
+    /// <summary>What the leader tells its archiver after DDL.</summary>
+    public ImmutableArray<TableStopWords> StopWords { get; set; } = [];
+
     /// <summary>Simulates a new leader on the same server, which archives the transactions that the archive lacks.</summary>
     public void Lead(long epoch, TestNode? successor = null)
     {
         Node = successor ?? _node;
-        _archiver = new LogArchiver(Vault(), new LogCutter(Node.Options.DataDirectory), epoch, "8.4.0", TimeProvider.System);
+        _archiver = new LogArchiver(Vault(), new LogCutter(Node.Options.DataDirectory), epoch, "8.4.0", TimeProvider.System)
+        {
+            TakeStopWords = (afterDdl, _) => Task.FromResult(afterDdl ? StopWords : []),
+        };
     }
 
     /// <summary>Runs the statements in order on one connection, archives their transactions and returns the executed GTID set.</summary>

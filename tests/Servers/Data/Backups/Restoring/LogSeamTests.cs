@@ -1,5 +1,6 @@
 using MySqlHa.Backups;
 using MySqlHa.Model;
+using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -72,6 +73,26 @@ public sealed class LogSeamTests(MysqldTemplate template) : IClassFixture<Mysqld
         Assert.Contains(plan.Notes, note => note.Contains("numbers the rows of shop.n", StringComparison.Ordinal));
         Assert.Contains(plan.Notes, note => note.Contains("numbers the rows of shop.m", StringComparison.Ordinal));
         Assert.Null((await server.PlanAsync($"{numbering}", before: true)).Numbered);
+    }
+
+    [Fact]
+    public async Task A_restore_gives_a_table_the_recorded_stop_words_or_names_it()
+    {
+        await using var server = await ArchivedServer.StartAsync(template, 78);
+        server.StopWords =
+        [
+            new(new TableName("shop", "t"), StopWords.Describe(isEnabled: false, "")),
+            new(new TableName("shop", "u"), StopWords.Describe(isEnabled: true, "shop/dropped")),
+        ];
+        _ = await server.DoAsync(
+            "CREATE DATABASE shop", "CREATE TABLE shop.t (t TEXT, FULLTEXT (t))", "CREATE TABLE shop.u LIKE shop.t",
+            "INSERT shop.t VALUES ('about')");
+
+        var (directory, notes) = await server.RestoreAsync(await server.PlanAsync("latest"));
+
+        _ = Assert.Single(await server.QueryAsync(directory, "SELECT t FROM shop.t WHERE MATCH (t) AGAINST ('about' IN BOOLEAN MODE)"));
+        var named = Assert.Single(notes, note => note.Contains("stop words", StringComparison.Ordinal));
+        Assert.StartsWith("shop.u has other stop words", named, StringComparison.Ordinal);
     }
 
     [Fact]
