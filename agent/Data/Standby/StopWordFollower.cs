@@ -57,7 +57,6 @@ internal sealed class StopWordFollower(IStandbyNode node, CancellationToken lead
     private async Task<Nothing> RebuildAsync(TableStopWords wanted)
     {
         await node.Rebuild(wanted, leads);
-        node.ReportEvent(new Reason("stop-words-taken", PlainText.OneLine($"{wanted.Table} was rebuilt with the primary's stop words")));
         return default;
     }
 }

@@ -78,6 +78,7 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
         }
 
         ledger.UpdateChecks(checks => checks with { Rebuilt = DateTimeOffset.UtcNow, CopyAfter = DateTimeOffset.UtcNow });
+        node.ReportEvent(new Reason("stop-words-taken", PlainText.OneLine($"{wanted.Table} was rebuilt with the primary's stop words")));
     }
 
     /// <summary>Null: the table is locked. A statement is logged before its commit, so the first query waits for that.</summary>

@@ -135,7 +135,7 @@ internal sealed class NumberingWatch
         }
     }
 
-    /// <summary>Reads the log. A follower that has applied the leader's last numbering then says so, even if it saw no risk in it.</summary>
+    /// <summary>Reads the log. A follower that has applied the leader's last numbering says so, even if it saw no risk in it.</summary>
     public Task ConfirmAsync(CancellationToken cancellation)
     {
         if (!IsRunning || _node.View is not { } view)

@@ -20,6 +20,21 @@ internal static class OlderRelease
             return [];
         }
 
+        // An update that was interrupted after a change of the stack's name may have left the group with another tag.
+        var isOlder = await HasRuleAsync(Ports.Binlog, owners, questions) == false
+            && await HasRuleAsync(Ports.Ring, owners, questions) == true;
+        return !isOlder
+            ? []
+            :
+            [
+                $"acceptInterruption is not set: this stack's agents are older than {Release.OldestAgent}, so the upgrade stops all nodes "
+                + "for about a minute, and loses no data: when your applications can wait, run `pulumi config set acceptInterruption true`",
+            ];
+    }
+
+    /// <summary>Null: AWS does not say.</summary>
+    private static async Task<bool?> HasRuleAsync(int port, string[] owners, Questions questions)
+    {
         var query = new Aws.Ec2.GetSecurityGroupsArgs
         {
             Filters =
@@ -28,18 +43,12 @@ internal static class OlderRelease
                 new Aws.Ec2.Inputs.GetSecurityGroupsFilterArgs
                 {
                     Name = "ip-permission.from-port",
-                    Values = { Ports.Binlog.ToString(CultureInfo.InvariantCulture) },
+                    Values = { port.ToString(CultureInfo.InvariantCulture) },
                 },
             },
         };
         var groups = await questions.TryAsync(
             "which release this stack has", () => Aws.Ec2.GetSecurityGroups.InvokeAsync(query, questions.Options));
-        return groups is null || groups.Ids.OrEmpty().Length > 0
-            ? []
-            :
-            [
-                $"acceptInterruption is not set: this stack's agents are older than {Release.OldestAgent}, so the upgrade stops all nodes "
-                + "for about a minute, and loses no data: when your applications can wait, run `pulumi config set acceptInterruption true`",
-            ];
+        return groups is null ? null : groups.Ids.OrEmpty().Length > 0;
     }
 }

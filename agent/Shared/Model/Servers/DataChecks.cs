@@ -64,7 +64,8 @@ public sealed record DataChecks
     public ImmutableArray<HeldTable>? Held { get; init; }
 
     /// <summary>
-    /// A recent statement that numbered rows, and that <see cref="Unproved"/> covers: on the leader, its last one. Null: the node does not say.
+    /// A recent statement that numbered rows, and that <see cref="Unproved"/> covers: on the leader, its last one.
+    /// Null: the node does not say.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GtidSet? Numbered { get; init; }
