@@ -28,6 +28,7 @@ public sealed partial class EventCodesTests
             "agent/Data/Backups/Keeping/BaseCopying.cs",
             "agent/Data/Standby/ArchiveChannel.cs",
             "agent/Data/Verification/AlteredTables.cs",
+            "agent/Data/Verification/LeaderStopWords.cs",
             "agent/Data/Verification/NumberedIds.cs",
             "agent/Data/Verification/Verifier.cs",
             "agent/Mysql/Administration/Accounts/AccountGate.cs",
