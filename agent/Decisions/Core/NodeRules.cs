@@ -174,6 +174,12 @@ public sealed record NodeRules
     /// <summary>R27: a failover does not wait for the backlog of a follower that alone has received the last commits.</summary>
     public bool FetchLastCommits { get; internal init; } = true;
 
+    /// <summary>R8: the controller answers open requests before it moves away from the leader's node.</summary>
+    public bool AnswerBeforeMoving { get; internal init; } = true;
+
+    /// <summary>R8: the node that forwarded a switchover answers it from its own state if the controller has changed.</summary>
+    public bool AnswerFromState { get; internal init; } = true;
+
     /// <summary>R29: readers leave the followers when the leader has numbered rows, before these apply the statement.</summary>
     public bool AnnounceNumberings { get; internal init; } = true;
 }

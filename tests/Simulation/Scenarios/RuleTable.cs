@@ -69,6 +69,11 @@ internal static partial class RuleTable
         new("R8", SwitchoverScenarios.HangingDemotion, "a demotion is done when the variable reads 1",
             new() { Effects = new EffectFaults { DemotedByVariable = true } }, "NothingLost"),
 
+        new("R8", SwitchoverScenarios.ControllerOnLeader, "the controller moves with open requests",
+            new() { Core = new NodeRules { AnswerBeforeMoving = false } }, "Answered"),
+        new("R8", SwitchoverScenarios.ControllerLost, "only the controller answers a switchover",
+            new() { Core = new NodeRules { AnswerFromState = false } }, "Answered"),
+
         new("R8", SwitchoverScenarios.UnseenDemotion, "a mysqld that reads read-only is taken for demoted",
             new() { Faults = new CoreFaults { ReleasesUnproven = true } }, "NothingLost"),
 

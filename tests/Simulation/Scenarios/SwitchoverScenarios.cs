@@ -206,4 +206,30 @@ internal static class SwitchoverScenarios
         s.Demand("Undisturbed", s[2].Core!.Routes.Writer?.Node != s[0].Id, "n0 stopped, and n2 sent it clients");
         s.Until("n1 leads", () => s.Leads(s[1], 2));
     });
+
+    /// <summary>n1 has just resigned once, so it stays the controller for a while as the leader.</summary>
+    public static readonly Scenario ControllerOnLeader = new("the controller is about to move when a request comes", 3, s =>
+    {
+        s.MakeController(s[1]);
+        s.MakeController(s[2]);
+        s.MakeController(s[1]);
+        s.AskSwitchover(to: s[1]);
+        s.Until("n1 leads", () => s.Leads(s[1], 2));
+        s.For(0.2);
+        var before = s[1].Answers.Count;
+        s.Ask(s[1], new AddRequest(0, "10.0.0.99", 9638, null)); // no agent answers there, which takes seconds to show
+        var isOver = s.Within("it answers or moves", () => s.Controller != s[1] || s[1].Answers.Count > before, seconds: 40);
+        s.Demand("Answered", isOver && s[1].Answers.Count > before, "the controller has left a request without an answer");
+    });
+
+    public static readonly Scenario ControllerLost = new("the controller is lost during a switchover", 3, s =>
+    {
+        s.MakeController(s[2]);
+        var before = s[0].Answers.Count;
+        s.Ask(s[0], new SwitchoverRequest(0, s[1].Id));
+        s.Until("the switchover has begun", () => s[0].Core!.State.Switchover is not null);
+        s.RestartAgent(s[2]);
+        s.Until("the operator is answered", () => s[0].Answers.Count > before, seconds: 40);
+        s.Demand("Answered", s[0].Answers[^1].Outcome != OperatorOutcome.Unknown, "the operator does not learn the outcome");
+    });
 }

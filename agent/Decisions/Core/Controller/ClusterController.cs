@@ -152,12 +152,14 @@ internal sealed class ClusterController(NodeContext node)
 
     /// <summary>
     /// Moves the controller away from the MySQL leader's node. If both are lost together, the next controller has to wait for a whole lease
-    /// before the old leader's lease counts as expired. On separate nodes, neither loss delays the other.
+    /// before the old leader's lease counts as expired. On separate nodes, neither loss delays the other. The next
+    /// controller would not know an open request.
     /// </summary>
     private bool MoveAwayFromLeader() =>
         node.State.Current is { Closed: false, Established: true } current && current.Leader == node.Self
         && node.Now - _movedAt >= node.Timing.Lease * 5
-            && HandOver("the controller moves away from the leader's node");
+        && !(node.Operators.HasOpenRequests && node.Options.Rules.AnswerBeforeMoving)
+        && HandOver("the controller moves away from the leader's node");
 
     /// <summary>Transfers Raft's leadership to a voter that is up to date. False: there is none now, or this node does not lead.</summary>
     private bool HandOver(string why)

@@ -312,6 +312,21 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         _ => null,
     };
 
+    /// <summary>The answer to a request that replaces the leader of this epoch; null: there is no next leader yet.</summary>
+    public static OperatorAnswer? NextLeader(OperatorRequest request, long epoch, ClusterState state)
+    {
+        var isLossy = request is FailoverRequest { AcceptDataLoss: true };
+        if (state.Current is not { Closed: false } current || current.Number <= epoch || !(current.Established || isLossy))
+        {
+            return null;
+        }
+
+        var leads = $"{Name(state, current.Leader)} leads epoch {current.Number}";
+        return request is SwitchoverRequest { To: { } to } && current.Leader != to
+            ? Refused("another-leads", $"{leads} instead: {Name(state, to)} did not promise in time, or the leader was lost meanwhile")
+            : Done("new-leader", leads);
+    }
+
     private static string Name(ClusterState state, NodeId node) => state.Members.GetValueOrDefault(node)?.Name ?? node.Short;
 
     private static OperatorAnswer? Outcome(Call call, ClusterState state, bool leaderLeadsOn)
@@ -369,15 +384,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 return null;
             case SwitchoverRequest or StepDownRequest when call.Begun && current?.Number == epoch && state.SwitchoverDropped.Length > 0:
                 return Refused("switchover-dropped", state.SwitchoverDropped);
-            case SwitchoverRequest { To: { } to }
-                when current is { Closed: false, Established: true } && current.Number > epoch && current.Leader != to:
-                return Refused("another-leads", $"{Name(state, current.Leader)} leads epoch {current.Number} instead: "
-                    + $"{Name(state, to)} did not promise in time, or the leader was lost meanwhile");
             default:
-                var lossy = request is FailoverRequest { AcceptDataLoss: true };
-                return current is { Closed: false } && current.Number > epoch && (current.Established || lossy)
-                    ? Done("new-leader", $"{Name(state, current.Leader)} leads epoch {current.Number}")
-                    : null;
+                return NextLeader(request, epoch, state);
         }
     }
 

@@ -8,7 +8,7 @@ internal sealed class OperatorRequests(NodeContext node)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(35);
     private readonly OperatorRequestHandler _handler = new(node.Options.Rules);
-    private readonly Dictionary<long, (Instant Deadline, OperatorRequest Request)> _calls = []; // received here, not answered yet
+    private readonly Dictionary<long, Call> _calls = []; // received here, not answered yet
 
     /// <summary>On the controller: the failover that an operator requested; null: none.</summary>
     public (long Epoch, string Reason, NodeId? Preferred, NodeId? LossAccepted)? Failover => _handler.Failover;
@@ -18,6 +18,8 @@ internal sealed class OperatorRequests(NodeContext node)
 
     /// <summary>On the controller: when an answer is due at the latest.</summary>
     public Instant NextSettlement => _handler.NextDeadline;
+
+    public bool HasOpenRequests => NextSettlement != Instant.Never;
 
     public Instant NextDeadline => _calls.Count == 0 ? Instant.Never : new Instant(_calls.Values.Min(c => c.Deadline.Micros));
 
@@ -73,7 +75,7 @@ internal sealed class OperatorRequests(NodeContext node)
     /// <summary>Forwards a request to the node that has to act.</summary>
     public void Forward(NodeId to, ForwardedRequest ask, TimeSpan longer = default)
     {
-        _calls[ask.CallId] = (node.Now + AnswerTimeout + longer, ask.Request);
+        _calls[ask.CallId] = new Call(node.Now + AnswerTimeout + longer, ask.Request, node.Raft?.Term, node.State.Current?.Number ?? 0);
         node.Send(to, ask);
     }
 
@@ -154,13 +156,9 @@ internal sealed class OperatorRequests(NodeContext node)
         }
 
         // After a change of controller, this node can still tell from its applied state that a request is done.
-        foreach (var (callId, (_, request)) in
-            _calls.Where(c => c.Value.Request is VotersRequest or RemoveRequest or VotingRequest).ToList())
+        foreach (var (callId, call) in _calls.ToList())
         {
-            var done = request is RemoveRequest { Node: var removed } && removed == node.Self && node.Local.RemovedBecause.Length > 0
-                ? OperatorRequestHandler.Done("removed", "this node is no longer a member; its data is left alone")
-                : OperatorRequestHandler.DoneBy(request, node.State);
-            if (done is not null)
+            if (ByState(call) is { } done)
             {
                 Answered(callId, done);
             }
@@ -175,6 +173,16 @@ internal sealed class OperatorRequests(NodeContext node)
 
     /// <summary>This node became the controller, or is no longer the controller.</summary>
     public void Clear() => _handler.Clear();
+
+    private OperatorAnswer? ByState(Call call) => call.Request switch
+    {
+        RemoveRequest { Node: var removed } when removed == node.Self && node.Local.RemovedBecause.Length > 0 =>
+            OperatorRequestHandler.Done("removed", "this node is no longer a member; its data is left alone"),
+        VotersRequest or RemoveRequest or VotingRequest => OperatorRequestHandler.DoneBy(call.Request, node.State),
+        SwitchoverRequest or StepDownRequest when node.Raft?.Term != call.Term && node.Options.Rules.AnswerFromState =>
+            OperatorRequestHandler.NextLeader(call.Request, call.Epoch, node.State),
+        _ => null,
+    };
 
     private void Handle(NodeId from, ForwardedRequest ask)
     {
@@ -231,4 +239,8 @@ internal sealed class OperatorRequests(NodeContext node)
         return OperatorRequestHandler.Done(
             "reinit", "the node's data will be cloned again from another member" + (atWork is null ? "" : $". That ends {atWork}"));
     }
+
+    /// <param name="Term">That of the controller which got the request.</param>
+    /// <param name="Epoch">The current one when the request arrived.</param>
+    private sealed record Call(Instant Deadline, OperatorRequest Request, long? Term, long Epoch);
 }
