@@ -25,12 +25,6 @@ public interface IStandbyNode : IBackupNode
     /// <summary>Those settings of agent.yaml that decide results, or could be set for a whole cluster too.</summary>
     ImmutableSortedDictionary<string, string> SettingsInFile { get; }
 
-    /// <summary>On a leader: the stop words of its full-text tables, as far as they are read within half a second.</summary>
-    Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> ListStopWords { get; }
-
-    /// <summary>On a standby's leader: builds a table again with these words. Its followers do the same by themselves.</summary>
-    Func<TableStopWords, CancellationToken, Task> Rebuild { get; }
-
     /// <summary>Sends a request to this cluster, in the name of its primary.</summary>
     Task<OperatorAnswer> AskAsPrimaryAsync(OperatorRequest request, CancellationToken cancellation);
 }

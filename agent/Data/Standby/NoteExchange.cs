@@ -108,12 +108,12 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
         var isKnown = record.Root == Self || record.Login is not null || password.Salt.Length > 0;
         var login = isKnown ? new SharedLogin(account.User, password.Salt, account.Password) : null;
         var shared = OwnSettings.Of(node);
-        var words = await node.ListStopWords(cancellation);
-        var content = (login, backups.VaultOf(Self).Key, OwnSettings.TextOf(shared), string.Concat(words));
+        var words = await node.StopWords.ListAsync(cancellation);
+        var content = (login, backups.VaultOf(Self).Key, OwnSettings.TextOf(shared), $"{words.IsSettled}{string.Concat(words.Tables)}");
         if (_posted != content || Stopwatch.GetElapsedTime(_postedAt) > NoteBoard.Renewal)
         {
             var note = new ClusterNote(record.Root, DateTimeOffset.UtcNow, Login: login);
-            await PostAsync(note with { Settings = shared, StopWords = words.IsEmpty ? null : words }, cancellation);
+            await PostAsync(note with { Settings = shared, StopWords = words }, cancellation);
             _posted = content;
             _postedAt = Stopwatch.GetTimestamp();
         }

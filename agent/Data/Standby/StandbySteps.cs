@@ -122,6 +122,9 @@ internal sealed class StandbySteps : IAsyncDisposable
                 obstacle = (await Writers.LongWorkAsync(session, session)).FirstOrDefault();
             }
 
+            obstacle ??= (await _node.StopWords.ListAsync(limit)).IsSettled
+                ? null
+                : "the standby may not have the stop words of a full-text table yet; try again in 20 s";
             if (obstacle is not null)
             {
                 return new StandbyResult { Problem = obstacle };

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using System.Diagnostics;
-using MySqlHa.Connections;
 using MySqlHa.Model;
 
 namespace MySqlHa.Standby;
@@ -8,55 +5,46 @@ namespace MySqlHa.Standby;
 /// <summary>On a standby's leader: gives its full-text tables the primary's stop words, which the log lacks. One table at a time.</summary>
 internal sealed class StopWordFollower(IStandbyNode node, CancellationToken leads)
 {
-    /// <summary>The log may bring a statement this much sooner than the primary's note brings its result.</summary>
-    private static readonly TimeSpan NoteDelay = TimeSpan.FromSeconds(12);
+    /// <summary>A rebuild holds up the log, and may fill a disk. After one that has not succeeded, no node begins another soon.</summary>
+    private static readonly TimeSpan AfterFailure = TimeSpan.FromDays(1);
 
-    /// <summary>A rebuild holds up the log, so one that fails is not repeated soon.</summary>
-    private static readonly TimeSpan AfterFailure = TimeSpan.FromHours(1);
-
-    private Dictionary<TableStopWords, long> _missingSince = [];
-    private Dictionary<TableStopWords, long> _failedAt = [];
-    private (TableStopWords Table, Task<Outcome<Nothing>> Result)? _rebuild;
+    private Task _rebuild = Task.CompletedTask;
 
     /// <summary>Why a search could find other rows after a promotion; null: no cause is known.</summary>
-    public string? Risk => _failedAt.Keys.FirstOrDefault() is { } failed
-        ? $"the standby cannot give {failed.Table} the primary's stop words; run 'mysqlha standby recopy' on the standby"
-        : _missingSince.Keys.FirstOrDefault() is { } missing
-        ? $"the standby has yet to rebuild {missing.Table} with the primary's stop words; wait for that"
-        : null;
+    public string? Risk { get; private set; }
 
-    /// <summary>The risk will end without an operator.</summary>
-    public bool IsAtWork => _missingSince.Count > 0 && _failedAt.Count == 0;
+    /// <summary>The risk will not end without an operator.</summary>
+    public bool HasFailed { get; private set; }
 
-    /// <param name="primary">Null: it has named no table.</param>
+    /// <param name="primary">Null: it does not name its stop words.</param>
     /// <param name="mayRebuild">False: the statements that end a difference may still come, or a promotion is under way.</param>
-    public async Task AdvanceAsync(ImmutableArray<TableStopWords>? primary, bool mayRebuild)
+    public async Task AdvanceAsync(StopWordList? primary, bool mayRebuild)
     {
-        if (_rebuild is ({ } rebuilt, { IsCompleted: true } result))
+        var isRebuilding = !_rebuild.IsCompleted;
+        var own = primary is { Tables.IsEmpty: false } ? await node.StopWords.ListAsync(leads) : null;
+        var isSettled = primary?.IsSettled != false && own?.IsSettled != false;
+        var wanted = FirstDiffering(primary, own);
+        HasFailed = wanted is not null && !isRebuilding && HasFailedLately();
+        Risk = wanted is null ? Unsettled(isSettled) : Differing(wanted.Table);
+        if (wanted is not null && isSettled && mayRebuild && !isRebuilding && !HasFailed)
         {
-            _rebuild = null;
-            if (await result is not Outcome<Nothing>.Done)
-            {
-                _failedAt[rebuilt] = Stopwatch.GetTimestamp();
-            }
-        }
-
-        var own = (primary is null ? [] : await node.ListStopWords(leads)).ToDictionary(one => one.Table, one => one.Words);
-        var now = Stopwatch.GetTimestamp();
-        _missingSince = (primary ?? []).Distinct().Where(one => own.GetValueOrDefault(one.Table, one.Words) != one.Words)
-            .ToDictionary(one => one, one => _missingSince.GetValueOrDefault(one, now));
-        _failedAt = _failedAt.Where(one => _missingSince.ContainsKey(one.Key) && Stopwatch.GetElapsedTime(one.Value) < AfterFailure)
-            .ToDictionary();
-        var due = _missingSince.Where(one => Stopwatch.GetElapsedTime(one.Value) > NoteDelay).Select(one => one.Key).Except(_failedAt.Keys);
-        if (_rebuild is null && mayRebuild && due.FirstOrDefault() is { } next)
-        {
-            _rebuild = (next, Outcomes.OfAsync(() => RebuildAsync(next), () => $"the rebuild of {next.Table}"));
+            _rebuild = node.StopWords.RebuildAsync(wanted, leads);
         }
     }
 
-    private async Task<Nothing> RebuildAsync(TableStopWords wanted)
+    private static TableStopWords? FirstDiffering(StopWordList? primary, StopWordList? own)
     {
-        await node.Rebuild(wanted, leads);
-        return default;
+        var ours = (own?.Tables ?? []).ToDictionary(one => one.Table, one => one.Words);
+        return primary?.Tables.FirstOrDefault(theirs => ours.TryGetValue(theirs.Table, out var words) && words != theirs.Words);
     }
+
+    private static string? Unsettled(bool isSettled) =>
+        isSettled ? null : "the stop words of full-text tables are still being compared with the primary's; try again in 20 s";
+
+    private string Differing(TableName table) => HasFailed
+        ? $"{table} lacks the primary's stop words, and a rebuild has failed; run 'mysqlha standby recopy' on the standby"
+        : $"the standby has yet to rebuild {table} with the primary's stop words; wait for that";
+
+    private bool HasFailedLately() =>
+        node.View!.Members.Any(member => DateTimeOffset.UtcNow - member.Checks?.UnfinishedRebuild < AfterFailure);
 }

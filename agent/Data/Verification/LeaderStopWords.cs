@@ -1,33 +1,32 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Data.Common;
+using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 
-/// <summary>
-/// On a leader: knows the stop words of its full-text tables, for those who replay its log and cannot ask it: standbys and
-/// restores. Thread-safe.
-/// </summary>
-/// <param name="readLog">Calls <see cref="Defined"/> for all that is logged.</param>
-internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Action readLog)
+/// <summary>Reads the stop words of each table that the leader's log defines. Thread-safe.</summary>
+/// <param name="numberings">Calls <see cref="Defined"/> for what it reads.</param>
+internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, NumberingWatch numberings) : ILeaderStopWords
 {
-    private const int UnknownSchema = 1049;
-    private const int UnknownTable = 1146;
-    private const int LockTimeout = 1205;
+    /// <summary>The archived log waits no longer for a table that is locked. Its words are then in a later object.</summary>
+    private static readonly TimeSpan NewsPatience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ListPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>A caller waits no longer for a list of thousands of tables, or for a table that is locked.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    /// <summary>A primary posts its note, and a standby reads it, every five seconds.</summary>
+    private static readonly TimeSpan UntilSettled = TimeSpan.FromSeconds(12);
 
     private readonly Lock _gate = new();
 
     /// <summary>The tables that have to be read. True: the table was built anew or renamed.</summary>
     private readonly ConcurrentDictionary<TableName, bool> _unread = new();
     private readonly ConcurrentDictionary<TableName, string> _news = new();
-    private ImmutableDictionary<TableName, string> _known = [];
+    private readonly ConcurrentDictionary<TableName, string> _known = new();
     private long? _listedIn;
+    private long _builtAt;
+    private bool _isAllRead = true;
     private Task _reading = Task.CompletedTask;
 
     public void Defined(IEnumerable<TableName> tables) => tables.ToList().ForEach(table => _unread[table] = true);
@@ -45,69 +44,53 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
         return role == MemberRole.Leader ? Reading(listIn: null).WaitAsync(cancellation) : Task.CompletedTask;
     }
 
-    /// <summary>The full-text tables that were built anew or renamed since the last call.</summary>
-    /// <param name="afterDdl">Waits a moment for those that the log has now.</param>
     public async Task<ImmutableArray<TableStopWords>> TakeNewsAsync(bool afterDdl, CancellationToken cancellation)
     {
         if (afterDdl)
         {
-            await ReadLoggedAsync(listIn: null, cancellation);
+            _ = await ReadLoggedAsync(listIn: null).EndsWithinAsync(NewsPatience, cancellation);
         }
 
         return [.. _news.Where(_news.TryRemove).Select(one => new TableStopWords(one.Key, one.Value))];
     }
 
-    /// <summary>The tables that could be read so far, in the order of their names.</summary>
-    public async Task<ImmutableArray<TableStopWords>> ListAsync(CancellationToken cancellation)
+    public async Task<StopWordList> ListAsync(CancellationToken cancellation)
     {
-        await ReadLoggedAsync(listIn: node.View!.Epoch, cancellation);
-        return [.. _known.Select(one => new TableStopWords(one.Key, one.Value)).OrderBy(one => $"{one.Table}", StringComparer.Ordinal)];
+        var reading = ReadLoggedAsync(listIn: node.View!.Epoch);
+        _ = await reading.EndsWithinAsync(ListPatience, cancellation);
+        var isComplete = reading is { IsCompletedSuccessfully: true, Result: true };
+        var tables = _known.Select(one => new TableStopWords(one.Key, one.Value)).OrderBy(one => $"{one.Table}", StringComparer.Ordinal);
+        return new StopWordList([.. tables], isComplete && Stopwatch.GetElapsedTime(_builtAt) > UntilSettled);
     }
 
-    /// <summary>On a standby's leader. Its followers then find the difference, and rebuild their own table.</summary>
     public async Task RebuildAsync(TableStopWords wanted, CancellationToken cancellation)
     {
+        // The rebuild may end this server, and the next leader has to know that.
+        ledger.UpdateChecks(checks => checks with { UnfinishedRebuild = DateTimeOffset.UtcNow });
         await using var server = new TableReader(node.Agent, cancellation) { LimitsScans = false };
-        try
+        var outcome = await Outcomes.OfAsync(() => StopWords.RebuildUnloggedAsync(server, wanted), () => "a rebuild");
+        if (outcome is not Outcome<Nothing>.Done)
         {
-            _ = await StopWords.RebuildUnloggedAsync(server, wanted);
-        }
-        finally
-        {
-            _unread[wanted.Table] = true;
+            // MySQL's message may quote a row.
+            var why = outcome is Outcome<Nothing>.Failed failed ? $"MySQL's error {failed.ErrorNumber}" : ServerCalls.Sentence(outcome);
+            node.ReportFailure("the primary's stop words", why);
+            return;
         }
 
-        ledger.UpdateChecks(checks => checks with { Rebuilt = DateTimeOffset.UtcNow, CopyAfter = DateTimeOffset.UtcNow });
+        _news[wanted.Table] = _known[wanted.Table] = wanted.Words;
+        ledger.UpdateChecks(checks => checks with { UnfinishedRebuild = null, Rebuilt = DateTimeOffset.UtcNow });
         node.ReportEvent(new Reason("stop-words-taken", PlainText.OneLine($"{wanted.Table} was rebuilt with the primary's stop words")));
     }
 
-    /// <summary>Null: the table is locked. A statement is logged before its commit, so the first query waits for that.</summary>
-    private static async Task<string?> WordsOfAsync(TableReader server, TableName table)
+    /// <summary>False: a table of those that are logged now was locked.</summary>
+    private async Task<bool> ReadLoggedAsync(long? listIn)
     {
-        try
-        {
-            var exists = await server.TryAsync($"SELECT 1 FROM {Sql.Name(table)} LIMIT 0", UnknownSchema, UnknownTable);
-            var hasIndex = exists && (await StopWords.TablesAsync(server, table.Schema, table.Name)).Count > 0;
-            return hasIndex ? await StopWords.OfAsync(server, table) : StopWords.NoIndex;
-        }
-        catch (DbException e) when (MysqlSession.IsServersAnswer(e))
-        {
-            // Any other error is that of a view, or of a table that cannot be searched either.
-            return MysqlDriver.ErrorNumber(e) == LockTimeout ? null : StopWords.NoIndex;
-        }
-    }
+        numberings.Read();
 
-    private async Task ReadLoggedAsync(long? listIn, CancellationToken cancellation)
-    {
-        readLog();
-        _ = await TwiceAsync().EndsWithinAsync(Patience, cancellation);
-
-        // A reading that is under way may have passed these tables.
-        async Task TwiceAsync()
-        {
-            await Reading(listIn);
-            await Reading(listIn);
-        }
+        // A reading that is under way may have begun before the last tables were defined.
+        await _reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Reading(listIn);
+        return _isAllRead && (listIn is null || listIn == _listedIn);
     }
 
     /// <param name="listIn">The epoch for which all tables have to be known; null: only those that were defined.</param>
@@ -115,41 +98,61 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Ac
     {
         lock (_gate)
         {
-            var isDue = !_unread.IsEmpty || (listIn is not null && listIn != _listedIn);
-            return _reading = _reading.IsCompleted && isDue ? Task.Run(() => ReadAsync(listIn, node.Life)) : _reading;
+            var wantsList = listIn is not null && listIn != _listedIn;
+            if (_reading.IsCompleted && (wantsList || !_unread.IsEmpty))
+            {
+                _reading = Task.Run(() => ReadAsync(wantsList ? listIn : null, node.Life));
+            }
+
+            return _reading;
         }
     }
 
     private async Task ReadAsync(long? listIn, CancellationToken life)
     {
         await using var server = new TableReader(node.Agent, life);
-        _ = await server.RunAsync("SET SESSION lock_wait_timeout = 2");
-        if (listIn is not null && listIn != _listedIn)
+        if (listIn is not null)
         {
-            _known = [];
+            _known.Clear();
             (await StopWords.TablesAsync(server)).ForEach(table => _unread.TryAdd(table, false));
             _listedIn = listIn;
         }
 
-        foreach (var table in _unread.Keys)
+        // A statement that comes later enters its table again.
+        var left = _unread.Where(_unread.TryRemove).ToDictionary();
+        try
         {
-            // A statement that comes meanwhile enters the table again.
-            _ = _unread.TryRemove(table, out var wasDefined);
-            string? words = null;
-            try
+            var isCommitted = await numberings.AwaitCommitAsync(server);
+            foreach (var (table, wasBuilt) in isCommitted ? left.ToList() : [])
             {
-                words = await WordsOfAsync(server, table);
+                var hasIndex = (await StopWords.TablesAsync(server, table.Schema, table.Name)).Count > 0;
+                if ((hasIndex ? await StopWords.OfAsync(server, table) : StopWords.NoIndex) is { } words)
+                {
+                    Note(table, words, wasBuilt);
+                    _ = left.Remove(table);
+                }
             }
-            finally
-            {
-                _known = words is null or StopWords.NoIndex ? _known.Remove(table) : _known.SetItem(table, words);
-                _ = words is null && _unread.TryAdd(table, wasDefined);
-            }
+        }
+        finally
+        {
+            left.ToList().ForEach(one => _unread.TryAdd(one.Key, one.Value));
+            _isAllRead = left.Count == 0;
+        }
+    }
 
-            if (wasDefined && words is not (null or StopWords.NoIndex))
-            {
-                _news[table] = words;
-            }
+    private void Note(TableName table, string words, bool wasBuilt)
+    {
+        if (words == StopWords.NoIndex)
+        {
+            _ = _known.TryRemove(table, out _);
+            return;
+        }
+
+        _known[table] = words;
+        if (wasBuilt)
+        {
+            _news[table] = words;
+            _builtAt = Stopwatch.GetTimestamp();
         }
     }
 }

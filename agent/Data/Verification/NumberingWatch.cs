@@ -168,19 +168,16 @@ internal sealed class NumberingWatch
         }
 
         var begun = Stopwatch.GetTimestamp();
-        var (numberings, last, known) = Locked(() =>
+        var (numberings, known) = Locked(() =>
         {
             _numberings.BeginListing();
-            return (_numberings, _log.Last, _numberings.Keyless.Select(one => one.Table).ToHashSet());
+            return (_numberings, _numberings.Keyless.Select(one => one.Table).ToHashSet());
         });
         TableKeys? keys = null;
         try
         {
             await using var server = new TableReader(_node.Agent, cancellation);
-
-            // A transaction is logged before its commit, which may wait for an acknowledgement.
-            var waited = await server.RowAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted($"{last}")}, 5) AS late");
-            keys = waited.Flag("late") ? null : await TableKeys.ReadAsync(server, known);
+            keys = await AwaitCommitAsync(server) ? await TableKeys.ReadAsync(server, known) : null;
         }
         finally
         {
@@ -189,6 +186,13 @@ internal sealed class NumberingWatch
 
         // With thousands of tables and a long migration, listings take a tenth of the time.
         await Task.Delay(Stopwatch.GetElapsedTime(begun) * 9, cancellation);
+    }
+
+    /// <summary>A transaction is logged before its commit. False: the last one that was read still waits for an acknowledgement.</summary>
+    public async Task<bool> AwaitCommitAsync(TableReader server)
+    {
+        var last = Locked(() => _log.Last);
+        return !(await server.RowAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted($"{last}")}, 5) AS late")).Flag("late");
     }
 
     public void Proved(IEnumerable<UnprovedTable> tables)

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Connections;
 using MySqlHa.Model;
@@ -39,7 +38,7 @@ public sealed class Verifier
         _altered = new AlteredTables(node, _ledger);
         _stopWords = new StopWordChecks(node, _link);
         _numberings = new NumberingWatch(node, _ledger) { Defined = Defined };
-        _leaderWords = new LeaderStopWords(node, _ledger, _numberings.Read);
+        _leaderWords = new LeaderStopWords(node, _ledger, _numberings);
         _ids = new NumberedIds(node, _link, _numberings);
         _pages = new PageChecks(node, _ledger);
         _signs = new DamageSigns(node, _pages);
@@ -47,6 +46,8 @@ public sealed class Verifier
     }
 
     public RequestedComparisons Requested { get; }
+
+    public ILeaderStopWords LeaderWords => _leaderWords;
 
     /// <summary>Meanwhile the server has read_only without super_read_only.</summary>
     public bool IsRepairing => _link.IsRepairing;
@@ -111,16 +112,6 @@ public sealed class Verifier
 
     /// <inheritdoc cref="NumberingWatch.HasNumbered"/>
     public bool HasNumbered(GtidSet transaction) => _numberings.HasNumbered(transaction);
-
-    /// <inheritdoc cref="LeaderStopWords.ListAsync"/>
-    public Task<ImmutableArray<TableStopWords>> ListStopWordsAsync(CancellationToken cancellation) => _leaderWords.ListAsync(cancellation);
-
-    /// <inheritdoc cref="LeaderStopWords.TakeNewsAsync"/>
-    public Task<ImmutableArray<TableStopWords>> TakeStopWordsAsync(bool afterDdl, CancellationToken cancellation) =>
-        _leaderWords.TakeNewsAsync(afterDdl, cancellation);
-
-    /// <inheritdoc cref="LeaderStopWords.RebuildAsync"/>
-    public Task RebuildAsync(TableStopWords wanted, CancellationToken cancellation) => _leaderWords.RebuildAsync(wanted, cancellation);
 
     /// <summary>After a start of mysqld: when this returns, the core has been told of the damage that mysqld reported.</summary>
     public Task StartedAsync(bool endedByItself) =>

@@ -81,11 +81,7 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public Func<GtidSet, bool> HasNumbered { get; set; } = _ => true;
 
-    public Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> ListStopWords { get; set; } = null!;
-
-    public Func<bool, CancellationToken, Task<ImmutableArray<TableStopWords>>> TakeStopWords { get; set; } = null!;
-
-    public Func<TableStopWords, CancellationToken, Task> Rebuild { get; set; } = null!;
+    public ILeaderStopWords StopWords { get; set; } = null!;
 
     public bool LeaseRuns() => loop.LeaseRuns();
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -17,9 +16,9 @@ public sealed record ClusterNote(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SideSettings? Settings { get; init; }
 
-    /// <summary>Of a primary: its full-text tables. Null: it has none, or its agent is of a release up to 0.6.0.</summary>
+    /// <summary>Of a primary; null: its agent is of a release up to 0.6.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ImmutableArray<TableStopWords>? StopWords { get; init; }
+    public StopWordList? StopWords { get; init; }
 }
 
 /// <summary>The application's account, for the client.cnf of standbys.</summary>

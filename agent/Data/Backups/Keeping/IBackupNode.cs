@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -44,8 +43,7 @@ public interface IBackupNode
     /// <summary>See <see cref="LogArchiver.HasNumbered"/>.</summary>
     Func<GtidSet, bool> HasNumbered { get; }
 
-    /// <summary>See <see cref="LogArchiver.TakeStopWords"/>.</summary>
-    Func<bool, CancellationToken, Task<ImmutableArray<TableStopWords>>> TakeStopWords { get; }
+    ILeaderStopWords StopWords { get; }
 
     bool LeaseRuns();
 

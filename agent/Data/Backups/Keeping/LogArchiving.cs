@@ -142,7 +142,7 @@ internal sealed class LogArchiving(
             {
                 CopyMark = node.Standby?.Mark,
                 HasNumbered = node.HasNumbered,
-                TakeStopWords = node.TakeStopWords,
+                TakeStopWords = node.StopWords.TakeNewsAsync,
             };
             _vault = vault;
             _epoch = epoch;

@@ -252,7 +252,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             {
                 isVisited = true; // a later failure is not this server's fault
                 await visit(host.Access);
-                return [];
+                return [.. otherWords];
             }
 
             progress.Report(new RestoreProgress(RestoreStep.Finish, 0, 0));

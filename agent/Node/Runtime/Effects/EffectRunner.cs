@@ -47,9 +47,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         var node = new RunningNode(options, _setup, _host, loop, logger);
         Verifier = new Verifier(node);
         node.HasNumbered = Verifier.HasNumbered;
-        node.ListStopWords = Verifier.ListStopWordsAsync;
-        node.TakeStopWords = Verifier.TakeStopWordsAsync;
-        node.Rebuild = Verifier.RebuildAsync;
+        node.StopWords = Verifier.LeaderWords;
         Backups = new BackupKeeper(node, () => Verifier.Requested.CompareAllAsync(self, node.Life), logger);
         _link = new LinkRunner(node);
         Standby = new StandbyRunner(node, Backups, _data.Staged);

@@ -74,6 +74,10 @@ public sealed record DataChecks
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Rebuilt { get; init; }
 
+    /// <summary>When such a rebuild began that is under way, has failed or was interrupted; null: the last one succeeded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? UnfinishedRebuild { get; init; }
+
     /// <summary>A restore from an older base copy would not be exact, because the log lacks a result; null: any copy is enough.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CopyAfter { get; init; }
