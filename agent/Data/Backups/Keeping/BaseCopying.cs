@@ -55,7 +55,8 @@ internal sealed class BaseCopying(
         var isDue = await IsDueAsync(cancellation) || await IsDueAsStandInAsync(cancellation);
         var isWanted = isDue
             && DateTimeOffset.UtcNow >= _notBefore
-            && BackupSchedule.MayBeginCopy(node.View!);
+            && node.View is { } view && view.Member(view.Self) is { Mysqld: MysqldState.Running }
+            && BackupSchedule.MayBeginCopy(view);
         turn.NoteCopy(isWanted);
         if (!isWanted)
         {

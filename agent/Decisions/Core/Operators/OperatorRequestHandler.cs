@@ -295,39 +295,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
 
     internal static OperatorAnswer Done(string code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
 
-    /// <summary>The answer to a request that is done according to the state alone; null: it is not.</summary>
-    public static OperatorAnswer? DoneBy(OperatorRequest request, ClusterState state) => request switch
-    {
-        VotersRequest voters when state.VotersTarget == voters.Count =>
-            Done("voters", $"the cluster will have {voters.Count} voters; 'mysqlha status' shows the progress"),
-        RemoveRequest { DryRun: false } remove when state.Removed.TryGetValue(remove.Node, out var removed) =>
-            Done("removed", $"{removed.Name} ({removed.Host}) is no longer a member; its data is left alone"),
-        AddRequest add when state.Members.Values.FirstOrDefault(m => m.Address.Host == add.Host && m.Address.RingPort == add.Port)
-            is { } member =>
-            Done("added", $"{member.Name} ({member.Address.Host}) is a member; it gets the data, then follows"
-                + (add.Votes == false ? " without a vote" : "")),
-        VotingRequest vote when state.Members.GetValueOrDefault(vote.Node)?.Votes == vote.Votes =>
-            Done("vote-wished", $"{Name(state, vote.Node)}"
-                + $" {(vote.Votes ? "will vote as soon as it can" : "will stop voting as soon as it is not needed")}"),
-        _ => null,
-    };
-
-    /// <summary>The answer to a request that replaces the leader of this epoch; null: there is no next leader yet.</summary>
-    public static OperatorAnswer? NextLeader(OperatorRequest request, long epoch, ClusterState state)
-    {
-        var isLossy = request is FailoverRequest { AcceptDataLoss: true };
-        if (state.Current is not { Closed: false } current || current.Number <= epoch || !(current.Established || isLossy))
-        {
-            return null;
-        }
-
-        var leads = $"{Name(state, current.Leader)} leads epoch {current.Number}";
-        return request is SwitchoverRequest { To: { } to } && current.Leader != to
-            ? Refused("another-leads", $"{leads} instead: {Name(state, to)} did not promise in time, or the leader was lost meanwhile")
-            : Done("new-leader", leads);
-    }
-
-    private static string Name(ClusterState state, NodeId node) => state.Members.GetValueOrDefault(node)?.Name ?? node.Short;
+    internal static string Name(ClusterState state, NodeId node) => state.Members.GetValueOrDefault(node)?.Name ?? node.Short;
 
     private static OperatorAnswer? Outcome(Call call, ClusterState state, bool leaderLeadsOn)
     {
@@ -376,7 +344,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 return current is not { Closed: false } || current.Number != epoch ? TooLate()
                     : state.Switchover is null && leaderLeadsOn ? call.WhenDone
                     : null;
-            case VotersRequest or RemoveRequest or AddRequest or VotingRequest when DoneBy(request, state) is { } done:
+            case VotersRequest or RemoveRequest or AddRequest or VotingRequest when AnswersByState.DoneBy(request, state) is { } done:
                 return done;
             case RemoveRequest when call.Begun && state is { Leaving: null, LeavingDropped.Length: > 0 }:
                 return Refused("leaving-dropped", state.LeavingDropped);
@@ -385,7 +353,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case SwitchoverRequest or StepDownRequest when call.Begun && current?.Number == epoch && state.SwitchoverDropped.Length > 0:
                 return Refused("switchover-dropped", state.SwitchoverDropped);
             default:
-                return NextLeader(request, epoch, state);
+                return AnswersByState.NextLeader(request, epoch, state);
         }
     }
 

@@ -178,9 +178,9 @@ internal sealed class OperatorRequests(NodeContext node)
     {
         RemoveRequest { Node: var removed } when removed == node.Self && node.Local.RemovedBecause.Length > 0 =>
             OperatorRequestHandler.Done("removed", "this node is no longer a member; its data is left alone"),
-        VotersRequest or RemoveRequest or VotingRequest => OperatorRequestHandler.DoneBy(call.Request, node.State),
+        VotersRequest or RemoveRequest or VotingRequest => AnswersByState.DoneBy(call.Request, node.State),
         SwitchoverRequest or StepDownRequest when node.Raft?.Term != call.Term && node.Options.Rules.AnswerFromState =>
-            OperatorRequestHandler.NextLeader(call.Request, call.Epoch, node.State),
+            AnswersByState.NextLeader(call.Request, call.Epoch, node.State),
         _ => null,
     };
 
