@@ -272,11 +272,7 @@ internal sealed partial class Year(Action<string> say) : IAsyncDisposable
     {
         var now = DateTimeOffset.UtcNow;
         await Other.UntilAsync("the standby has the commits", async () =>
-        {
-            // The primary's zone comes with its first commit, and the alarm of a single node then asks for this.
-            await (Other.Nodes.Count == 1 ? RestartIfPendingAsync(Other) : Task.CompletedTask);
-            return (await Other.ViewAsync()).Standby is { Phase: StandbyPhase.Following, Standbys: [var own] } && own.Until > now;
-        });
+            (await Other.ViewAsync()).Standby is { Phase: StandbyPhase.Following, Standbys: [var own] } && own.Until > now);
     }
 
     public async ValueTask DisposeAsync()

@@ -55,6 +55,42 @@ public sealed class ZoneScenarioTests
         Assert.Contains(problems, problem => problem.Text.EndsWith("install the package tzdata", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_single_standby_that_keeps_its_zone_is_not_restarted_again_at_once() => WithLoneStandby((s, standby) =>
+    {
+        var node = standby.Leader!;
+        ZoneScenarios.GiveOtherZone(node);
+        s.Until("it is restarted", () => node.Core!.State.Rolling is { EndedAt: > 0 }, seconds: 30);
+        var life = node.Mysqld.Life;
+        ZoneScenarios.GiveOtherZone(node);
+        s.For(20);
+
+        Assert.Equal(life, node.Mysqld.Life);
+    });
+
+    [Fact]
+    public void A_single_standby_is_not_restarted_for_its_zone_once_its_promotion_is_asked_for() => WithLoneStandby((s, standby) =>
+    {
+        var node = standby.Leader!;
+        var life = node.Mysqld.Life;
+        var call = standby.Ask(StandbyAction.Promote);
+        s.For(0.05);
+        Assert.Equal(StandbyPhase.Following, standby.Record!.Phase);
+        ZoneScenarios.GiveOtherZone(node);
+
+        Assert.Equal(OperatorOutcome.Done, s.AnswerTo(standby, call)?.Outcome);
+        s.For(10);
+        Assert.Equal(life, node.Mysqld.Life);
+    });
+
+    private static void WithLoneStandby(Action<Script, SimRegion> steps)
+    {
+        var s = new Script(1, seed: 7, null, verbose: false);
+        _ = SimBucket.Start(s.World);
+        s.Found();
+        steps(s, s.AddStandby(1));
+    }
+
     private static Script WithZones()
     {
         var s = new Script(3, seed: 7, null, verbose: false);

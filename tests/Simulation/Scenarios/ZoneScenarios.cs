@@ -57,10 +57,24 @@ internal static class ZoneScenarios
         s.Demand("Answered", s[2].Core!.State.Rolling!.End!.Outcome == OperatorOutcome.Done, "the rolling restart has stopped");
     });
 
+    public static readonly Scenario LoneStandby = StandbyScript.WithStandby("a single node has another zone", 1, 1, (s, a, b) =>
+    {
+        var (primary, standby) = (a.Leader!, b.Leader!);
+        var (primarysLife, standbysLife) = (primary.Mysqld.Life, standby.Mysqld.Life);
+        GiveOtherZone(primary);
+        GiveOtherZone(standby);
+        var isDone = s.Within("it is over", () => standby.Core!.State.Rolling is { End.Outcome: OperatorOutcome.Done }, seconds: 30);
+        s.Demand("Answered", isDone && standby.Mysqld.Life != standbysLife, "the standby stays in its machine's time zone");
+        s.DemandFollowing();
+        s.DemandCopies(b, 1);
+        s.Demand("Undisturbed", primary.Mysqld.Life == primarysLife, "the primary's only server was restarted");
+    });
+
     public static readonly RuleRow[] Rows =
     [
         new("R28", TwoZones, "each member keeps its first zone", new() { Core = new() { TakeEarliestZone = false } }, "Answered"),
         new("R28", OtherZones, "no server is restarted for its zone", new() { Controller = new() { RestartForZone = false } }, "Answered"),
+        new("R28", LoneStandby, "a single node is left as it is", new() { Controller = new() { RestartLoneStandby = false } }, "Answered"),
         new("R28", LeaderFirst, "only a node's own report counts", new() { Controller = new() { CompareZones = false } }, "Undisturbed"),
         new("R28", DuringSwitchover, "a step begins at any time", new() { Controller = new() { AwaitSwitchover = false } }, "Answered"),
     ];
@@ -75,6 +89,13 @@ internal static class ZoneScenarios
             var pid = node.Core!.View(node.LocalNow).Member(node.Id)!.MysqldPid;
             node.Step(new OwnZoneMeasured(pid, Machines[0], Machines[node.Number], isInstalled));
         }
+    }
+
+    /// <summary>The only node of a cluster finds that its server runs in another zone than the cluster's.</summary>
+    public static void GiveOtherZone(SimNode node)
+    {
+        node.Step(new LeaderZoneMeasured(new ClusterZone(1, Machines[0])));
+        MeasureOther(node, wanted: Machines[0]);
     }
 
     private static void MeasureOther(SimNode node, string wanted) =>

@@ -55,6 +55,7 @@ internal sealed class ClusterObserver(NodeContext node)
             PreparationIndex = node.Switchover.Index,
             SwitchoverLongAgo = Since(node.Switchover.Since) > lease * 20,
             LeaderCutOffForLong = node.Reach.LeaderIsCutOffForLong,
+            HasStandbyRequest = node.Standby.HasRequest,
             Learners = raft.Configuration.Learners,
             CaughtUp = raft.Configuration.Learners.IsEmpty ? [] : [.. raft.Configuration.Learners.Where(IsCaughtUp)],
             Dead = Dead(),

@@ -47,7 +47,8 @@ internal sealed class RollingRestartDriver(NodeContext node)
         if (act.Restart is { } step && node.Now - _orderSentAt > node.Timing.Heartbeat * 4 && node.State.Current is { Closed: false } open)
         {
             _orderSentAt = node.Now;
-            node.Send(step.Node, step.Reboot is null ? new RestartOrder(open.Number, step.Token) : new RebootOrder(open.Number));
+            node.Send(
+                step.Node, step.Reboot is null ? new RestartOrder(open.Number, step.Token, act.Leading) : new RebootOrder(open.Number));
         }
 
         return act.Propose;

@@ -62,6 +62,8 @@ internal sealed class StandbyDriver(NodeContext node)
         }
     }
 
+    public bool HasRequest => _caller is not null;
+
     public Instant NextDeadline => _next > node.Now ? _next : Instant.Never;
 
     private long Revision => node.State.Standby?.Revision ?? 0;

@@ -60,6 +60,9 @@ public sealed record ControllerInput
     /// </summary>
     public bool LeaderCutOffForLong { get; init; }
 
+    /// <summary>The controller's own node works on an operator's request to the standby, such as its promotion.</summary>
+    public bool HasStandbyRequest { get; init; }
+
     /// <summary>Members that receive the Raft log and do not vote.</summary>
     public ImmutableSortedSet<NodeId> Learners { get; init; } = [];
 

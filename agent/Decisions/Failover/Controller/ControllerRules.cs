@@ -71,6 +71,9 @@ public sealed record ControllerRules
     /// <summary>R28: members whose mysqld runs in another time zone are restarted.</summary>
     public bool RestartForZone { get; internal init; } = true;
 
+    /// <summary>R28: so is the only voter of a standby, while that follows its primary.</summary>
+    public bool RestartLoneStandby { get; internal init; } = true;
+
     /// <summary>R28: a leader in another time zone does not hand over to a server in that same zone.</summary>
     public bool CompareZones { get; internal init; } = true;
 

@@ -14,6 +14,8 @@ internal sealed class RestartWatch(
 
     private bool IsOrdered => step.Token != 0;
 
+    private bool IsInPlace => ZoneRestarts.RestartsInPlace(input, rolling, step.Node);
+
     /// <summary>Clients get time only before the order.</summary>
     private ClientGrace Grace => IsOrdered ? ClientGrace.None : rolling.Clients ?? ClientGrace.None;
 
@@ -123,14 +125,14 @@ internal sealed class RestartWatch(
         }
 
         return WaitForObstacles($"{Name} is not asked again to restart, but may still do so")
-            ?? new RollingAct(Restart: step);
+            ?? new RollingAct(Restart: step, Leading: IsInPlace);
     }
 
     /// <summary>Null: nothing is against the restart.</summary>
     private RollingAct? WaitForObstacles(string what)
     {
         var against = input.Rules.RestartOnlyWhenSafe
-            ? SettingsPolicy.RestartRefusals(input, step.Node, interruptWrites: false)
+            ? SettingsPolicy.RestartRefusals(input, step.Node, interruptWrites: IsInPlace)
             : [];
         against = against.AddRange(Grace.AgainstRestart(Report?.AtWork));
         return against.IsEmpty ? null : WaitOrEnd(input, rolling, progress, against, what);

@@ -17,7 +17,8 @@ public sealed record RollingInput(TimeSpan For, bool DriverHeard, bool DriverTim
 }
 
 /// <summary>The next step: a command to propose, a node whose agent gets an order, or nothing yet.</summary>
-public sealed record RollingAct(ClusterCommand? Propose = null, RollingStep? Restart = null)
+/// <param name="Leading">The node is to restart its mysqld although it leads.</param>
+public sealed record RollingAct(ClusterCommand? Propose = null, RollingStep? Restart = null, bool Leading = false)
 {
     public static readonly RollingAct Wait = new();
 }
@@ -227,12 +228,13 @@ public static class RollingPolicy
             return Finish(input, rolling, progress);
         }
 
-        if (input.Voters.Count == 1 && node == open.Leader)
+        var leadsOn = ZoneRestarts.RestartsInPlace(input, rolling, node);
+        if (input.Voters.Count == 1 && node == open.Leader && !leadsOn)
         {
             return End(input, rolling, OperatorOutcome.Refused, LeadsAlone(input, open));
         }
 
-        var handsOver = node == open.Leader && input.Rules.HandOverBeforeRestart;
+        var handsOver = node == open.Leader && !leadsOn && input.Rules.HandOverBeforeRestart;
         if (handsOver && AwaitsCache(input, progress))
         {
             return RollingAct.Wait;

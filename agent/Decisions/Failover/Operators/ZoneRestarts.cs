@@ -12,18 +12,21 @@ public static class ZoneRestarts
     public static SetRolling? Decide(ControllerInput input)
     {
         var last = input.State.Rolling;
-        var failedLately = last is { ForZone: true, End.Outcome: not OperatorOutcome.Done }
+        var failedLately = last is { ForZone: true }
+            && (last.End?.Outcome != OperatorOutcome.Done || WasInVain(input, last))
             && input.WallClock - last.EndedAt < AfterFailure.TotalMilliseconds;
-        if (failedLately || !input.Rules.RestartForZone || input.Voters.Count == 1 || RollingPolicy.AgainstBeginning(input) is not null)
+        var takesWritesAlone = input.Voters.Count == 1 && !IsLoneStandby(input);
+        if (failedLately || !input.Rules.RestartForZone || takesWritesAlone || RollingPolicy.AgainstBeginning(input) is not null)
         {
             return null;
         }
 
         var order = Order(input);
-        var follower = order.Where(node => node != input.State.Current!.Leader).Take(1);
+        var leader = input.State.Current!.Leader;
+        var first = order.Where(node => node != leader || IsLoneStandby(input)).Take(1);
         var isObstructed = input.State.Paused || input.State.Switchover is not null
-            || follower.Any(node => !SettingsPolicy.RestartRefusals(input, node, interruptWrites: false).IsEmpty);
-        var lacksSuccessor = order is [var only] && only == input.State.Current!.Leader
+            || first.Any(node => !SettingsPolicy.RestartRefusals(input, node, interruptWrites: node == leader).IsEmpty);
+        var lacksSuccessor = order is [var only] && only == leader && !IsLoneStandby(input)
             && !ControllerPolicy.SwitchoverTargets(input).Any(node => node != only);
         if (order is [] || isObstructed || lacksSuccessor)
         {
@@ -35,6 +38,10 @@ public static class ZoneRestarts
         return new SetRolling(begun, $"a rolling restart begins for the cluster's time zone, in this order: {names}");
     }
 
+    /// <summary>Whether this node is restarted while it leads. Asked before each order, because a promotion may have begun.</summary>
+    internal static bool RestartsInPlace(ControllerInput input, RollingRestart rolling, NodeId node) =>
+        rolling.ForZone && node == input.State.Current?.Leader && IsLoneStandby(input);
+
     /// <summary>After a change of the zone, one member reports a moment before the others that its server's zone is wrong.</summary>
     internal static bool SharesOtherZone(ControllerInput input, NodeId node) => input.Rules.CompareZones
         && input.ReportOf(node)?.Settings?.RunsIn is { } zone
@@ -42,4 +49,12 @@ public static class ZoneRestarts
 
     internal static List<NodeId> Order(ControllerInput input) =>
         [.. RollingPolicy.Order(input, all: false, []).Where(node => input.ReportOf(node) is { Settings.HasOtherZone: true })];
+
+    /// <summary>Its only voter cannot hand over, but takes no writes that a restart would interrupt.</summary>
+    private static bool IsLoneStandby(ControllerInput input) => input.Rules.RestartLoneStandby
+        && input is { Voters.Count: 1, State.Standby.Phase: StandbyPhase.Following, HasStandbyRequest: false };
+
+    /// <summary>A leader's zone is measured after it is back, so its restart can end as a success and leave the wrong zone.</summary>
+    private static bool WasInVain(ControllerInput input, RollingRestart last) =>
+        last.Steps.Any(step => RestartsInPlace(input, last, step.Node) && step.Settings == input.State.Settings.Version);
 }
