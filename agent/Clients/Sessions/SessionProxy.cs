@@ -19,6 +19,9 @@ public sealed class SessionProxy : IDisposable
     /// <summary>See <see cref="AgentQuestions.PrepareFollowers"/>. It is rare, because it only saves time after a crash.</summary>
     private static readonly TimeSpan FollowersEvery = TimeSpan.FromMinutes(1);
 
+    /// <summary>Code that came and went since the last index counts against the next statements, so an idle proxy asks too.</summary>
+    private static readonly TimeSpan IdleIndexEvery = TimeSpan.FromMinutes(1);
+
     /// <summary>Time alone can settle a session, so a drain looks again about twelve times in the shortest hold.</summary>
     private static readonly TimeSpan DrainCheck = TimeSpan.FromMilliseconds(20);
 
@@ -181,6 +184,10 @@ public sealed class SessionProxy : IDisposable
         {
             _wasActive = false;
             _ = Task.Run(UpdateAsync);
+        }
+        else if (Cluster.Gate.IsOpen && Clock.Now - Agents.CodeAt > IdleIndexEvery)
+        {
+            _ = Agents.UpdateCodeAsync();
         }
     }
 

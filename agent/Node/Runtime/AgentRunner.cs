@@ -30,6 +30,7 @@ public static class AgentRunner
 {
     private static readonly TimeSpan CertificatesEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RelayLogsEvery = TimeSpan.FromSeconds(0.2);
+    private static readonly TimeSpan StoredCodeEvery = TimeSpan.FromSeconds(1);
 
     public static string Version { get; } =
         typeof(AgentRunner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0";
@@ -178,6 +179,7 @@ public static class AgentRunner
             Watching.UntilCancelledAsync("the system's certificates", CertificatesEvery, SystemCertificates.Refresh, logger, ends.Token),
             Watching.UntilCancelledAsync(
                 "the relay logs", RelayLogsEvery, () => effects.ProxyAnswers.Evidence.Keep(always: false), logger, ends.Token),
+            Watching.UntilCancelledAsync("stored code", StoredCodeEvery, effects.ProxyAnswers.FollowCode, logger, ends.Token),
             usage.RunAsync(logger, ends.Token),
             new MachineWatch(options, effects, loop).RunAsync(logger, ends.Token),
             new OwnJobWatch(effects, loop).RunAsync(logger, ends.Token),

@@ -17,8 +17,14 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     private readonly SharedQuery<bool> _listing = new();
     private readonly SharedQuery<bool> _indexing = new();
 
+    /// <summary>The transactions that <see cref="Code"/> includes. Null: the agent has not said.</summary>
+    private GtidSet? _codeAsOf = GtidSet.Empty;
+
     /// <summary>The stored code of the cluster.</summary>
     public CodeIndex Code { get; private set; } = CodeIndex.Unknown;
+
+    /// <summary>The end of the chain of what <see cref="Code"/> no longer has, or never had.</summary>
+    public GoneCode Gone { get; private set; } = new();
 
     /// <summary><see cref="Code"/> includes all that existed at this time.</summary>
     public Instant CodeAt { get; private set; } = Instant.Zero;
@@ -106,6 +112,9 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     /// <summary>False: the leader's agent did not answer. One that answers may be unable to tell.</summary>
     public Task<bool> UpdateCodeAsync() => _indexing.NextAsync(IndexAsync);
 
+    /// <summary>Before a login. No log may tell what a statement has reached that ran before the first index.</summary>
+    public Task AwaitFirstCodeAsync() => CodeAt > Instant.Zero ? Task.CompletedTask : UpdateCodeAsync().WaitAsync(Brief);
+
     /// <summary>
     /// Waits until <see cref="Code"/> has all that exists now on this connection's server. False: its agent has not told in time. Throws
     /// <see cref="WireEndedException"/> if that server no longer leads.
@@ -174,14 +183,13 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     private async Task<bool> IndexAsync()
     {
         var asked = Clock.Now;
-        var answer = await AskLeaderAsync(new ProxyMessage { Code = Code.Version });
+        var answer = await AskLeaderAsync(new ProxyMessage { Code = Code.Version, CodeSince = _codeAsOf });
         if (answer is { Code: { } code })
         {
-            if (code.Objects is not null)
-            {
-                Code = new CodeIndex(code.Version, code.Objects);
-            }
-
+            var index = code.Objects is null ? Code : new CodeIndex(code.Version, code.Objects);
+            Gone = Gone.Append(Code, CodeAt, index, answer.PassedCode);
+            Code = index;
+            _codeAsOf = answer.CodeAsOf;
             Interlocked.MemoryBarrier();
             CodeAt = asked;
         }

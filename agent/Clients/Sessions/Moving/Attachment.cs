@@ -329,6 +329,7 @@ internal sealed class Attachment : IDisposable
 
     private async Task ConnectAsync(Gate gate)
     {
+        await _proxy.Agents.AwaitFirstCodeAsync().WithoutThrowing();
         var moves = Login.Account is not null;
         var copy = Locks.Copy;
         var news = _proxy.Cluster.News;
@@ -359,6 +360,7 @@ internal sealed class Attachment : IDisposable
         }
 
         State.Hidden.Begin(link, copy is null ? 0 : State.Hidden.LockCalls);
+        State.Review(_proxy.Agents); // from here on, code that is gone concerns the session
         Locks.Moved();
         Drain.Changed();
         MarkIsCurrent = true;

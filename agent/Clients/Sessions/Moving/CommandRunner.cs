@@ -36,6 +36,11 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     {
         var sequence = client.Output.Sequence;
         var deadline = Clock.Now + proxy.Options.Wait;
+        if (State.Hidden.IsReviewDue)
+        {
+            State.Review(proxy.Agents); // later it would count against this command
+        }
+
         while (true)
         {
             var index = proxy.Agents.Code;

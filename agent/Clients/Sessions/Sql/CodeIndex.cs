@@ -25,6 +25,13 @@ public sealed class CodeIndex(string version, IEnumerable<CodeObject> objects)
 
     public string Version => version;
 
+    internal SqlTraits AllTraits => Objects.Aggregate(SqlTraits.None, (all, code) => all | code.Traits);
+
+    private IEnumerable<CodeObject> Objects => _byName.Values.SelectMany(named => named).Select(one => one.Code);
+
+    /// <summary>What this code may do by itself, without the code that it reaches.</summary>
+    public static SqlTraits TraitsOf(StoredDefinition definition) => SqlEffects.Of(definition).Traits & Relevant;
+
     /// <summary>Gives each object the effects of all that it reaches, and leaves out those without any.</summary>
     public static StoredCode Summarize(IReadOnlyList<StoredDefinition> definitions)
     {
@@ -46,6 +53,14 @@ public sealed class CodeIndex(string version, IEnumerable<CodeObject> objects)
         // It grows with every new effect.
         static long Size(List<CodeObject> found) =>
             found.Sum(code => (long)code.Traits + code.IdSources.Count);
+    }
+
+    /// <summary>The objects that the other index lacks, or has with other effects.</summary>
+    internal CodeIndex Without(CodeIndex other)
+    {
+        return other == this ? Unknown : new CodeIndex("", Objects.ExceptBy(other.Objects.Select(Key), Key));
+
+        static (string, string, bool, SqlTraits) Key(CodeObject code) => (code.Schema, code.Name, code.IsTrigger, code.Traits);
     }
 
     internal ReadOnlySpan<(SqlName Schema, CodeObject Code)> Named(SqlName name) =>

@@ -305,9 +305,6 @@ internal sealed class SqlFacts(SqlEffects effects)
             case "DROP" when lexer.Is("TEMPORARY") || lexer.Is("TABLE"):
                 ReadDroppedTables(lexer, schema);
                 return CommandKind.ImplicitCommit;
-            case "DROP" when lexer.Is("PROCEDURE") || lexer.Is("FUNCTION") || lexer.Is("TRIGGER"):
-                Traits |= SqlTraits.HidesState; // the session may have run this code, which no index may ever show
-                return CommandKind.ImplicitCommit;
             case "BEGIN" or "START" or "GRANT" or "REVOKE":
             case "CREATE" or "ALTER" or "DROP" or "RENAME" or "TRUNCATE":
                 return CommandKind.ImplicitCommit;

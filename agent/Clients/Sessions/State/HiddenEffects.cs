@@ -17,6 +17,8 @@ internal sealed class HiddenEffects
 
     private readonly Dictionary<SqlName, (Instant Used, Instant Written)> _words = [];
     private CodeIndex? _reviewedWith;
+    private GoneCode? _gone;
+    private GoneCode? _goneBeforeCommand;
     private volatile Place _place = new(new KnownServer(""), 0, Instant.Zero);
     private Instant _forgottenUntil = Instant.Zero;
     private Instant _lockedAt = Instant.Zero;
@@ -47,6 +49,9 @@ internal sealed class HiddenEffects
     public string[] ListedVariables =>
         ListSince(Instant.Zero)?.Variables.GetValueOrDefault(_place.Id) ?? [];
 
+    /// <summary>Some code is gone since the last review.</summary>
+    public bool IsReviewDue => _gone?.Next is not null;
+
     /// <summary>Null: unknown.</summary>
     public string[]? LockNames => CurrentList?.LockNames?.GetValueOrDefault(_place.Id);
 
@@ -69,9 +74,14 @@ internal sealed class HiddenEffects
         _lockedAt = Instant.Zero;
     }
 
+    /// <summary>A command that loses its server ends after a review, so code that is gone meanwhile is reviewed again.</summary>
+    public void BeginCommand() => _goneBeforeCommand = _gone;
+
     public void Ran(SqlEffects text, Instant now)
     {
         RanAt = now;
+        _gone = _goneBeforeCommand ?? _gone;
+        _goneBeforeCommand = null;
         if (_words.Count > MostWords)
         {
             _words.Clear();
@@ -109,30 +119,28 @@ internal sealed class HiddenEffects
         }
     }
 
-    /// <summary>What the stored code that the session has named may have done, and when last. Empty for the last index.</summary>
-    public List<(SqlTraits Traits, Instant At)> Review(CodeIndex index)
+    /// <summary>What the stored code that the session can have reached may have done, and when last. Empty if there is no news.</summary>
+    /// <param name="newest">The end of the chain.</param>
+    public List<(SqlTraits Traits, Instant At)> Review(CodeIndex index, GoneCode newest)
     {
         var found = new List<(SqlTraits, Instant)>();
-        if (index == _reviewedWith)
+        if (index != _reviewedWith)
         {
-            return found;
+            AddNamed(index, found);
+            _reviewedWith = index;
         }
 
-        foreach (var (word, use) in _words)
+        _gone ??= newest;
+        while (_gone.Next is { } next)
         {
-            foreach (var (schema, code) in index.Named(word))
+            _gone = next;
+            AddNamed(next.Dropped, found);
+            if (RanAt > next.Since)
             {
-                var nameUsedAt = code.IsTrigger ? use.Written : use.Used;
-                var schemaUsedAt = _words.GetValueOrDefault(schema).Used;
-                var at = Instant.Earlier(nameUsedAt, schemaUsedAt);
-                if (at > Instant.Zero)
-                {
-                    found.Add((code.Traits, at));
-                }
+                found.Add((next.Passed, RanAt));
             }
         }
 
-        _reviewedWith = index;
         return found;
     }
 
@@ -148,6 +156,23 @@ internal sealed class HiddenEffects
                 if (use.Used < until)
                 {
                     _ = _words.Remove(word);
+                }
+            }
+        }
+    }
+
+    private void AddNamed(CodeIndex index, List<(SqlTraits, Instant)> found)
+    {
+        foreach (var (word, use) in _words)
+        {
+            foreach (var (schema, code) in index.Named(word))
+            {
+                var nameUsedAt = code.IsTrigger ? use.Written : use.Used;
+                var schemaUsedAt = _words.GetValueOrDefault(schema).Used;
+                var at = Instant.Earlier(nameUsedAt, schemaUsedAt);
+                if (at > Instant.Zero)
+                {
+                    found.Add((code.Traits, at));
                 }
             }
         }

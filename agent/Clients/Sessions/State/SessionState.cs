@@ -154,7 +154,7 @@ internal sealed class SessionState : IDisposable
     public void Review(AgentQuestions agents)
     {
         var completeAt = agents.CodeAt;
-        foreach (var (traits, at) in Hidden.Review(agents.Code))
+        foreach (var (traits, at) in Hidden.Review(agents.Code, agents.Gone))
         {
             NoteUnreported(traits, at, SqlEffects.ManyCalls);
             var isInPresentTransaction = at > _endedAt && Lost is null;
@@ -208,6 +208,7 @@ internal sealed class SessionState : IDisposable
         _reported = Reported.None;
         Committed = 0;
         _earlierResults = 0;
+        Hidden.BeginCommand();
     }
 
     public void Track(in OkPacket ok)

@@ -76,6 +76,12 @@ public static class ProxyQueries
     public static async Task<GtidSet?> ExecutedAsync(DbConnection connection) =>
         await ServerFacts.ExecutedAsync(connection);
 
+    public static async Task<(GtidSet Executed, GtidSet Purged)> TransactionsAsync(DbConnection connection)
+    {
+        var row = await connection.RowAsync("SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged");
+        return (GtidSet.Parse(row.Text("executed")), GtidSet.Parse(row.Text("purged")));
+    }
+
     /// <summary>Whether each insert leaves an AUTO_INCREMENT column to the server. A trigger that names the column may set it.</summary>
     public static async Task<bool?> GenerateIdsAsync(DbConnection connection, IReadOnlyList<InsertTarget> inserts)
     {

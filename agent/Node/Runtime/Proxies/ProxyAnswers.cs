@@ -4,6 +4,7 @@ using MySqlHa.Failover;
 using MySqlHa.Linking;
 using MySqlHa.Linux;
 using MySqlHa.Model;
+using MySqlHa.Sessions;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
@@ -14,11 +15,24 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
 {
     private const long MicrosPerTick = 10_000;
     private readonly Lock _lock = new();
-    private readonly Lazy<ServerAnswers> _local = new(() => new ServerAnswers(setup.Agent, () => host.Life));
     private (long Epoch, string Uuid, Task<Dictionary<long, uint>> Connections)? _read;
+    private (CancellationToken Life, CodeLog Log)? _codeLog;
+    private ServerAnswers? _local;
     private ServerAnswers? _source;
 
     public CommitEvidence Evidence { get; } = new(options.MysqldDirectory);
+
+    private ServerAnswers Local =>
+        LazyInitializer.EnsureInitialized(ref _local, () => new ServerAnswers(setup.Agent, () => host.Life, PresentCodeLog));
+
+    /// <summary>Every node does this, because sessions wait for the answer of a new leader.</summary>
+    public void FollowCode()
+    {
+        if (host.Server is not null)
+        {
+            PresentCodeLog().Follow();
+        }
+    }
 
     public async Task<AgentMessage> AnswerAsync(ProxyMessage question, ClusterState state, SessionRoute route)
     {
@@ -38,7 +52,7 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
             return new AgentMessage { Outcome = await OutcomeAsync(lost, state) };
         }
 
-        var answer = await _local.Value.AnswerAsync(question, leads: state.Current.Leader == self);
+        var answer = await Local.AnswerAsync(question, leads: state.Current.Leader == self);
         if (question.Admission is { Insecure: true } && answer.Admission is { SameAccount: true, NeedsTls: true })
         {
             notes.CountRefusals(1, DateTimeOffset.UtcNow);
@@ -55,9 +69,24 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
             await source.DisposeAsync();
         }
 
-        if (_local.IsValueCreated)
+        if (_local is { } local)
         {
-            await _local.Value.DisposeAsync();
+            await local.DisposeAsync();
+        }
+    }
+
+    /// <summary>Logs are cut or replaced only between two lives of the server.</summary>
+    private CodeLog PresentCodeLog()
+    {
+        lock (_lock)
+        {
+            var life = host.Life;
+            if (_codeLog?.Life != life)
+            {
+                _codeLog = (life, new CodeLog(options.MysqldDirectory, CodeIndex.TraitsOf));
+            }
+
+            return _codeLog!.Value.Log;
         }
     }
 

@@ -5,12 +5,14 @@ using MySqlHa.Model;
 using MySqlHa.Packets;
 using MySqlHa.Replication;
 using MySqlHa.Sessions;
+using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 
 /// <summary>Answers the questions of session proxies that one server knows the answer to. Thread-safe.</summary>
 /// <param name="life">Cancelled when the server has ended.</param>
-internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken> life) : IAsyncDisposable
+/// <param name="log">That of the server's present life. Null: the server is on another machine.</param>
+internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken> life, Func<CodeLog>? log = null) : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan CatalogTimeout = TimeSpan.FromSeconds(30);
@@ -19,7 +21,7 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
     private readonly Lazy<MysqlSession> _catalog = new(() => new MysqlSession(access));
     private readonly SharedQuery<HiddenState?> _hidden = new();
     private readonly SharedQuery<GtidSet?> _executed = new();
-    private readonly SharedQuery<StoredCode?> _code = new();
+    private readonly SharedQuery<Catalog?> _code = new();
     private readonly StoredDefinitions _definitions = new();
     private StoredCode? _lastCode;
 
@@ -30,7 +32,7 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
         { Admission: { } login } => new() { Admission = await QueryAsync(_admissions, c => ProxyQueries.AdmitAsync(c, login, leads)) },
         { Hidden: true } => new() { Hidden = await _hidden.NextAsync(() => QueryAsync(_listings, ProxyQueries.HiddenAsync)) },
         { Executed: true } => new() { Executed = await _executed.NextAsync(() => QueryAsync(_admissions, ProxyQueries.ExecutedAsync)) },
-        { Code: { } known } => new() { Code = await CodeAsync(known) },
+        { Code: { } known } => await CodeAsync(known, question.CodeSince),
         { Inserts: { } inserts } => new() { GenerateIds = await QueryAsync(_catalog, c => ProxyQueries.GenerateIdsAsync(c, inserts)) },
         { Account: { } account } => new() { Account = await QueryAsync(_admissions, c => DescribeAsync(c, account)) },
         _ => new(),
@@ -59,21 +61,30 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
         return facts with { NativeSecret = secrets.FirstOrDefault(secret => secret is not null) };
     }
 
-    private async Task<StoredCode?> CodeAsync(string known)
+    /// <summary>The log is read after the catalog, so it has each statement that took code out of it.</summary>
+    private async Task<AgentMessage> CodeAsync(string known, GtidSet? since)
     {
-        var code = await _code.NextAsync(() => QueryAsync(_catalog, ReadCodeAsync, CatalogTimeout));
-        return code?.Version == known ? code with { Objects = null } : code;
+        if (await _code.NextAsync(() => QueryAsync(_catalog, ReadCodeAsync, CatalogTimeout)) is not var (code, executed, purged))
+        {
+            return new();
+        }
+
+        var answer = new AgentMessage { Code = code.Version == known ? code with { Objects = null } : code };
+        return log is null
+            ? answer
+            : answer with { CodeAsOf = executed, PassedCode = since is null ? null : log().PassedSince(since, purged) };
     }
 
-    private async Task<StoredCode?> ReadCodeAsync(DbConnection connection)
+    private async Task<Catalog?> ReadCodeAsync(DbConnection connection)
     {
+        var (executed, purged) = await ProxyQueries.TransactionsAsync(connection);
         var changed = await _definitions.ReadIfChangedAsync(connection);
         if (changed is { } definitions)
         {
             _lastCode = CodeIndex.Summarize(definitions);
         }
 
-        return _lastCode;
+        return _lastCode is null ? null : new Catalog(_lastCode, executed, purged);
     }
 
     /// <summary>Tries twice, because the connection may be one to an earlier mysqld.</summary>
@@ -84,4 +95,7 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
             ?? await Outcomes.RunAsync(session.Value, query, limit) as Outcome<T?>.Done;
         return done is null ? default : done.Value;
     }
+
+    /// <param name="Executed">Read before the code.</param>
+    private sealed record Catalog(StoredCode Code, GtidSet Executed, GtidSet Purged);
 }

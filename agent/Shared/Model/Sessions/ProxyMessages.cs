@@ -22,6 +22,9 @@ public sealed record ProxyMessage
     /// <summary>Asks for <see cref="AgentMessage.Code"/>, and names the version that the proxy has.</summary>
     public string? Code { get; init; }
 
+    /// <summary>With <see cref="Code"/>: the last <see cref="AgentMessage.CodeAsOf"/>. Asks for the code that has passed since.</summary>
+    public GtidSet? CodeSince { get; init; }
+
     /// <summary>R19: asks for <see cref="AgentMessage.Executed"/>.</summary>
     public bool Executed { get; init; }
 
@@ -48,6 +51,12 @@ public sealed record AgentMessage
     public HiddenState? Hidden { get; init; }
 
     public StoredCode? Code { get; init; }
+
+    /// <summary><see cref="Code"/> was read after these transactions. Null: it is of a link's source.</summary>
+    public GtidSet? CodeAsOf { get; init; }
+
+    /// <summary>What the code may do that was created after <see cref="ProxyMessage.CodeSince"/>. Null: none of it is gone.</summary>
+    public SqlTraits? PassedCode { get; init; }
 
     public GtidSet? Executed { get; init; }
 

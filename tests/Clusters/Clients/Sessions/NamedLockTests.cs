@@ -67,6 +67,28 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_job_ends_in_a_crash_if_code_that_another_session_has_dropped_took_its_lock()
+    {
+        var follower = 1 + (Status.LeaderNumber % 3);
+        var (hider, worker) = (await OpenAsync(follower, from: Job), await OpenAsync(1 + (follower % 3), from: Job));
+        var idle = await OpenAsync(follower, from: Other);
+        await idle.DoAsync("DO 1");
+        await Task.Delay(3000); // its statement is listed, and the proxy has nothing more to ask
+
+        var leader = LiveProcess.Read(Status.Nodes[Status.LeaderNumber - 1].MysqldPid)!;
+        var epoch = await Cluster[Status.LeaderNumber].EpochAsync();
+        await Admin.DoAsync("CREATE FUNCTION takes_lock() RETURNS INT RETURN GET_LOCK('hidden', 0)");
+        await hider.DoAsync("SELECT takes_lock()");
+        await Admin.DoAsync("DROP FUNCTION takes_lock");
+        _ = Signal.Send(leader, Signal.Kill);
+        await UntilAfterAsync(epoch);
+
+        Assert.Equal((Closed, Closed), (await hider.AskAsync("DO 1"), await worker.AskAsync("DO 1")));
+        Assert.Equal("1", await idle.AskAsync("SELECT 1"));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_client_that_waits_for_a_lock_gets_it_only_when_the_holder_releases_it()
     {
         var (holder, worker) = await JobAsync(holderAt: 1);

@@ -138,7 +138,7 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
     private protected Task UntilInStateAsync(string state, int sessions = 1) =>
         UntilAsync($"SELECT COUNT(*) FROM performance_schema.processlist WHERE DB = '{Schema}' AND STATE LIKE '{state}'", $"{sessions}");
 
-    private async Task UntilAfterAsync(long epoch)
+    private protected async Task UntilAfterAsync(long epoch)
     {
         await Eventually.HoldsAsync("a new epoch begins", async () => await cluster[1].EpochAsync() > epoch);
         await HealthyAsync();

@@ -35,22 +35,6 @@ public sealed class ReportedChangeTests
         Assert.Equal(closesInCrash, Obstacles.ReasonToClose(state, locksAreCopied: false));
     }
 
-    [Theory]
-    [InlineData("DROP FUNCTION f", CloseReasons.UnknownState)]
-    [InlineData("drop procedure if exists shop.p", CloseReasons.UnknownState)]
-    [InlineData("DROP TRIGGER r", CloseReasons.UnknownState)]
-    [InlineData("DROP INDEX i ON t", null)]
-    public void Code_that_a_session_drops_may_have_left_state_without_a_report(string sql, string? closesInCrash)
-    {
-        var command = new ClientCommand(CommandCode.Query, default, SqlFacts.Of(Encoding.UTF8.GetBytes(sql), schema: "shop"));
-        using var state = new SessionState();
-
-        state.BeginCommand();
-        state.EndCommand(command, wasInTransaction: false, recorded: false, failed: false);
-
-        Assert.Equal(closesInCrash, Obstacles.ReasonToClose(state, locksAreCopied: false));
-    }
-
     [Fact]
     public void An_execution_in_another_schema_explains_nothing_for_the_next()
     {
