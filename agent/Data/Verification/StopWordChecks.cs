@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tables;
@@ -67,7 +68,8 @@ public sealed class StopWordChecks(IVerifiedNode node, LeaderLink link)
     public async Task<Verdict> AddToAsync(Verdict verdict, LiveComparer comparer, Action requireValid, CancellationToken valid)
     {
         await using var local = new TableReader(node.Agent, valid);
-        var result = await new StopWordComparison(local, table => AskLeaderAsync(table, valid), comparer.CatchUpAsync).AddToAsync(verdict);
+        var comparison = new StopWordComparison(local, table => AskLeaderAsync(node, table, valid), comparer.CatchUpAsync);
+        var result = await comparison.AddToAsync(verdict);
         requireValid();
         if (result.Difference is { } found)
         {
@@ -82,13 +84,27 @@ public sealed class StopWordChecks(IVerifiedNode node, LeaderLink link)
     {
         foreach (var table in tables)
         {
-            var words = (await AskLeaderAsync(table, valid)).StopWords
-                ?? throw new RefusedException(RefusalReason.Busy, $"The leader's stop words of {table} could not be read.");
-            await StopWords.RebuildAsync(local, table, words);
+            await StopWords.RebuildAsync(local, table, await LeadersWordsAsync(node, table, valid));
         }
     }
 
-    private Task<OperatorAnswer> AskLeaderAsync(TableName table, CancellationToken cancellation)
+    /// <summary>The leader's words for the tables that this node has yet to rebuild.</summary>
+    public static async Task<ImmutableArray<TableStopWords>> LackingAsync(IVerifiedNode node, CancellationToken cancellation)
+    {
+        var lacking = ImmutableArray.CreateBuilder<TableStopWords>();
+        foreach (var table in node.Self?.Defect?.StopWords ?? [])
+        {
+            lacking.Add(new TableStopWords(table, await LeadersWordsAsync(node, table, cancellation)));
+        }
+
+        return lacking.ToImmutable();
+    }
+
+    private static async Task<string> LeadersWordsAsync(IVerifiedNode node, TableName table, CancellationToken cancellation) =>
+        (await AskLeaderAsync(node, table, cancellation)).StopWords
+            ?? throw new RefusedException(RefusalReason.Busy, $"The leader's stop words of {table} could not be read.");
+
+    private static Task<OperatorAnswer> AskLeaderAsync(IVerifiedNode node, TableName table, CancellationToken cancellation)
     {
         var leader = node.View?.Leader ?? throw new RefusedException(RefusalReason.Busy, "The leader is changing.");
         return node.AskAsync(new CompareRequest(0, leader, table.Schema, table.Name, null) { AsksStopWords = true }, cancellation);

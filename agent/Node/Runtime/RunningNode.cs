@@ -83,6 +83,9 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public ILeaderStopWords StopWords { get; set; } = null!;
 
+    public Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> LackingStopWords =>
+        cancellation => StopWordChecks.LackingAsync(this, cancellation);
+
     public bool LeaseRuns() => loop.LeaseRuns();
 
     public Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation) =>

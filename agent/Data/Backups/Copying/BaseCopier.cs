@@ -91,6 +91,7 @@ internal sealed class BaseCopier : IAsyncDisposable
             done => _progress.Report(new CopyProgress(CopyStep.Clone, done, room.Data)),
             cancellation);
 
+        var words = await _order.LackingStopWords(cancellation);
         _progress.Report(new CopyProgress(CopyStep.Open, 0, 0));
         var held = await room.WithinAsync(ending => OpenAsync(source, ending), null, cancellation);
         if (!held.Contains(_order.ArchivedFrom))
@@ -124,6 +125,7 @@ internal sealed class BaseCopier : IAsyncDisposable
             Format = BaseCopy.WithZstandard,
             DataSettings = source.DataSettings,
             Record = _order.Record,
+            StopWords = words.IsEmpty ? null : words,
         };
         await CopyManifests.WriteAsync(_vault, copyId, copy, cancellation);
         return copy;

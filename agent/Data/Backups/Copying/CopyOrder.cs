@@ -45,6 +45,10 @@ internal sealed record CopyOrder
     /// </summary>
     public required Func<CancellationToken, Task<GtidSet?>> Acknowledged { get; init; }
 
+    /// <summary>See <see cref="BaseCopy.StopWords"/>.</summary>
+    public Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> LackingStopWords { get; init; } =
+        _ => Task.FromResult(ImmutableArray<TableStopWords>.Empty);
+
     /// <summary>
     /// The transactions that the cluster had when archiving began. The copy has to contain them, because the archived log does not.
     /// </summary>

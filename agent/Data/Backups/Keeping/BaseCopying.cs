@@ -367,6 +367,7 @@ internal sealed class BaseCopying(
         Cloning = node.Cloning,
         Scratch = Scratch,
         Record = node.Record,
+        LackingStopWords = node.LackingStopWords,
         Acknowledged = _ => Task.FromResult(ExecutedByLeader(node.View)),
     };
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -44,6 +45,9 @@ public interface IBackupNode
     Func<GtidSet, bool> HasNumbered { get; }
 
     ILeaderStopWords StopWords { get; }
+
+    /// <summary>See <see cref="BaseCopy.StopWords"/>.</summary>
+    Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> LackingStopWords { get; }
 
     bool LeaseRuns();
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using MySqlHa.Model;
 
 namespace MySqlHa.Backups;
@@ -43,6 +44,10 @@ public sealed record BaseCopy
 
     /// <summary>Null: not recorded.</summary>
     public SettingsRecord? Record { get; init; }
+
+    /// <summary>The leader's stop words of the tables that the copied node had yet to rebuild; null: none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableArray<TableStopWords>? StopWords { get; init; }
 
     public required ImmutableArray<CopiedFile> Files { get; init; }
 

@@ -47,6 +47,7 @@ internal sealed class LogReplay(
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var log = archive.LogOfAsync(plan, ends.Token);
         await using var objects = log.GetAsyncEnumerator(CancellationToken.None);
+        StopWords.Add(plan.Copy.Copy.StopWords);
         var number = 0;
         if (!plan.Replayed.IsEmpty)
         {
@@ -116,7 +117,7 @@ internal sealed class LogReplay(
             Settings.Replays(objects.Current.Log);
             batch.Add(objects.Current.Name, objects.Current.Log, settings);
             Numbered.Add(objects.Current.Log);
-            StopWords.Add(objects.Current.Log.Head);
+            StopWords.Add(objects.Current.Log.Head.StopWords);
         }
 
         return batch;

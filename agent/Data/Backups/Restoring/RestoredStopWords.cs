@@ -4,14 +4,14 @@ using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
-/// <summary>Gives the full-text tables that a replay has built the stop words that they had in the cluster.</summary>
+/// <summary>Gives the full-text tables of a base copy and a replay the stop words that they had in the cluster.</summary>
 internal sealed class RestoredStopWords
 {
     private readonly Dictionary<TableName, TableStopWords> _recorded = [];
 
-    public void Add(LogHead replayed)
+    public void Add(IEnumerable<TableStopWords>? recorded)
     {
-        foreach (var one in replayed.StopWords ?? [])
+        foreach (var one in recorded ?? [])
         {
             _recorded[one.Table] = one;
         }

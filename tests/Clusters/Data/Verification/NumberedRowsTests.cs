@@ -88,15 +88,13 @@ public sealed class NumberedRowsTests(RepairCluster cluster)
     [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_base_copy_follows_new_ids_and_stop_words_and_restores_them()
     {
-        static string Found(string schema) => $"SELECT COUNT(*) FROM {schema}.t WHERE MATCH (t) AGAINST ('about' IN BOOLEAN MODE)";
         using var backups = new TemporaryDirectory();
         await cluster.RecreateAsync("--backup", backups.Path);
         try
         {
             var (l, _, _) = await cluster.RolesAsync();
             await cluster.UntilAsync("there is a base copy", l, view => view.Backups?.Copied is not null);
-            await cluster.SqlAsync(l, "SET innodb_ft_enable_stopword = OFF; CREATE SCHEMA words;"
-                + " CREATE TABLE words.t (id SERIAL, t TEXT, FULLTEXT (t)); INSERT words.t VALUES (1, 'about')");
+            await CreateWordsAsync(l);
             await NumberAsync(l, "kept", AddsKey);
             await AllJoinRightAsync("kept");
             await cluster.UntilAsync("all nodes find the word", async () =>
@@ -109,6 +107,35 @@ public sealed class NumberedRowsTests(RepairCluster cluster)
             _ = await RunAsync("restore-schema", "words");
             Assert.Equal([1], await cluster.ReadAsync(l, Joined("kept_restored")));
             Assert.Equal([1], await cluster.ReadAsync(l, Found("words_restored")));
+        }
+        finally
+        {
+            await cluster.RecreateAsync();
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_restore_has_the_leaders_stop_words_although_no_follower_has_rebuilt_the_table()
+    {
+        using var backups = new TemporaryDirectory();
+        await cluster.RecreateAsync("--backup", backups.Path);
+        try
+        {
+            var (l, _, _) = await cluster.RolesAsync();
+            await cluster.UntilAsync("there is a base copy", l, view => view.Backups?.Copied is not null);
+            _ = await CommandAsync("pause");
+            await CreateWordsAsync(l);
+            var created = DateTimeOffset.UtcNow;
+            await cluster.UntilAsync("both followers differ, and the log is archived", l, view =>
+                view.Members.Count(m => m.Defect is { OnlyStopWords: true }) == 2 && view.Backups?.ArchivedUntil > created);
+            _ = await RunAsync("restore-schema", "words", "--as", "from_log");
+            _ = await RunAsync("backup", "now", "--queue");
+            await cluster.UntilAsync("a later base copy is complete", l, view => view.Backups?.Copied > created);
+            _ = await RunAsync("restore-schema", "words", "--as", "from_copy");
+
+            Assert.Equal([1], await cluster.ReadAsync(l, Found("from_log")));
+            Assert.Equal([1], await cluster.ReadAsync(l, Found("from_copy")));
         }
         finally
         {
@@ -145,6 +172,11 @@ public sealed class NumberedRowsTests(RepairCluster cluster)
 
     private static string Joined(string schema) =>
         $"SELECT name = 'private' FROM {schema}.post JOIN {schema}.tag ON tag.id = post.tag WHERE post.id = 1";
+
+    private static string Found(string schema) => $"SELECT COUNT(*) FROM {schema}.t WHERE MATCH (t) AGAINST ('about' IN BOOLEAN MODE)";
+
+    private Task CreateWordsAsync(int leader) => cluster.SqlAsync(leader, "SET innodb_ft_enable_stopword = OFF; CREATE SCHEMA words;"
+        + " CREATE TABLE words.t (id SERIAL, t TEXT, FULLTEXT (t)); INSERT words.t VALUES (1, 'about')");
 
     private static void Kill(int node) => Node(node).Processes.All.ToList().ForEach(process => Signal.Send(process, Signal.Kill));
 
