@@ -112,8 +112,9 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     /// <summary>False: the leader's agent did not answer. One that answers may be unable to tell.</summary>
     public Task<bool> UpdateCodeAsync() => _indexing.NextAsync(IndexAsync);
 
-    /// <summary>Before a login. No log may tell what a statement has reached that ran before the first index.</summary>
-    public Task AwaitFirstCodeAsync() => CodeAt > Instant.Zero ? Task.CompletedTask : UpdateCodeAsync().WaitAsync(Brief);
+    /// <summary>Before a login. Code that came and went while this proxy was idle would count against the new session.</summary>
+    public Task AwaitRecentCodeAsync() =>
+        Clock.Now - CodeAt < 2 * SessionProxy.Heartbeat ? Task.CompletedTask : UpdateCodeAsync().WaitAsync(Brief);
 
     /// <summary>
     /// Waits until <see cref="Code"/> has all that exists now on this connection's server. False: its agent has not told in time. Throws

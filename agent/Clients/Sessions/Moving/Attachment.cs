@@ -329,8 +329,8 @@ internal sealed class Attachment : IDisposable
 
     private async Task ConnectAsync(Gate gate)
     {
-        await _proxy.Agents.AwaitFirstCodeAsync().WithoutThrowing();
         var moves = Login.Account is not null;
+        await (moves ? Task.CompletedTask : _proxy.Agents.AwaitRecentCodeAsync()).WithoutThrowing();
         var copy = Locks.Copy;
         var news = _proxy.Cluster.News;
         var mayLogIn = !moves || await _check.VerifyAsync(gate);

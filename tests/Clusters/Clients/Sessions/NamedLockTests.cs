@@ -89,6 +89,29 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_new_session_of_an_idle_proxy_moves_although_code_came_and_went_before_its_login()
+    {
+        var follower = 1 + (Status.LeaderNumber % 3);
+        await (await OpenAsync(follower, from: Other)).DoAsync("DO 1");
+        await Task.Delay(3000); // the proxy has an index, and nothing more to ask
+        using (var direct = await RawClient.OpenAsync(Leader, App, Schema, port: 3306))
+        {
+            await direct.DoAsync("CREATE FUNCTION takes_lock() RETURNS INT RETURN GET_LOCK('hidden', 0)", "DROP FUNCTION takes_lock");
+        }
+
+        await Task.Delay(2000);
+        var leader = LiveProcess.Read(Status.Nodes[Status.LeaderNumber - 1].MysqldPid)!;
+        var epoch = await Cluster[Status.LeaderNumber].EpochAsync();
+        var late = await OpenAsync(follower, from: Job);
+        await late.DoAsync("DO 1");
+        _ = Signal.Send(leader, Signal.Kill);
+        await UntilAfterAsync(epoch);
+
+        Assert.Equal("1", await late.AskAsync("SELECT 1"));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_client_that_waits_for_a_lock_gets_it_only_when_the_holder_releases_it()
     {
         var (holder, worker) = await JobAsync(holderAt: 1);
