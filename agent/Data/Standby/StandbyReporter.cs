@@ -38,7 +38,8 @@ internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, Can
         var proof = ProofOf(record, work);
         result = result with { Applied = WithoutProved(result.Applied, record, proof) };
         var wordsRisk = work.Copy is null ? StopWords.Risk : null;
-        var lasting = PromotionRisks.Joined(settingsRisk, RowsRisk(result, work, proof), StopWords.HasFailed ? wordsRisk : null);
+        var zoneRisk = PromotionRisks.OfZone(note?.Settings, mine);
+        var lasting = PromotionRisks.Joined(settingsRisk, zoneRisk, RowsRisk(result, work, proof), StopWords.HasFailed ? wordsRisk : null);
         var status = StatusOf(result, work, lasting) with
         {
             Risk = lasting ?? wordsRisk,

@@ -4,6 +4,7 @@ namespace MySqlHa.Model;
 public static class PromotionRisks
 {
     private const int MostNamed = 8;
+    private static readonly (string, string) UtcTwice = ("UTC", "UTC");
 
     /// <summary>Why applications could store or read wrong data there; null: no cause is known.</summary>
     /// <param name="refusal">Why the standby's server does not take a setting; null: it has refused none.</param>
@@ -19,6 +20,20 @@ public static class PromotionRisks
 
         return With(differences, DifferenceCause.Restart) is [_, ..] waiting
             ? $"{Named(waiting)}; run 'mysqlha restart-mysqld --rolling' on the standby"
+            : null;
+    }
+
+    /// <summary>
+    /// A primary of 0.6.0 sends only the abbreviation of its zone, and several zones share each one but UTC. Null: the zones are equal, or
+    /// an operator has chosen the standby's.
+    /// </summary>
+    public static string? OfZone(SideSettings? primary, SideSettings standby)
+    {
+        var isChosen = standby.Values.ContainsKey("time_zone");
+        var zone = standby.Defaults.GetValueOrDefault(SettingsRecord.ZoneKey);
+        return !isChosen && zone is not null && primary?.Defaults.GetValueOrDefault("time_zone") is { } theirs && (theirs, zone) != UtcTwice
+            ? $"the primary names its time zone only as {Quoted.Of(theirs)}, and the standby has {zone}; upgrade the primary's agents,"
+                + " or run 'mysqlha config set time_zone=ZONE' on the standby"
             : null;
     }
 
@@ -61,13 +76,7 @@ public static class PromotionRisks
         var noWayBack = LacksWayBack(primary, standby)
             ? $"there is no way back, because MySQL {primary.Server} cannot follow {standby.Server}; upgrade the older side too"
             : null;
-
-        // A primary of 0.6.0 sends only the abbreviation of its zone, which cannot be taken over.
-        var zone = standby.Defaults.GetValueOrDefault(SettingsRecord.ZoneKey);
-        var noZone = zone is not null && primary.Defaults.GetValueOrDefault("time_zone", zone) is var theirs && theirs != zone
-            ? $"the primary's time zone is {Quoted.Of(theirs)}, and the standby's {zone}; upgrade the primary's agents"
-            : null;
-        return Joined(noWayBack, own, noZone);
+        return Joined(noWayBack, own);
     }
 
     /// <summary>The sentence that follows the result of a promotion with this caveat; empty without one.</summary>

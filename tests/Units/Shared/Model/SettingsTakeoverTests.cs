@@ -64,7 +64,21 @@ public sealed class SettingsTakeoverTests
         var plan = SettingsFollower.Plan(primary, standby, SettingValues.Empty, SettingsFollower.InForce(primary, standby));
 
         Assert.Equal(taken, string.Join(' ', plan.Missing.Select(one => $"{one.Name}={one.Primary}")));
-        Assert.Equal(defaults.Contains("JST", StringComparison.Ordinal), PromotionRisks.Caveat(primary, standby, []) is not null);
+    }
+
+    [Theory]
+    [InlineData("time_zone=JST", "UTC", "", true)]
+    [InlineData("time_zone=UTC", "Asia/Tokyo", "", true)]
+    [InlineData("time_zone=CST", "Asia/Shanghai", "", true)] // also Chicago's
+    [InlineData("time_zone=JST", "UTC", "time_zone=Asia/Tokyo", false)]
+    [InlineData("time_zone=UTC", "UTC", "", false)]
+    [InlineData("system_time_zone=Asia/Tokyo", "UTC", "", false)] // it is taken over
+    public void An_abbreviated_zone_of_the_primary_is_a_risk_unless_both_use_UTC(string defaults, string zone, string own, bool isRisk)
+    {
+        var primary = Side("") with { Defaults = Values(defaults) };
+        var standby = Side(own) with { Defaults = Values($"system_time_zone={zone}") };
+
+        Assert.Equal(isRisk, PromotionRisks.OfZone(primary, standby) is not null);
     }
 
     [Fact]
