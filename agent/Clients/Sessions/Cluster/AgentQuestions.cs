@@ -16,6 +16,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
 
     private readonly SharedQuery<bool> _listing = new();
     private readonly SharedQuery<bool> _indexing = new();
+    private readonly SourceCodeWatch _source = new();
 
     /// <summary>The transactions that <see cref="Code"/> includes. Null: the agent has not said.</summary>
     private GtidSet? _codeAsOf = GtidSet.Empty;
@@ -112,9 +113,15 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     /// <summary>False: the leader's agent did not answer. One that answers may be unable to tell.</summary>
     public Task<bool> UpdateCodeAsync() => _indexing.NextAsync(IndexAsync);
 
-    /// <summary>Before a login. Code that came and went while this proxy was idle would count against the new session.</summary>
-    public Task AwaitRecentCodeAsync() =>
-        Clock.Now - CodeAt < 2 * SessionProxy.Heartbeat ? Task.CompletedTask : UpdateCodeAsync().WaitAsync(Brief);
+    /// <summary>
+    /// Before a login. Code that came and went while this proxy was idle would count against a new session, and on a link's source it shows
+    /// only from the first index on.
+    /// </summary>
+    public Task AwaitRecentCodeAsync(bool isNewSession)
+    {
+        var isOld = isNewSession && Clock.Now - CodeAt >= 2 * SessionProxy.Heartbeat;
+        return isOld || (cluster.Gate.LeadsToSource && !_source.HasCounts) ? UpdateCodeAsync().WaitAsync(Brief) : Task.CompletedTask;
+    }
 
     /// <summary>
     /// Waits until <see cref="Code"/> has all that exists now on this connection's server. False: its agent has not told in time. Throws
@@ -188,7 +195,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         if (answer is { Code: { } code })
         {
             var index = code.Objects is null ? Code : new CodeIndex(code.Version, code.Objects);
-            Gone = Gone.Append(Code, CodeAt, index, answer.PassedCode);
+            Gone = Gone.Append(Code, CodeAt, index, _source.Passed(answer.SourceStatements, asked) ?? answer.PassedCode);
             Code = index;
             _codeAsOf = answer.CodeAsOf;
             Interlocked.MemoryBarrier();

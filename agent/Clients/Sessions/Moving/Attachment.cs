@@ -330,7 +330,7 @@ internal sealed class Attachment : IDisposable
     private async Task ConnectAsync(Gate gate)
     {
         var moves = Login.Account is not null;
-        await (moves ? Task.CompletedTask : _proxy.Agents.AwaitRecentCodeAsync()).WithoutThrowing();
+        await _proxy.Agents.AwaitRecentCodeAsync(isNewSession: !moves).WithoutThrowing();
         var copy = Locks.Copy;
         var news = _proxy.Cluster.News;
         var mayLogIn = !moves || await _check.VerifyAsync(gate);

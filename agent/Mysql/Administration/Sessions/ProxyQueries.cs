@@ -82,6 +82,21 @@ public static class ProxyQueries
         return (GtidSet.Parse(row.Text("executed")), GtidSet.Parse(row.Text("purged")));
     }
 
+    /// <summary>A view can be replaced, and a trigger goes with its table.</summary>
+    public static async Task<CodeStatements?> CodeStatementsAsync(DbConnection connection)
+    {
+        string[] creating = ["Com_create_procedure", "Com_create_function", "Com_create_trigger", "Com_create_view"];
+        string[] removing =
+        [
+            "Com_drop_procedure", "Com_drop_function", "Com_drop_trigger", "Com_drop_view", "Com_create_view", "Com_drop_table",
+            "Com_drop_db", "Com_rename_table",
+        ];
+        var names = string.Join(", ", creating.Union(removing).Select(name => Sql.Quoted(name)));
+        var rows = await connection.QueryAsync($"SHOW GLOBAL STATUS WHERE Variable_name IN ({names})");
+        var counts = rows.ToDictionary(row => row.First, row => row.Number("Value"));
+        return new CodeStatements(creating.Sum(name => counts[name]), removing.Sum(name => counts[name]));
+    }
+
     /// <summary>Whether each insert leaves an AUTO_INCREMENT column to the server. A trigger that names the column may set it.</summary>
     public static async Task<bool?> GenerateIdsAsync(DbConnection connection, IReadOnlyList<InsertTarget> inserts)
     {

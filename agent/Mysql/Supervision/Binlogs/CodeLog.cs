@@ -17,7 +17,6 @@ public sealed class CodeLog(string dataDirectory, Func<StoredDefinition, SqlTrai
     /// <summary>Each start of a server begins a new log, so reading begins with the log that lies this many bytes before the end.</summary>
     private const long LookBack = 16 << 20;
 
-    private const SqlTraits Anything = SqlTraits.NotRepeatable & ~SqlTraits.SetsSavepoint;
     private readonly Lock _lock = new();
     private readonly Queue<Change> _changes = [];
     private BinlogPosition _position = new(dataDirectory);
@@ -59,7 +58,7 @@ public sealed class CodeLog(string dataDirectory, Func<StoredDefinition, SqlTrai
             Follow();
             if (_unknown is null || !known.Contains(_unknown) || !known.Contains(purged))
             {
-                return Anything;
+                return SqlTraits.OfUnknownCode;
             }
 
             var changes = _changes.Where(change => !known.Contains(change.Gtid)).SkipWhile(change => change.Creates is null).ToList();
@@ -130,7 +129,9 @@ public sealed class CodeLog(string dataDirectory, Func<StoredDefinition, SqlTrai
         }
 
         var isCutOff = log.End - log.Start >= LongestStatement;
-        SqlTraits? creates = defines ? (isCutOff ? Anything : traitsOf(DefinitionIn(query))) : renames ? SqlTraits.None : null;
+        SqlTraits? creates = defines
+            ? (isCutOff ? SqlTraits.OfUnknownCode : traitsOf(DefinitionIn(query)))
+            : (renames ? SqlTraits.None : null);
         _changes.Enqueue(new Change(GtidOf(log), creates, removes));
         if (_changes.Count > MostChanges)
         {

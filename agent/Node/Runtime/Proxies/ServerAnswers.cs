@@ -64,14 +64,14 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
     /// <summary>The log is read after the catalog, so it has each statement that took code out of it.</summary>
     private async Task<AgentMessage> CodeAsync(string known, GtidSet? since)
     {
-        if (await _code.NextAsync(() => QueryAsync(_catalog, ReadCodeAsync, CatalogTimeout)) is not var (code, executed, purged))
+        if (await _code.NextAsync(() => QueryAsync(_catalog, ReadCodeAsync, CatalogTimeout)) is not var (code, executed, purged, counts))
         {
             return new();
         }
 
         var answer = new AgentMessage { Code = code.Version == known ? code with { Objects = null } : code };
         return log is null
-            ? answer
+            ? answer with { SourceStatements = counts }
             : answer with { CodeAsOf = executed, PassedCode = since is null ? null : log().PassedSince(since, purged) };
     }
 
@@ -84,7 +84,8 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
             _lastCode = CodeIndex.Summarize(definitions);
         }
 
-        return _lastCode is null ? null : new Catalog(_lastCode, executed, purged);
+        var counts = log is null ? await ProxyQueries.CodeStatementsAsync(connection) : null;
+        return _lastCode is null ? null : new Catalog(_lastCode, executed, purged, counts);
     }
 
     /// <summary>Tries twice, because the connection may be one to an earlier mysqld.</summary>
@@ -97,5 +98,5 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
     }
 
     /// <param name="Executed">Read before the code.</param>
-    private sealed record Catalog(StoredCode Code, GtidSet Executed, GtidSet Purged);
+    private sealed record Catalog(StoredCode Code, GtidSet Executed, GtidSet Purged, CodeStatements? Counts);
 }

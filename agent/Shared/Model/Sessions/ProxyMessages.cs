@@ -58,6 +58,9 @@ public sealed record AgentMessage
     /// <summary>What the code may do that was created after <see cref="ProxyMessage.CodeSince"/>. Null: none of it is gone.</summary>
     public SqlTraits? PassedCode { get; init; }
 
+    /// <summary>Takes the place of those two for a link's source. It was read after <see cref="Code"/>.</summary>
+    public CodeStatements? SourceStatements { get; init; }
+
     public GtidSet? Executed { get; init; }
 
     public bool? GenerateIds { get; init; }

@@ -38,4 +38,7 @@ public enum SqlTraits
     ReadsDiagnostics = ReadsWarnings | ReadsRowCount | ReadsFoundRows,
     LeavesState = SetsInsertId | TakesLock | ReleasesLock | SetsRole | SetsSavepoint | HidesState | Sets,
     NotRepeatable = LocksOrStores | LeavesState | ReadsDiagnostics,
+
+    /// <summary>What stored code may do whose text is not known.</summary>
+    OfUnknownCode = NotRepeatable & ~SetsSavepoint,
 }

@@ -5,6 +5,9 @@ namespace MySqlHa.Model;
 /// <param name="Objects">Null: the asking proxy has this version already.</param>
 public sealed record StoredCode(string Version, IReadOnlyList<CodeObject>? Objects);
 
+/// <summary>How many statements a server has begun that can add stored code to its catalog, and that can remove some.</summary>
+public sealed record CodeStatements(long Creating, long Removing);
+
 /// <param name="Name">For a trigger, that of its table.</param>
 /// <param name="Traits">With those of all objects that it uses.</param>
 /// <param name="IdSources">It reads LAST_INSERT_ID() after these inserts.</param>

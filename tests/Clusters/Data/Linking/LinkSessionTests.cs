@@ -69,6 +69,14 @@ public sealed class LinkSessionTests(LinkCluster cluster, ITestOutputHelper outp
         Assert.Equal("9", await local.AskAsync(Hour));
         Assert.Equal((RawClient.Closed, RawClient.Closed), (await holder.AskAsync("DO 1"), await utc.AskAsync(Hour)));
 
+        using var caller = await OpenAsync("DO 1");
+        await Old.DoAsync("CREATE PROCEDURE d.hides() CREATE TEMPORARY TABLE written (n INT) ENGINE = MEMORY");
+        await caller.DoAsync("CALL hides()");
+        await Old.DoAsync("DROP PROCEDURE d.hides");
+        _ = await ChangeAsync("switch");
+        Assert.Equal((RawClient.Closed, "9"), (await caller.AskAsync("TABLE written"), await local.AskAsync(Hour)));
+        _ = await ChangeAsync("back");
+
         await Old.RestartAsync();
         Assert.Equal(RawClient.Closed, await local.AskAsync(Hour));
         using var abandoned = await OpenAsync();

@@ -28,6 +28,24 @@ public sealed class GoneCodeTests
         Assert.Equal((expected, SqlTraits.None), (Review(Empty), Review(Empty)));
     }
 
+    [Theory]
+    [InlineData(1, 1, 0, true)]
+    [InlineData(1, 1, 59, true)]
+    [InlineData(1, 1, 61, false)]
+    [InlineData(1, 0, 1, false)]
+    [InlineData(0, 1, 1, false)]
+    public void Code_may_have_passed_on_a_source_that_drops_soon_after_it_creates(int created, int removed, int seconds, bool passed)
+    {
+        var source = new SourceCodeWatch();
+        var begin = new Instant(10);
+
+        Assert.Null(source.Passed(new CodeStatements(5, 7), begin));
+        Assert.Null(source.Passed(new CodeStatements(5 + created, 7), begin));
+        var traits = source.Passed(new CodeStatements(5 + created, 7 + removed), begin + TimeSpan.FromSeconds(seconds));
+
+        Assert.Equal(passed ? SqlTraits.OfUnknownCode : null, traits);
+    }
+
     [Fact]
     public void Such_code_may_have_called_the_code_of_that_index()
     {
