@@ -70,6 +70,7 @@ public sealed class LinkSessionTests(LinkCluster cluster, ITestOutputHelper outp
         Assert.Equal((RawClient.Closed, RawClient.Closed), (await holder.AskAsync("DO 1"), await utc.AskAsync(Hour)));
 
         using var caller = await OpenAsync("DO 1");
+        await Task.Delay(3000); // the proxy's index is newer than the other session's last statement
         await Old.DoAsync("CREATE PROCEDURE d.hides() CREATE TEMPORARY TABLE written (n INT) ENGINE = MEMORY");
         await caller.DoAsync("CALL hides()");
         await Old.DoAsync("DROP PROCEDURE d.hides");
