@@ -28,7 +28,7 @@ public sealed class BackupKeeper : IAsyncDisposable
     private readonly SemaphoreSlim _stopDue = new(0);
     private readonly ConcurrentQueue<GtidSet> _stops = [];
     private GtidSet? _lastStop;
-    private (bool Copies, string Gap) _asStandby = (false, "");
+    private bool _copiesAsStandby;
     private Task _cleared = Task.CompletedTask;
 
     public BackupKeeper(IBackupNode node, Func<Task> compareWithLeader, ILogger logger)
@@ -92,7 +92,9 @@ public sealed class BackupKeeper : IAsyncDisposable
             Repeat("survey and retire the backups", Minute, _surveys!.CheckAsync, _surveyDue),
             Repeat("record where its applier failed", Minute, RecordStopsAsync, _stopDue),
             Task.Run(_proofs!.RemoveLeftovers, CancellationToken.None),
-            Repeat("check whether the backups were compared", Minute, _proofs.CheckAsync, _proofDue));
+            Repeat("check whether the backups were compared", Minute, ProveAsync, _proofDue));
+
+        Task ProveAsync(CancellationToken ends) => _copies.FollowsGap ? Task.CompletedTask : _proofs.CheckAsync(ends);
 
         Task Repeat(
             string what, TimeSpan every, Func<CancellationToken, Task> round, SemaphoreSlim? wake = null) =>
@@ -162,6 +164,8 @@ public sealed class BackupKeeper : IAsyncDisposable
             {
                 ListBackupsRequest => await ListAsync(vault, cancellation),
                 KeepKeyRequest keep => await KeepAsync(vault, keep.Answer, cancellation),
+                VerifyBackupsRequest when _copies!.FollowsGap =>
+                    Refused("backup-runs", "a base copy comes first, because the archived log has a gap; add --queue to wait for it"),
                 VerifyBackupsRequest => _proofs!.Begin(),
                 _ => _copies!.Begin(),
             };
@@ -243,25 +247,23 @@ public sealed class BackupKeeper : IAsyncDisposable
     {
         Wake(_copyDue);
         Wake(_surveyDue);
-        if (_asStandby.Copies)
+        if (_copiesAsStandby)
         {
             Wake(_proofDue);
         }
     }
 
-    /// <summary>A standby may be promoted at any moment, so its new data is backed up at once. So are new ids.</summary>
+    /// <summary>A standby may be promoted at any moment, so its new data is backed up at once. So are new ids, and a gap.</summary>
     private Task WatchStandbyAsync(CancellationToken cancellation)
     {
         var copies = _node.View is { Standby.Phase: StandbyPhase.Following } view
             && BaseCopying.Copier(view) == view.Self;
-        var now = (copies, copies ? BaseCopying.GapOf(_node.View) : "");
-        var isDue = BaseCopying.IsOwnJob(_node.View) && _copies!.FollowsResult(_node.View);
-        if (isDue || (copies && now != _asStandby))
+        if (_copies!.FollowsResult || _copies.FollowsGap || (copies && !_copiesAsStandby))
         {
             Wake(_copyDue);
         }
 
-        _asStandby = now;
+        _copiesAsStandby = copies;
         return Task.CompletedTask;
     }
 

@@ -24,6 +24,15 @@ internal static class BackupSchedule
     public static bool MayBeginProof(ClusterView view) =>
         !RebootsInWindow(view) && Others(view).All(other => other.BackupWork is null);
 
+    /// <summary>
+    /// The transactions that the archived log lacks, as reported by the leader; only a new base copy contains them. Empty: none.
+    /// </summary>
+    public static string GapOf(ClusterView? view)
+    {
+        var problems = view?.Members.SelectMany(member => member.Problems);
+        return problems?.FirstOrDefault(problem => problem.Code == "backup-gap")?.Text ?? "";
+    }
+
     /// <summary>The member whose proof comes before this node's queued one; null: none.</summary>
     public static MemberView? ProofAhead(ClusterView view)
     {

@@ -44,9 +44,13 @@ internal sealed class BaseCopying(
     public string? Error { get; private set; }
 
     /// <summary>Whether a copy is due now for a result that the log lacks; see <see cref="DataChecks.CopyAfter"/>.</summary>
-    public bool FollowsResult(ClusterView view) =>
-        view.Member(view.Self)?.Checks?.CopyAfter is { } after && !(_newest >= after)
-        && turn.Doing is null && DateTimeOffset.UtcNow >= _notBefore;
+    public bool FollowsResult => MayBegin && node.View!.Member(node.View.Self)?.Checks?.CopyAfter is { } after && !(_newest >= after);
+
+    /// <summary>Whether a copy is due now because the archived log has a gap. Until then, no later moment can be restored.</summary>
+    public bool FollowsGap => MayBegin && BackupSchedule.GapOf(node.View) is { Length: > 0 } gap && gap != _madeFor;
+
+    private bool MayBegin =>
+        IsOwnJob(node.View) && BackupSchedule.MayBeginCopy(node.View) && turn.Doing is null && DateTimeOffset.UtcNow >= _notBefore;
 
     /// <summary>Makes a copy if one is due.</summary>
     public async Task CheckAsync(CancellationToken cancellation)
@@ -162,7 +166,7 @@ internal sealed class BaseCopying(
         var age = DateTimeOffset.UtcNow - newest;
         var isNotEnough = newest < NeededAfter || newest < ReplaceAfter || newest < view.Member(view.Self)?.Checks?.CopyAfter;
         var isOfOtherSeries = HasLeadersSeries(view, view.Self) && newest < view.SeriesChangedAt;
-        var isDue = IsDue(age, settings.Every, GapOf(view), _madeFor) || isNotEnough || isOfOtherSeries;
+        var isDue = IsDue(age, settings.Every, BackupSchedule.GapOf(view), _madeFor) || isNotEnough || isOfOtherSeries;
         if (!isDue)
         {
             ClearProblems();
@@ -187,19 +191,10 @@ internal sealed class BaseCopying(
 
     /// <param name="age">The age of the newest copy; null: there is none.</param>
     /// <param name="every">The interval.</param>
-    /// <param name="gap">The result of <see cref="GapOf"/>.</param>
+    /// <param name="gap">The result of <see cref="BackupSchedule.GapOf"/>.</param>
     /// <param name="madeFor">The gap that this node's last copy was made for.</param>
     internal static bool IsDue(TimeSpan? age, TimeSpan every, string gap, string madeFor) =>
         age is null || age > every || (gap.Length > 0 && gap != madeFor);
-
-    /// <summary>
-    /// The transactions that the archived log lacks, as reported by the leader; only a new base copy contains them. Empty: none.
-    /// </summary>
-    public static string GapOf(ClusterView? view)
-    {
-        var problems = view?.Members.SelectMany(member => member.Problems);
-        return problems?.FirstOrDefault(problem => problem.Code == "backup-gap")?.Text ?? "";
-    }
 
     /// <summary>For the page and the metrics. A storage error is only logged, because the next copy counts again.</summary>
     private async Task CountAsync(BackupVault vault, CancellationToken cancellation)
@@ -283,7 +278,7 @@ internal sealed class BaseCopying(
             }
 
             Error = null;
-            var gap = GapOf(node.View);
+            var gap = BackupSchedule.GapOf(node.View);
             _copying.Restart();
             var needsFollower = !isRequested && node.View is not { Standalone: true };
             _ = turn.WatchAsync(ends, isRequested, needsFollower);

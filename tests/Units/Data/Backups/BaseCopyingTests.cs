@@ -22,9 +22,9 @@ public sealed class BaseCopyingTests
     public void The_gap_is_read_from_the_leaders_problems()
     {
         var view = SampleCluster.SeenByLeader;
-        Assert.Equal("", BaseCopying.GapOf(view));
+        Assert.Equal("", BackupSchedule.GapOf(view));
         var leader = view.Members[0] with { Problems = [new Reason("backups", "late"), new Reason("backup-gap", "lacks 1-5")] };
-        Assert.Equal("lacks 1-5", BaseCopying.GapOf(view with { Members = view.Members.SetItem(0, leader) }));
+        Assert.Equal("lacks 1-5", BackupSchedule.GapOf(view with { Members = view.Members.SetItem(0, leader) }));
     }
 
     [Theory]
