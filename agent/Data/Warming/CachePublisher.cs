@@ -1,4 +1,3 @@
-using System.Text.Json;
 using MySqlHa.Connections;
 using MySqlHa.Tables;
 
@@ -12,7 +11,7 @@ namespace MySqlHa.Warming;
 public sealed class CachePublisher(
     ServerAccess agent, string directory, CancellationToken cancellation) : IAsyncDisposable
 {
-    public const string Variable = "mysqlha_working_set";
+    public const string Variable = "mysqlha_sealed_working_set";
 
     /// <summary>Clients read fewer pages from a disk within a fraction of a second.</summary>
     private const int FewPages = 1024;
@@ -54,8 +53,7 @@ public sealed class CachePublisher(
             {
                 var reader = new WorkingSetReader(server, directory, (int)pool.Number("size"));
                 var set = await reader.ReadAsync(cached);
-                var text = JsonSerializer.Serialize(set, WorkingSetJson.Default.ListHotIndex);
-                _ = await server.RunAsync($"SET @{Variable} = {Sql.Quoted(text)}");
+                _ = await server.RunAsync($"SET @{Variable} = {Sql.Quoted(SealedWorkingSet.Seal(set, agent))}");
 
                 // The variable lasts as long as its session, so the previous session ends instead.
                 ending = _offering;

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Diagnostics;
-using System.Text.Json;
 using MySqlHa.Connections;
 using MySqlHa.Tables;
 
@@ -44,7 +43,7 @@ public sealed class CacheWarmer(ServerAccess agent, double share, CancellationTo
 
         await using var server = new TableReader(agent, cancellation);
         var pool = (await server.RunAsync($"SET SESSION transaction_isolation = 'READ-UNCOMMITTED', lock_wait_timeout = 1; {Pool}"))[0];
-        var workingSet = JsonSerializer.Deserialize(offered, WorkingSetJson.Default.ListHotIndex)!;
+        var workingSet = SealedWorkingSet.Open(offered, agent);
         var parts = PartsThatFit(workingSet, CachePublisher.ShareOf(pool.Number("pages")));
         BeginRound(parts, pool.Flag("evicts"));
 

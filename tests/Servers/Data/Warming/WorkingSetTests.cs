@@ -52,6 +52,11 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
         _ = await publisher.SaveAsync(offers: true);
         await leader.LeadAsync(acknowledgements: 0);
 
+        await using var observer = await leader.AgentAsync();
+        var shown = await observer.RowAsync(
+            $"SELECT VARIABLE_VALUE FROM performance_schema.user_variables_by_thread WHERE VARIABLE_NAME = '{CachePublisher.Variable}'");
+        Assert.True(Convert.FromBase64String(shown.First).AsSpan().IndexOf("moments"u8) < 0, "the working set is not encrypted");
+
         var source = ServerAccess.At(leader.Options.Host, leader.Options.Port, MysqldTemplate.Accounts.Cloning);
         var size = await new CacheWarmer(TestNode.Access(follower.Options), share: 1, ends).RoundAsync(source, () => true);
         var warmed = await ReadsAsync(follower, hot: true);
