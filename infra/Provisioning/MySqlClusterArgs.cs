@@ -62,7 +62,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("jumpHost")]
     public Input<string>? JumpHost { get; set; }
 
-    /// <summary>The jump host's public key, as in known_hosts after the name: <c>ssh-ed25519 AAAA…</c>.</summary>
+    /// <summary>Needed with a jump host: its public key, as in known_hosts after the name: <c>ssh-ed25519 AAAA…</c>.</summary>
     [Input("jumpHostKey")]
     public Input<string>? JumpHostKey { get; set; }
 

@@ -39,8 +39,10 @@ public sealed class JumpHostTests(StackFixture fixture) : IClassFixture<StackFix
         var (good, told) = await fixture.UpAsync(settings);
         Assert.True(good, told);
         Assert.DoesNotContain("did not tell its address", told, StringComparison.Ordinal);
-        var throughJump = new HttpCensus(() => new JumpHostHandler(JumpHost.Parse(settings["jumpHost"])!, key));
+        var throughJump = new HttpCensus(() => new JumpHostHandler(JumpHost.Parse(settings["jumpHost"], hostKey)!, key));
         Assert.Equal(Cidr.OfHost(jump.Record.Address), await throughJump.JumpHostAddressAsync());
+        using var foreign = new JumpHostHandler(JumpHost.Parse(settings["jumpHost"], "ssh-ed25519 AAAA")!, key);
+        Assert.Null(await foreign.OwnAddressAsync());
 
         // Connect as the outputs describe, with the password file on the leader.
         var leader = fixture.At(fixture.Output("leaderIp"));

@@ -27,8 +27,13 @@ internal sealed class JumpHostHandler : DelegatingHandler
         {
             KeepAliveInterval = Timeout,
         };
-        _ssh.HostKeyReceived += (_, seen) =>
-            seen.CanTrust = host.Key is null || Convert.ToBase64String(seen.HostKey) == host.Key.Split(' ')[1];
+
+        // A server has a key of each type, and shows the one that the client prefers.
+        var known = host.Key.Split(' ');
+        var algorithms = _ssh.ConnectionInfo.HostKeyAlgorithms;
+        string[] wanted = known[0] == "ssh-rsa" ? ["rsa-sha2-512", "rsa-sha2-256"] : [known[0]];
+        algorithms.Keys.Except(wanted).ToList().ForEach(other => algorithms.Remove(other));
+        _ssh.HostKeyReceived += (_, seen) => seen.CanTrust = Convert.ToBase64String(seen.HostKey) == known[1];
         InnerHandler = new SocketsHttpHandler
         {
             UseProxy = false,

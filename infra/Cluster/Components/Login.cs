@@ -61,7 +61,7 @@ internal sealed class Login : ComponentResource
                 Port = jump.Port,
                 User = jump.User,
                 PrivateKey = _jumpHostKey!,
-                HostKey = jump.Key.OrNothing(),
+                HostKey = jump.Key,
                 DialErrorLimit = DialErrors,
                 PerDialTimeout = 15,
             };

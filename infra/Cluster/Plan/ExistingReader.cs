@@ -47,13 +47,13 @@ internal static partial class ExistingReader
 
     private static JumpHost? JumpHostOf(ValueReader read)
     {
+        var key = read.Optional("jumpHostKey", HostKeyPattern(), "a public key like ssh-ed25519 AAAA…, without a leading host name");
         JumpHost? host = null;
-        if (read.Raw("jumpHost") is { } text && (host = JumpHost.Parse(text)) is null)
+        if (read.Raw("jumpHost") is { } text && (host = JumpHost.Parse(text, key ?? "")) is null)
         {
             read.Refuse("jumpHost", $"'{text}'", "use user@host or user@host:port");
         }
 
-        var key = read.Optional("jumpHostKey", HostKeyPattern(), "a public key like ssh-ed25519 AAAA…, without a leading host name");
         foreach (var part in JumpHostKeys.Where(part => read.Has(part) && !read.Has("jumpHost")))
         {
             read.Refuse(part, "is given without jumpHost", "set both or neither");
@@ -70,7 +70,15 @@ internal static partial class ExistingReader
                 "jumpHost", $"'{host}'", "its key is missing: run `pulumi config set --secret jumpHostPrivateKey < FILE`");
         }
 
-        return host is null ? null : host with { Key = key };
+        if (host is not null && !read.Has("jumpHostKey"))
+        {
+            read.Refuse(
+                "jumpHost",
+                $"'{host}'",
+                "it cannot be verified: set jumpHostKey to the text of /etc/ssh/ssh_host_ed25519_key.pub on that machine");
+        }
+
+        return host;
     }
 
     private static void CheckNetwork(ValueReader read, Settings settings)

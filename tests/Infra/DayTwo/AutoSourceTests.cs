@@ -97,6 +97,7 @@ public sealed class AutoSourceTests
         if (hasJumpHost)
         {
             keys["jumpHost"] = "me@jump.example.com";
+            keys["jumpHostKey"] = "ssh-ed25519 AAAA";
             keys["jumpHostPrivateKey"] = "-----BEGIN OPENSSH PRIVATE KEY-----\nx\n";
         }
 

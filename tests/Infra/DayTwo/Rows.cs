@@ -13,7 +13,10 @@ internal static class Rows
     private static readonly (string Key, string? Value)[] Balanced = [("loadBalancer", "internal"), ("clientsFrom", Clients)];
 
     private static readonly (string Key, string? Value)[] JumpHost =
-        [("jumpHost", "me@jump.example.com"), ("jumpHostPrivateKey", "-----BEGIN OPENSSH PRIVATE KEY-----\nx\n")];
+    [
+        ("jumpHost", "me@jump.example.com"), ("jumpHostKey", "ssh-ed25519 AAAA"),
+        ("jumpHostPrivateKey", "-----BEGIN OPENSSH PRIVATE KEY-----\nx\n"),
+    ];
 
     private static readonly (string Key, string? Value)[] Restore =
         [("restoreFrom", "s3://shop-backups/mysql"), ("restoreKey", "MYSQLHA-BACKUP-KEY-1 a a")];
@@ -80,7 +83,7 @@ internal static class Rows
         One("subnetIds", "into subnets that exist", """["subnet-0000000a", "subnet-0000000b", "subnet-0000000c"]"""),
         One("publicAddresses", "none any more", "false"),
         Many("jumpHost", "a first one", JumpHost),
-        Many("jumpHostKey", "a first one with its key", [.. JumpHost, ("jumpHostKey", "ssh-ed25519 AAAA")]),
+        Many("jumpHostKey", "a first one with its key", JumpHost),
         Many("jumpHostPrivateKey", "a key for it", JumpHost),
         One("iops", "more", "6000", ("iops", "3000")),
         One("throughput", "more", "500", ("throughput", "125")),

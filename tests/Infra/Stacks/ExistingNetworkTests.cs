@@ -183,6 +183,7 @@ public sealed class ExistingNetworkTests
     [InlineData("publicAddresses", "false", "publicAddresses 'false': machines in a new VPC need public addresses to download MySQL")]
     [InlineData("jumpHost", "jump", "jumpHost 'jump': use user@host or user@host:port")]
     [InlineData("jumpHost", "me@jump", "jumpHost 'me@jump': its key is missing: run `pulumi config set --secret jumpHostPrivateKey")]
+    [InlineData("jumpHost", "me@jump", "jumpHost 'me@jump': it cannot be verified: set jumpHostKey")]
     [InlineData("jumpHostKey", "ssh-ed25519 AAAA", "jumpHostKey is given without jumpHost: set both or neither")]
     [InlineData("kmsKeyId", "key", "kmsKeyId 'key': use the id, the ARN or the alias (alias/NAME) of a KMS key")]
     [InlineData(
