@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Globalization;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
@@ -18,18 +19,32 @@ internal static class UserCommand
 
     private static readonly Option<string> For = new("--for")
     {
-        Description = "exporter: monitoring; cdc: readers of the binary log; "
-            + "schema-change: gh-ost, pt-online-schema-change; backup: dumps;"
-            + " operator: a person who administers the databases",
+        Description = "What the account is for. " + string.Join(". ", UserRules.Purposes.Select(
+            purpose => $"{purpose}: {UserRules.RightsOf(purpose, schema: null)}")),
         HelpName = "WHAT",
         Required = true,
     };
 
     private static readonly Option<string?> Schema = new("--schema")
     {
-        Description = "Schema that belongs to the tool, with more rights: "
-            + "exporter may run procedures there, cdc may do everything",
+        Description = "The only schema of a reader, or one with more rights: exporter may run procedures there, cdc may do everything",
         HelpName = "NAME",
+    };
+
+    private static readonly Option<int?> MaxConnections = new("--max-connections")
+    {
+        Description = "Most connections of the account to each node's server",
+        HelpName = "N",
+    };
+
+    private static readonly Option<bool> All = new("--all")
+    {
+        Description = "Also show the application's account, and the accounts and roles that were made by SQL",
+    };
+
+    private static readonly Option<bool> Password = new("--password")
+    {
+        Description = "Also replace a password that was set with ALTER USER by the one in client.cnf",
     };
 
     private static readonly Option<bool> Finish = new("--finish")
@@ -37,31 +52,39 @@ internal static class UserCommand
         Description = "End the old password for good; run this when all clients have the new one",
     };
 
-    static UserCommand() => For.TakeOneOf([.. UserRules.Purposes]);
+    static UserCommand()
+    {
+        For.TakeOneOf([.. UserRules.Purposes]);
+        MaxConnections.Validators.Add(result =>
+        {
+            if (result.Tokens is [var token] && !IsConnectionLimit(token.Value))
+            {
+                result.AddError($"--max-connections: '{PlainText.OneLine(token.Value)}' is not from 1 to {UserRules.MostConnections}");
+            }
+        });
+    }
 
     public static Command Build()
     {
         var add = new Command(
             "add", "Creates an account and prints its password, which is not stored anywhere")
         {
-            Name, For, Schema,
+            Name, For, Schema, MaxConnections,
         };
         add.Validators.Add(ValidateAdd);
-        var list = new Command("list", "Lists the accounts");
+        var list = new Command("list", "Lists the accounts") { All };
         var remove = new Command(
-            "remove", "Removes an account, and ends its sessions on the leader")
+            "remove", "Removes an account, and ends its sessions on every node")
         {
             Name,
         };
         var password = new Command(
             "password",
-            "Generates a new password for an account and prints it; the old one stops working")
+            "Generates a new password for an account and prints it; the old one and its sessions end")
         {
             Name,
         };
-        var repair = new Command(
-            "repair",
-            "Restores the application account's rights and the password that is in client.cnf");
+        var repair = new Command("repair", "Restores the application account's rights, and unlocks it") { Password };
         var rotate = new Command(
             "rotate",
             "Gives the application's account a new password; the old one works until --finish")
@@ -71,13 +94,13 @@ internal static class UserCommand
         return new Command(
             "user",
             "MySQL accounts for tools: monitoring, change data capture, backups, schema changes, "
-            + "operators")
+            + "operators, reports")
         {
             Asks(add, AddRequestOf),
-            Asks(list, _ => new ListUsersRequest(0)),
+            Asks(list, parse => new ListUsersRequest(0, parse.GetValue(All))),
             Asks(remove, parse => new RemoveUserRequest(0, NameOf(parse)), IsRemovalAgreed),
             Asks(password, parse => new UserPasswordRequest(0, NameOf(parse))),
-            Asks(repair, _ => new RepairUserRequest(0), IsRepairAgreed),
+            Asks(repair, parse => new RepairUserRequest(0, parse.GetValue(Password)), IsRepairAgreed),
             Asks(rotate, RotationRequestOf),
         };
     }
@@ -104,7 +127,13 @@ internal static class UserCommand
     private static string NameOf(ParseResult parse) => parse.GetRequiredValue(Name);
 
     private static UserRequest AddRequestOf(ParseResult parse) =>
-        new AddUserRequest(0, NameOf(parse), parse.GetRequiredValue(For), parse.GetValue(Schema));
+        new AddUserRequest(0, NameOf(parse), parse.GetRequiredValue(For), parse.GetValue(Schema))
+        {
+            MaxConnections = parse.GetValue(MaxConnections),
+        };
+
+    private static bool IsConnectionLimit(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var most) && most is >= 1 and <= UserRules.MostConnections;
 
     private static UserRequest RotationRequestOf(ParseResult parse) =>
         parse.GetValue(Finish) ? new FinishRotationRequest(0) : new RotatePasswordRequest(0);
@@ -124,7 +153,7 @@ internal static class UserCommand
             + "and one that was set with ALTER USER stops working.",
             "If others know the password in client.cnf, run 'mysqlha user rotate' first.",
         ];
-        return Confirmation.IsAgreed(parse, warning, "the command's name", "repair");
+        return !parse.GetValue(Password) || Confirmation.IsAgreed(parse, warning, "the command's name", "repair");
     }
 
     private static Command Asks(
@@ -172,10 +201,11 @@ internal static class UserCommand
             return ExitCodes.Ok;
         }
 
-        var table = new TextTable("NAME", "FOR", "SCHEMA") { NoWrap = true };
+        var table = new TextTable("NAME", "FOR", "SCHEMA", "HOST", "LIMIT") { NoWrap = true };
         foreach (var one in users)
         {
-            table.Add(one.Name, one.For, one.Schema ?? "-");
+            var limit = one.Locked ? "locked" : one.MaxConnections?.ToString("0 'connections'", CultureInfo.InvariantCulture);
+            table.Add(one.Name, one.For, one.Schema ?? "-", one.Host ?? "%", limit ?? "-");
         }
 
         table.WriteTo(output);

@@ -39,14 +39,21 @@ internal static class QueriesCommand
         Description = "Show the newest entries of the slow query log, with their values",
     };
 
-    private static readonly Argument<long> Session = new("SESSION")
+    private static readonly Argument<string> Session = new("SESSION")
     {
-        Description = "Number of the session, as shown by 'mysqlha queries' and SHOW PROCESSLIST",
+        Description = "The session as 'mysqlha queries' shows it, or its number in SHOW PROCESSLIST",
     };
 
     static QueriesCommand()
     {
         By.TakeOneOf([.. ServerLoad.Orders]);
+        Session.Validators.Add(result =>
+        {
+            if (result.Tokens is [var token] && SessionIn(token.Value) is null)
+            {
+                result.AddError($"SESSION: '{PlainText.OneLine(token.Value)}' is no session; copy it from 'mysqlha queries'");
+            }
+        });
         Top.Validators.Add(result =>
         {
             if (result.Tokens is [var token] && !IsStatementCount(token.Value))
@@ -83,7 +90,21 @@ internal static class QueriesCommand
             Session, On,
         };
         return command.SendsRequest((parse, view) =>
-            new KillRequest(0, MemberOf(view, parse.GetValue(On)).Id, parse.GetValue(Session)));
+        {
+            var (number, stamp) = SessionIn(parse.GetRequiredValue(Session))!.Value;
+            return new KillRequest(0, MemberOf(view, parse.GetValue(On)).Id, number) { Stamp = stamp };
+        });
+    }
+
+    private static string NameOf(SessionView session) =>
+        string.Create(CultureInfo.InvariantCulture, $"{session.Id}{(session.Stamp is null ? "" : "/")}{session.Stamp}");
+
+    /// <summary>Reverses <see cref="NameOf"/>. Null: the text is no session.</summary>
+    private static (long Number, string? Stamp)? SessionIn(string text)
+    {
+        var parts = text.Split('/', 2);
+        var isNumber = long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+        return isNumber && parts[^1].Length > 0 ? (number, parts.ElementAtOrDefault(1)) : null;
     }
 
     private static bool IsStatementCount(string text) =>
@@ -160,10 +181,10 @@ internal static class QueriesCommand
         {
             output.WriteLine();
             output.WriteLine(PlainText.OneLine(
-                $"session {waits.Id} ({waits.Account}) has waited {Time(waits.Milliseconds)} for "
+                $"session {NameOf(waits)} ({waits.Account}) has waited {Time(waits.Milliseconds)} for "
                 + $"{on}: {Short(waits.Doing)}"));
             output.WriteLine("  " + PlainText.OneLine(
-                $"session {blocks.Id} ({blocks.Account}) holds it, "
+                $"session {NameOf(blocks)} ({blocks.Account}) holds it, "
                 + $"for {Time(blocks.Milliseconds)}: {Short(blocks.Doing)}"));
         }
 
@@ -205,8 +226,7 @@ internal static class QueriesCommand
             var table = new TextTable("SESSION", "ACCOUNT", "FOR", "STATEMENT");
             foreach (var one in running)
             {
-                var id = one.Id.ToString(CultureInfo.InvariantCulture);
-                table.Add(id, one.Account, Time(one.Milliseconds), one.Doing);
+                table.Add(NameOf(one), one.Account, Time(one.Milliseconds), one.Doing);
             }
 
             table.WriteTo(output);

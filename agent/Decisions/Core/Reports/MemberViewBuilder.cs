@@ -101,6 +101,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
             TimeZones = report?.Notes?.TimeZones,
             TimeZonesChangedAt = report?.Notes?.TimeZonesChangedAt,
             PasswordRotation = report?.Notes?.Password,
+            ToolLogins = report?.Notes?.ToolLogins,
             OneFlush = report?.Notes?.OneFlush,
             NeedsReboot = report?.Machine?.Need,
             Rebooting = node.State.Rolling?.RebootOf(info.Id) is not null,

@@ -81,15 +81,15 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
             case UserPasswordRequest change:
                 var password = order.NewPassword();
                 return await ToolAccounts.ChangePasswordAsync(connection, change.Name, password);
-            case RepairUserRequest:
+            case RepairUserRequest repair:
                 var application = await ApplicationPassword.CurrentAsync(connection, order);
-                return await ToolAccounts.RepairAsync(connection, application);
+                return await ToolAccounts.RepairAsync(connection, application, repair.Password);
             case RotatePasswordRequest:
                 return await ApplicationPassword.RotateAsync(connection, order);
             case FinishRotationRequest:
                 return await ApplicationPassword.FinishAsync(connection, order);
-            case ListUsersRequest:
-                return await ToolAccounts.AnswerListAsync(connection);
+            case ListUsersRequest list:
+                return await ToolAccounts.AnswerListAsync(connection, list.All, order.Accounts.Application?.User);
             default:
                 throw new InvalidOperationException($"unknown request type {request.GetType().Name}");
         }

@@ -135,6 +135,17 @@ public static class Rights
         .. SystemTables(user),
     ];
 
+    /// <summary>Without EXECUTE, because a routine can write with its definer's rights.</summary>
+    /// <param name="schema">Null: all of the users' schemas.</param>
+    internal static IReadOnlyList<string> Reader(string user, string? schema) => schema is not null
+        ? [$"GRANT SELECT, SHOW VIEW ON {Sql.Name(schema)}.* TO {user}"]
+        :
+        [
+            $"GRANT SELECT, SHOW VIEW ON *.* TO {user}",
+            .. Without("SELECT, SHOW VIEW", user, "mysql", "mysqlha", Election, "sys"),
+            .. Without("SELECT", user, "performance_schema"),
+        ];
+
     /// <summary>Accounts without SYSTEM_USER can neither alter this account nor act as it.</summary>
     internal static string Shield(string user) => $"GRANT SYSTEM_USER ON *.* TO {user}";
 

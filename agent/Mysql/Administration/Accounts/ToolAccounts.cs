@@ -15,42 +15,55 @@ internal static class ToolAccounts
 {
     private const string All =
         """
-        SELECT u.User AS user, u.account_locked AS locked,
+        SELECT u.User AS user, u.Host AS host, u.account_locked AS locked, u.max_user_connections AS connections,
             JSON_UNQUOTE(JSON_EXTRACT(u.User_attributes, '$.metadata.mysqlha.for')) AS purpose,
             JSON_UNQUOTE(JSON_EXTRACT(u.User_attributes, '$.metadata.mysqlha.schema')) AS `schema`,
             EXISTS (SELECT 1 FROM mysql.global_grants g WHERE g.USER = u.User AND g.HOST = u.Host AND g.PRIV = 'SYSTEM_USER') AS shielded
-          FROM mysql.user u WHERE u.Host = '%'
+          FROM mysql.user u
         """;
 
-    private static string Sessions(string user) =>
-        $"SELECT ID AS id FROM information_schema.PROCESSLIST WHERE USER = {Sql.Quoted(user)}";
+    private const string ForAnyHost = $"{All} WHERE u.Host = '%'";
 
-    public static async Task<ImmutableArray<UserView>> ListAsync(DbConnection connection)
+    public static async Task<ImmutableArray<UserView>> ListAsync(DbConnection connection) =>
+        Sorted((await connection.QueryAsync(ForAnyHost)).Where(IsOurs).Select(row => ViewOf(row, row.Text("purpose"), row["schema"])));
+
+    public static async Task<OperatorAnswer> AnswerListAsync(DbConnection connection, bool all, string? application)
     {
-        var ours = (await connection.QueryAsync(All)).Where(IsOurs);
-        var users = ours.Select(r => new UserView(r.Text("user"), r.Text("purpose"), r["schema"]));
-        return [.. users.OrderBy(user => user.Name, StringComparer.Ordinal)];
+        var users = await ListAsync(connection);
+        var text = string.Create(CultureInfo.InvariantCulture, $"{users.Length} accounts of tools");
+        if (all)
+        {
+            var others = from row in await connection.QueryAsync(All)
+                         where !IsOurs(row) && !IsSystems(row)
+                         select ViewOf(row, (row.Text("user"), row.Text("host")) == (application, "%") ? "application" : "sql", null);
+            var count = users.Length;
+            users = Sorted([.. users, .. others]);
+            text += string.Create(CultureInfo.InvariantCulture, $", and {users.Length - count} others");
+        }
+
+        return Done("users", text) with { Users = users };
     }
 
-    public static async Task<OperatorAnswer> AnswerListAsync(DbConnection connection)
-    {
-        var all = await ListAsync(connection);
-        var text = string.Create(CultureInfo.InvariantCulture, $"{all.Length} accounts of tools");
-        return Done("users", text) with { Users = all };
-    }
-
-    /// <summary>Restores the account in client.cnf as in a new cluster.</summary>
-    public static async Task<OperatorAnswer> RepairAsync(DbConnection connection, MysqlAccount application)
+    /// <summary>Restores the account in client.cnf. A client may have replaced its password because that has leaked.</summary>
+    public static async Task<OperatorAnswer> RepairAsync(DbConnection connection, MysqlAccount application, bool resetsPassword)
     {
         await RequireAcknowledgementsAsync(connection);
-        foreach (var statement in BootstrapSql.ApplicationAccount(application))
+        var name = application.User;
+        var user = AccountStatements.Account(name, "%");
+        var keepsPassword = !resetsPassword && await connection.QueryAsync(AccountStatements.Named([name])) is [_];
+        var statements = keepsPassword
+            ? [$"ALTER USER {user} ACCOUNT UNLOCK", .. Rights.Application(user)]
+            : BootstrapSql.ApplicationAccount(application);
+        foreach (var statement in statements)
         {
             await connection.ExecuteAsync(statement);
         }
 
-        await AllowInspectingAsync(connection, application.User, always: true);
-        var name = application.User;
-        var text = $"the account {Shown(name)} has its rights and the password in client.cnf again";
+        await AllowInspectingAsync(connection, name, always: true);
+        var text = keepsPassword
+            ? $"the account {Shown(name)} has its rights again, and keeps its password."
+                + " If that in client.cnf is refused, run 'mysqlha user rotate'"
+            : $"the account {Shown(name)} has its rights and the password in client.cnf again";
         return Done("user-repaired", text) with { User = name };
     }
 
@@ -77,7 +90,7 @@ internal static class ToolAccounts
 
         await RequireAcknowledgementsAsync(connection);
         var user = AccountStatements.Account(add.Name, "%");
-        var all = await connection.QueryAsync(All);
+        var all = await connection.QueryAsync(ForAnyHost);
         if (all.FirstOrDefault(r => r.Text("user") == add.Name) is { } there)
         {
             var isIncomplete = IsOurs(there) && there.Text("locked") == "Y";
@@ -99,15 +112,17 @@ internal static class ToolAccounts
 
         var marks = new Dictionary<string, ToolMark> { ["mysqlha"] = new(add.For, add.Schema) };
         var mark = JsonSerializer.Serialize(marks, ToolJson.Default.DictionaryStringToolMark);
+        var limit = string.Create(CultureInfo.InvariantCulture, $"WITH MAX_USER_CONNECTIONS {add.MaxConnections ?? 0}");
         await connection.ExecuteAsync(
-            $"CREATE USER {user} IDENTIFIED BY {Sql.Quoted(password)} PASSWORD EXPIRE NEVER ACCOUNT LOCK ATTRIBUTE {Sql.Quoted(mark)}");
+            $"CREATE USER {user} IDENTIFIED BY {Sql.Quoted(password)} {limit} PASSWORD EXPIRE NEVER ACCOUNT LOCK"
+            + $" ATTRIBUTE {Sql.Quoted(mark)}");
         foreach (var statement in StatementsOf(add, user))
         {
             await connection.ExecuteAsync(statement);
         }
 
         await connection.ExecuteAsync($"ALTER USER {user} ACCOUNT UNLOCK");
-        var text = $"the account {Shown(add.Name)} for {add.For} was created";
+        var text = $"the account {Shown(add.Name)} for {add.For} was created; it may {UserRules.RightsOf(add.For, add.Schema)}";
         return Done("user-added", text) with { User = add.Name, Password = password };
     }
 
@@ -120,8 +135,8 @@ internal static class ToolAccounts
         }
 
         await connection.ExecuteAsync(AccountStatements.Drop(AccountStatements.Account(name, "%")));
-        _ = await Kills.AllAsync(connection, Sessions(name));
-        return Done("user-removed", $"the account {Shown(name)} was removed") with { User = name };
+        var text = $"the account {Shown(name)} was removed";
+        return Done("user-removed", text) with { User = name, ToolLogins = await DigestAsync(connection) };
     }
 
     public static async Task<OperatorAnswer> ChangePasswordAsync(DbConnection connection, string name, string password)
@@ -135,7 +150,7 @@ internal static class ToolAccounts
         var user = AccountStatements.Account(name, "%");
         await connection.ExecuteAsync($"ALTER USER {user} IDENTIFIED BY {Sql.Quoted(password)}");
         var text = $"the account {Shown(name)} has a new password; the old one is refused";
-        return Done("user-password", text) with { User = name, Password = password };
+        return Done("user-password", text) with { User = name, Password = password, ToolLogins = await DigestAsync(connection) };
     }
 
     /// <summary>The statements that grant an account the privileges for its tool.</summary>
@@ -148,11 +163,12 @@ internal static class ToolAccounts
             UserRules.SchemaChange => Rights.SchemaChange(user),
             UserRules.Backup => Rights.Backup(user),
             UserRules.Operator => Rights.Operator(user),
+            UserRules.Reader => Rights.Reader(user, add.Schema),
             _ => throw new RefusedException(
                 RefusalReason.Unfit, $"there are no accounts for {add.For}; allowed: {string.Join(", ", UserRules.Purposes)}"),
         };
         List<string> statements = [Rights.Shield(user), .. rights];
-        if (add.Schema is { } schema)
+        if (add is { Schema: { } schema, For: not UserRules.Reader })
         {
             var isExporter = add.For == UserRules.Exporter;
             statements.Add(isExporter ? Rights.Procedures(user, schema) : Rights.Schema(user, schema));
@@ -194,7 +210,25 @@ internal static class ToolAccounts
             + " For the application's password use 'mysqlha user rotate'");
     }
 
-    private static bool IsOurs(Row row) => row["purpose"] is not null && row.Flag("shielded");
+    private static async Task<string> DigestAsync(DbConnection connection) =>
+        ToolSessions.DigestOf(await ToolSessions.ReadLoginsAsync(connection));
+
+    private static bool IsOurs(Row row) => row["purpose"] is not null && row.Flag("shielded") && row.Text("host") == "%";
+
+    /// <summary>An account of the cluster, or of MySQL itself.</summary>
+    private static bool IsSystems(Row row) => row.Text("user").StartsWith("mysqlha_", StringComparison.Ordinal)
+        ? row.Flag("shielded")
+        : row.Text("user") is "mysql.infoschema" or "mysql.session" or "mysql.sys" && row.Text("host") == "localhost";
+
+    private static UserView ViewOf(Row row, string purpose, string? schema) => new(row.Text("user"), purpose, schema)
+    {
+        Host = row.Text("host") is var host and not "%" ? host : null,
+        MaxConnections = row.Number("connections") is var most and > 0 ? (int)Math.Min(most, int.MaxValue) : null,
+        Locked = row.Text("locked") == "Y",
+    };
+
+    private static ImmutableArray<UserView> Sorted(IEnumerable<UserView> users) =>
+        [.. users.OrderBy(user => user.Name, StringComparer.Ordinal).ThenBy(user => user.Host, StringComparer.Ordinal)];
 
     private static string Shown(string name) => $"'{PlainText.OneLine(name)}'";
 

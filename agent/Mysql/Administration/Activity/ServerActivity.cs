@@ -56,7 +56,7 @@ public sealed class ServerActivity
         {
             QueriesRequest queries => ReportAsync(connection, queries),
             SlowLogRequest slow => SlowLogAsync(connection, slow.Most),
-            KillRequest kill => KillAsync(connection, kill.Session),
+            KillRequest kill => KillAsync(connection, kill.Session, kill.Stamp),
             _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
         }, cancellation);
     }
@@ -152,10 +152,11 @@ public sealed class ServerActivity
         });
         var running = await connection.QueryAsync($"{Running} LIMIT {MaxSessions}");
         var waits = await connection.QueryAsync($"SELECT *, COUNT(*) OVER () AS n FROM ({Waits}) both_kinds LIMIT {MaxSessions}");
-        var blocked = await BlockedAsync(connection, waits);
+        var stamps = await SessionStamps.ReadAsync(connection);
+        var blocked = await BlockedAsync(connection, waits, stamps);
         var load = costs with
         {
-            Running = [.. running.Select(RunningOf)],
+            Running = [.. running.Select(row => RunningOf(row, stamps))],
             RunningCount = running.IsEmpty ? 0 : running[0].Number("n"),
             Blocked = blocked,
             BlockedCount = waits.Length < MaxSessions ? blocked.Length : waits[0].Number("n"),
@@ -166,14 +167,15 @@ public sealed class ServerActivity
         return new OperatorAnswer(OperatorOutcome.Done, new Reason("queries", text)) { Load = load };
     }
 
-    private static SessionView RunningOf(Row row)
+    private static SessionView RunningOf(Row row, SessionStamps stamps)
     {
         var command = row.Text("command");
         var doing = command == "Sleep" ? "idle in a transaction" : row["text"] ?? command;
-        return SessionOf(row) with { Doing = doing };
+        return SessionOf(row, stamps) with { Doing = doing };
     }
 
-    private static async Task<ImmutableArray<BlockedSession>> BlockedAsync(DbConnection connection, ImmutableArray<Row> waits)
+    private static async Task<ImmutableArray<BlockedSession>> BlockedAsync(
+        DbConnection connection, ImmutableArray<Row> waits, SessionStamps stamps)
     {
         if (waits.IsEmpty)
         {
@@ -184,7 +186,7 @@ public sealed class ServerActivity
         var rows = await connection.QueryAsync(
             $"SELECT t.THREAD_ID AS thread, {SessionQueries.Columns} {SessionQueries.OfAll}"
             + $" WHERE t.THREAD_ID IN ({string.Join(", ", threads.Distinct())})");
-        var sessions = rows.ToDictionary(r => r.Number("thread"), SessionOf);
+        var sessions = rows.ToDictionary(r => r.Number("thread"), r => SessionOf(r, stamps));
 
         // Sessions that have ended meanwhile block nobody.
         return
@@ -198,13 +200,16 @@ public sealed class ServerActivity
         ];
     }
 
-    private static SessionView SessionOf(Row row) => new(
+    private static SessionView SessionOf(Row row, SessionStamps stamps) => new(
         row["id"] is null ? 0 : row.Number("id"),
         row["user"] is { Length: > 0 } user ? $"{user}@{row.Text("host")}" : "replication",
         row.Text("command") == "Sleep" ? "idle" : ServerSession.StatementOf(row),
-        Math.Max(0, row.Number("age")));
+        Math.Max(0, row.Number("age")))
+    {
+        Stamp = row["id"] is null || row["user"] is null ? null : stamps.Of(row.Number("id"), row.Text("user")),
+    };
 
-    private static async Task<OperatorAnswer> KillAsync(DbConnection connection, long id)
+    private static async Task<OperatorAnswer> KillAsync(DbConnection connection, long id, string? stamp)
     {
         // This works without performance_schema too.
         var query = string.Create(
@@ -216,6 +221,11 @@ public sealed class ServerActivity
         }
 
         var user = session.Text("user");
+        if (stamp is not null && stamp != (await SessionStamps.ReadAsync(connection)).Of(id, user))
+        {
+            return Refused("no-session", $"session {id} of this server is not the one that was listed; list the sessions again");
+        }
+
         var who = $"{PlainText.OneLine(user)}@{session.Text("host")}";
         var isServers = user is "system user" or "event_scheduler";
         if (isServers || user.StartsWith("mysqlha", StringComparison.Ordinal))

@@ -45,11 +45,11 @@ internal static class OperatorBody
         ["rolling-restart"] = [Seen, Flag("all"), DryRun, .. Grace],
         ["rolling-reboot"] = [Seen, .. Reboot],
         ["stop-rolling-restart"] = [Seen],
-        ["add-user"] = [Seen, User, For, Database],
+        ["add-user"] = [Seen, User, For, Database, MaxConnections],
         ["remove-user"] = [Seen, User],
         ["user-password"] = [Seen, User],
-        ["list-users"] = [Seen],
-        ["repair-user"] = [Seen],
+        ["list-users"] = [Seen, Flag("all")],
+        ["repair-user"] = [Seen, Flag("password")],
         ["rotate-password"] = [Seen],
         ["finish-rotation"] = [Seen],
         ["slow-log"] = [Seen, Node, NeededMost],
@@ -59,7 +59,7 @@ internal static class OperatorBody
         ["verify-backups"] = [Seen, Node],
         ["compare"] = [Seen, Node, ObjectName("schema"), ObjectName("table"), Comparison],
         ["keep-backup-key"] = [Seen, Node, KeyAnswer],
-        ["kill"] = [Seen, Node, Session],
+        ["kill"] = [Seen, Node, Session, Stamp],
         ["maintenance"] = [Seen, Node, MaintenanceTime, BodyProperty.Reason],
     };
 

@@ -108,7 +108,7 @@ function endButton(id, name, session) {
     head: `End session ${session.id} on ${name}`, verb: "End the session",
     sentences: () => [["warning", `${session.account} loses its connection; its open transaction is rolled back.`]],
     act: async () => {
-      const said = await ask("POST", `/v1/members/${id}/kill`, { session: session.id });
+      const said = await ask("POST", `/v1/members/${id}/kill`, { session: session.id, stamp: session.stamp });
       if (said.outcome === "done") await askLoad(id);
       return said;
     },

@@ -158,18 +158,24 @@ function lossyFailover(view) {
   };
 }
 
-// Each purpose of an account, its tools, and whether it can have more rights in one schema.
-const purposes = [["exporter", "monitoring", true], ["cdc", "readers of the binary log", true],
-  ["schema-change", "gh-ost, pt-online-schema-change"], ["backup", "dumps"], ["operator", "a person who administers the databases"]];
+// Each purpose of an account, its tools, its rights, and what a schema changes.
+const purposes = [
+  ["reader", "people and reports", "read all your tables and views, and change nothing", "it may read only there"],
+  ["exporter", "monitoring", "see status, sessions and their statements, but read no table of yours", "it may also run procedures there"],
+  ["cdc", "readers of the binary log", "read all your tables and the binary log", "it may also change or drop everything there"],
+  ["schema-change", "gh-ost, pt-online-schema-change", "read, change and drop all your tables, and read the binary log"],
+  ["backup", "dumps", "read everything, including the hashes of passwords, and hold a global read lock"],
+  ["operator", "a person who administers the databases", "read, change and drop all your data, and see sessions and accounts"]];
 
 function openAccounts() {
   const asks = { label: "The account's name", fits: given => given.length > 0 };
   const once = ["warning", "The password is shown once, and is not stored anywhere."];
   openWork("Accounts for tools", [{
-    name: "List the accounts", more: "of tools", verb: "List accounts", tells: () => [["ok", "This changes nothing."]],
-    act: seenEpoch => ask("POST", "/v1/users/list", { seenEpoch }),
-  }, ...purposes.map(([purpose, more, withSchema]) => ({
-    name: `Add one for ${purpose}`, more, verb: "Add the account", tells: () => [once],
+    name: "List the accounts", more: "also those made by SQL", verb: "List accounts", tells: () => [["ok", "This changes nothing."]],
+    act: seenEpoch => ask("POST", "/v1/users/list", { seenEpoch, all: true }),
+  }, ...purposes.map(([purpose, more, rights, withSchema]) => ({
+    name: `Add one for ${purpose}`, more, verb: "Add the account",
+    tells: () => [["warning", `It may ${rights}.${withSchema ? ` With a schema, ${withSchema}.` : ""}`], once],
     asks: withSchema ? { label: "NAME, or NAME, SCHEMA if the account needs a schema", fits: given => /^[^,]+(,[^,]+)?$/.test(given) } : asks,
     act: (seenEpoch, given) => {
       const [name, schema] = withSchema ? given.split(",").map(word => word.trim()) : [given];
@@ -177,18 +183,19 @@ function openAccounts() {
     },
   })), {
     name: "Change a password", more: "the cluster generates it", verb: "Change the password", asks,
-    tells: () => [["warning", "The old password stops working."], once],
+    tells: () => [["warning", "The old password stops working, and the account's sessions are ended."], once],
     act: (seenEpoch, name) => ask("POST", "/v1/users/password", { seenEpoch, name }),
   }, {
     name: "Remove an account", more: "permanently", verb: "Remove the account", asks,
-    tells: () => [["critical", "The account is removed, and its sessions on the leader are ended."]],
+    tells: () => [["critical", "The account is removed, and its sessions on every node are ended."]],
     act: (seenEpoch, name) => ask("DELETE", "/v1/users", { seenEpoch, name }),
   }, {
     name: "Repair the application", more: "its account, as in a new cluster", verb: "Repair the account",
-    tells: () => [["warning", "The account gets its rights back, and the password that is in client.cnf. Any other one stops working."]],
+    tells: () => [["warning", "The account gets its rights back, and is unlocked. It keeps its password."]],
     act: seenEpoch => ask("POST", "/v1/users/repair", { seenEpoch }),
   }]);
 }
 
 const accountLines = said => said.password ? [`user: ${said.user}`, `password: ${said.password}`]
-  : (said.users ?? []).map(u => `${u.name}: ${u.for}${u.schema ? `, schema ${u.schema}` : ""}`);
+  : (said.users ?? []).map(u => `${u.name}${u.host ? `@${u.host}` : ""}: ${u.for}${u.schema ? `, schema ${u.schema}` : ""}`
+    + `${u.maxConnections ? `, ${u.maxConnections} connections` : ""}${u.locked ? ", locked" : ""}`);

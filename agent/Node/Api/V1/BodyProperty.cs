@@ -185,6 +185,15 @@ internal sealed record BodyProperty(
         "one of your schemas, or null for none",
         """{"type":["string","null"],"minLength":1,"maxLength":64}""");
 
+    public static BodyProperty MaxConnections { get; } = new(
+        "maxConnections",
+        OrNull(Whole(most => most is >= 1 and <= UserRules.MostConnections)),
+        $"1 to {UserRules.MostConnections} for each node, or null for no limit",
+        $$"""{"type":["integer","null"],"minimum":1,"maximum":{{UserRules.MostConnections}}}""");
+
+    public static BodyProperty Stamp { get; } =
+        Optional("stamp", stamp => IsLine(stamp, 64), "the session's stamp in the answer of queries, or null for any session");
+
     public static BodyProperty By { get; } = OneOf("by", [.. ServerLoad.Orders]);
 
     public static BodyProperty Most { get; } = new(

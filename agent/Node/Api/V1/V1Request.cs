@@ -100,7 +100,9 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
 
     public int Most => Given("most")?.GetInt32() ?? 10;
 
-    public long Session => Given("session")!.Value.GetInt64();
+    public KillRequest Kill => new(SeenEpoch, Member, Given("session")!.Value.GetInt64()) { Stamp = Text("stamp") };
+
+    public RepairUserRequest Repair => new(SeenEpoch, Flag("password"));
 
     public CompareRequest Compare
     {
@@ -120,7 +122,7 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
     }
 
     public AddUserRequest NewUser =>
-        AddUser(new AddUserRequest(SeenEpoch, Name, Text("for")!, Text("schema")));
+        AddUser(new(SeenEpoch, Name, Text("for")!, Text("schema")) { MaxConnections = Given("maxConnections")?.GetInt32() });
 
     /// <summary>Throws <see cref="FormatException"/> if the schema is not allowed, or not with this purpose.</summary>
     internal static AddUserRequest AddUser(AddUserRequest add)

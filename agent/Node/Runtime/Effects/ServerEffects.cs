@@ -252,6 +252,8 @@ internal sealed class ServerEffects(
         {
             Outcome<OperatorAnswer>.Done { Value.Rotation: not null } done =>
                 new EffectResult { Answer = await NotesUpkeep.SpreadAsync(done.Value, loop, life) },
+            Outcome<OperatorAnswer>.Done { Value.ToolLogins: not null } done =>
+                new EffectResult { Answer = await ToolSessionUpkeep.AwaitAsync(done.Value, loop, life) },
             Outcome<OperatorAnswer>.Done done => new EffectResult { Answer = done.Value },
             Outcome<OperatorAnswer>.Refused or Outcome<OperatorAnswer>.Failed =>
                 new EffectResult { Answer = new OperatorAnswer(OperatorOutcome.Refused, Of(outcome).Failure!) },

@@ -12,6 +12,7 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
 {
     private static readonly TimeSpan FollowersTimeout = TimeSpan.FromSeconds(10);
     private readonly Lock _lock = new();
+    private readonly Lock _posting = new();
     private ServerNotes _notes = new(ServerNotes.Pending);
     private ServerNotes? _posted;
     private (LocalServer? Server, long Count) _refused;
@@ -26,6 +27,12 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
         Change(notes => notes with { TlsRefusals = new TlsRefusals((notes.TlsRefusals?.Count ?? 0) + count, at) });
 
     public void ReportFlushes(OneFlushState? state) => Change(notes => notes with { OneFlush = state });
+
+    public void ReportToolLogins(string? digest)
+    {
+        Change(notes => notes with { ToolLogins = digest });
+        Post();
+    }
 
     /// <param name="zonesFailed">This node could not load time zones.</param>
     public async Task<string> CheckAsync(LocalServer? server, bool zonesFailed, CancellationToken life)
@@ -116,13 +123,16 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
     /// <summary>Waits until all nodes that take clients have the answer's rotation, and names the members that do not have it.</summary>
     public static async Task<OperatorAnswer> SpreadAsync(OperatorAnswer answer, DeferredLoop loop, CancellationToken life)
     {
-        await UntilAllAsync(loop, m => m.PasswordRotation == answer.Rotation, FollowersTimeout * 1.5, life);
-        var late = string.Join(", ", from member in loop.View?.Members ?? []
-                                     where member.IsMember()
-                                     where member.PasswordRotation != answer.Rotation
-                                     select member.Name);
+        var late = await LateMembersAsync(loop, member => member.PasswordRotation == answer.Rotation, life);
         var text = $"{answer.Reason.Text}. This holds on {late} only after catching up; see 'mysqlha status'";
         return late.Length == 0 ? answer : answer with { Reason = answer.Reason with { Text = text } };
+    }
+
+    /// <summary>Waits until this holds for all nodes that take clients. Returns the names of the members for which it does not.</summary>
+    public static async Task<string> LateMembersAsync(DeferredLoop loop, Func<MemberView, bool> holds, CancellationToken life)
+    {
+        await UntilAllAsync(loop, holds, FollowersTimeout * 1.5, life);
+        return string.Join(", ", from member in loop.View?.Members ?? [] where member.IsMember() && !holds(member) select member.Name);
     }
 
     private static async Task UntilAllAsync(DeferredLoop loop, Func<MemberView, bool> holds, TimeSpan timeout, CancellationToken life)
@@ -161,11 +171,14 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
 
     private void Post()
     {
-        var notes = Volatile.Read(ref _notes);
-        if (notes != _posted)
+        lock (_posting)
         {
-            _posted = notes;
-            loop.PostOrWait(new ServerNoted(notes));
+            var notes = Volatile.Read(ref _notes);
+            if (notes != _posted)
+            {
+                _posted = notes;
+                loop.PostOrWait(new ServerNoted(notes));
+            }
         }
     }
 }

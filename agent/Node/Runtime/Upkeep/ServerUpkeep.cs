@@ -39,11 +39,13 @@ internal sealed class ServerUpkeep(
         var engines = new EngineUpkeep(options.MysqldDirectory, loop);
         var shown = new CertificateUpkeep(setup, host, certificate, loop);
         var cache = new CacheUpkeep(options, setup, host, loop);
+        var tools = new ToolSessionUpkeep(Path.Combine(options.RunDirectory, "tool-logins"), host, Notes, loop);
         return Task.WhenAll(
             RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
             RepeatAsync(Every, WhileLeading(WhenWritable(events.CheckAsync)), EffectLog.EventsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(engines.CheckAsync), EffectLog.EnginesNotKnown, cancellation),
+            RepeatAsync(() => tools.UntilNext, tools.CheckAsync, Failed("the sessions of tools"), cancellation),
             RepeatAsync(Every, ClientsAsync, Failed("the client sessions"), cancellation),
             RepeatAsync(NotesEvery, WhileLeading(WhenWritable(zones.CheckAsync)), Failed("the time zones"), cancellation),
             RepeatAsync(LoadEvery, () => Notes.CheckZoneChangeAsync(host.Server, host.Life), Failed("the time zones"), cancellation),

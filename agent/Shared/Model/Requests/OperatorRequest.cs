@@ -184,7 +184,12 @@ public sealed record QueriesRequest(long SeenEpoch, NodeId Node, string By, int 
 public sealed record SlowLogRequest(long SeenEpoch, NodeId Node, int Most) : ServerRequest(SeenEpoch);
 
 /// <summary>Ends a client's session; its transaction is rolled back.</summary>
-public sealed record KillRequest(long SeenEpoch, NodeId Node, long Session) : ServerRequest(SeenEpoch);
+public sealed record KillRequest(long SeenEpoch, NodeId Node, long Session) : ServerRequest(SeenEpoch)
+{
+    /// <summary>The <see cref="SessionView.Stamp"/> that was listed; null: whichever session has the number now.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Stamp { get; init; }
+}
 
 /// <summary>Makes a base copy of this node's data now. Done when the copy has begun.</summary>
 public sealed record BackupRequest(long SeenEpoch, NodeId Node) : ServerRequest(SeenEpoch);
@@ -215,8 +220,13 @@ public closed record UserRequest(long SeenEpoch) : ServerRequest(SeenEpoch);
 
 /// <summary>Creates an account. The answer has its password, which is shown nowhere else.</summary>
 /// <param name="For">One of <see cref="UserRules.Purposes"/>.</param>
-/// <param name="Schema">A schema in which it gets additional rights; null: none.</param>
-public sealed record AddUserRequest(long SeenEpoch, string Name, string For, string? Schema) : UserRequest(SeenEpoch);
+/// <param name="Schema">A reader's only schema, or one in which another account gets additional rights; null: none.</param>
+public sealed record AddUserRequest(long SeenEpoch, string Name, string For, string? Schema) : UserRequest(SeenEpoch)
+{
+    /// <summary>On each node; null: no limit of its own.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int? MaxConnections { get; init; }
+}
 
 public sealed record RemoveUserRequest(long SeenEpoch, string Name) : UserRequest(SeenEpoch);
 
@@ -230,75 +240,12 @@ public sealed record RotatePasswordRequest(long SeenEpoch) : UserRequest(SeenEpo
 public sealed record FinishRotationRequest(long SeenEpoch) : UserRequest(SeenEpoch);
 
 /// <summary>Lists the accounts. Changes nothing, but needs a token.</summary>
-public sealed record ListUsersRequest(long SeenEpoch) : UserRequest(SeenEpoch);
+/// <param name="All">Also the application's account, and those that were made by SQL.</param>
+public sealed record ListUsersRequest(
+    long SeenEpoch, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool All = false) : UserRequest(SeenEpoch);
 
-/// <summary>
-/// Restores the rights of the application's account and the password in client.cnf. An account that may grant rights could have taken them
-/// away.
-/// </summary>
-public sealed record RepairUserRequest(long SeenEpoch) : UserRequest(SeenEpoch);
-
-/// <summary>How a request ended. After <c>Unknown</c>, check the state before you try again.</summary>
-public enum OperatorOutcome
-{
-    Done,
-    Refused,
-    Unknown,
-}
-
-public sealed record OperatorAnswer(OperatorOutcome Outcome, Reason Reason)
-{
-    /// <summary>What was found on the source of a link.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public LinkFindings? Findings { get; init; }
-
-    /// <summary>Work that outlasts this refusal. The same request gets its result, if it is repeated at once.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public JobProgress? Job { get; init; }
-
-    /// <summary>The data of a standby that was to be promoted.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public PromotionView? Promotion { get; init; }
-
-    /// <summary>The account that was created or changed; null: the request was about none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? User { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Password { get; init; }
-
-    /// <summary>The tools' accounts, if they were requested.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<UserView>? Users { get; init; }
-
-    /// <summary>The server's load, if it was requested.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ServerLoad? Load { get; init; }
-
-    /// <summary>The slow query log, if it was requested.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public SlowLog? SlowLog { get; init; }
-
-    /// <summary>The rotation that was begun or finished.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public PasswordRotation? Rotation { get; init; }
-
-    /// <summary>The backups, if they were requested.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public BackupsView? Backups { get; init; }
-
-    /// <summary>The comparison, if one was requested.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ComparisonView? Comparison { get; init; }
-
-    /// <summary>The stop words of a table, if a follower asked for them and they could be read.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? StopWords { get; init; }
-
-    /// <summary>Leaves the password out, because this text is logged.</summary>
-    public override string ToString() => $"{Outcome}: {Reason.Text} [{Reason.Code}]";
-}
-
-/// <summary>A tool's account.</summary>
-/// <param name="Schema">A schema in which it gets additional rights; null: none.</param>
-public sealed record UserView(string Name, string For, string? Schema);
+/// <summary>Restores the rights of the application's account. An account that may grant rights could have taken them away.</summary>
+/// <param name="Password">The password in client.cnf replaces one that a client has set.</param>
+public sealed record RepairUserRequest(
+    long SeenEpoch,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Password = false) : UserRequest(SeenEpoch);

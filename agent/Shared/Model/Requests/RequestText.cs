@@ -37,11 +37,12 @@ public static class RequestText
         RebootRequest reboot => $"reboot --rolling{(reboot.All ? " --all" : "")}{(reboot.DryRun ? ", dry run" : "")}"
             + (reboot.InterruptWrites ? ", writes interrupted" : "") + Clients(reboot),
         StopRollingRequest => "restart --rolling, cancel",
-        AddUserRequest add => $"user add {add.Name} --for {add.For}{(add.Schema is { } schema ? $" --schema {schema}" : "")}",
+        AddUserRequest add => $"user add {add.Name} --for {add.For}{(add.Schema is { } schema ? $" --schema {schema}" : "")}"
+            + (add.MaxConnections is { } most ? string.Create(CultureInfo.InvariantCulture, $" --max-connections {most}") : ""),
         RemoveUserRequest remove => $"user remove {remove.Name}",
         UserPasswordRequest password => $"user password {password.Name}",
-        ListUsersRequest => "user list",
-        RepairUserRequest => "user repair",
+        ListUsersRequest list => list.All ? "user list --all" : "user list",
+        RepairUserRequest repair => repair.Password ? "user repair --password" : "user repair",
         RotatePasswordRequest => "user rotate",
         FinishRotationRequest => "user rotate --finish",
         SlowLogRequest slow => $"queries {name(slow.Node)} --slow",

@@ -10,12 +10,16 @@ public static class UserRules
     public const string SchemaChange = "schema-change";
     public const string Backup = "backup";
     public const string Operator = "operator";
+    public const string Reader = "reader";
+
+    /// <summary>MySQL's largest max_connections.</summary>
+    public const int MostConnections = 100_000;
 
     /// <summary>The purposes of accounts.</summary>
-    public static readonly ImmutableArray<string> Purposes = [Exporter, ChangeReader, SchemaChange, Backup, Operator];
+    public static readonly ImmutableArray<string> Purposes = [Exporter, ChangeReader, SchemaChange, Backup, Operator, Reader];
 
-    /// <summary>Purposes that can have additional rights in one schema.</summary>
-    public static readonly ImmutableArray<string> WithSchema = [Exporter, ChangeReader];
+    /// <summary>Purposes whose rights can depend on a schema.</summary>
+    public static readonly ImmutableArray<string> WithSchema = [Exporter, ChangeReader, Reader];
 
     private const int LongestUser = 32;
     private const int LongestSchema = 64;
@@ -29,6 +33,22 @@ public static class UserRules
             ? $"NAME: '{PlainText.OneLine(name)}' is reserved for the cluster;"
                 + " choose a name that is not root and does not begin with mysqlha or mysql."
         : null;
+
+    /// <summary>What an account may do, to follow "it may".</summary>
+    /// <param name="schema">Null: none is named.</param>
+    public static string RightsOf(string purpose, string? schema) => (purpose, schema) switch
+    {
+        (Exporter, null) => "see status, sessions and their statements, but read no table of yours",
+        (Exporter, _) => $"{RightsOf(Exporter, null)}, and run procedures in {schema}",
+        (ChangeReader, null) => "read all your tables and the binary log",
+        (ChangeReader, _) => $"{RightsOf(ChangeReader, null)}, and change or drop everything in {schema}",
+        (SchemaChange, _) => "read, change and drop all your tables, and read the binary log",
+        (Backup, _) => "read everything, including the hashes of passwords, and hold a global read lock",
+        (Operator, _) => "read, change and drop all your data, and see sessions and accounts",
+        (Reader, null) => "read all your tables and views, and change nothing",
+        (Reader, _) => $"read the tables and views of {schema}, and change nothing",
+        _ => throw new ArgumentOutOfRangeException(nameof(purpose), purpose, "no account has this purpose"),
+    };
 
     /// <param name="schema">Null: none is named.</param>
     public static string? AgainstSchema(string? schema, string purpose) =>

@@ -127,6 +127,10 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TlsRefusals? TlsRefusals { get; init; }
 
+    /// <summary>See <see cref="ServerNotes.ToolLogins"/>. Only the agent itself uses it.</summary>
+    [JsonIgnore]
+    public string? ToolLogins { get; init; }
+
     /// <summary>See <see cref="ServerNotes.BinlogReaders"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImmutableArray<string>? BinlogReaders { get; init; }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace MySqlHa.Model;
 
 /// <summary>What the recent statements of one server cost, which ones are running, and which sessions wait for others.</summary>
@@ -50,4 +52,9 @@ public sealed record BlockedSession(SessionView Waits, SessionView Blocks, strin
 
 /// <param name="Doing">Its statement without values, or that it is idle.</param>
 /// <param name="Milliseconds">How long the session has been in that state.</param>
-public sealed record SessionView(long Id, string Account, string Doing, long Milliseconds);
+public sealed record SessionView(long Id, string Account, string Doing, long Milliseconds)
+{
+    /// <summary>Tells it from a session with the same number on another server, or after a restart; null: it is no client's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Stamp { get; init; }
+}

@@ -26,6 +26,9 @@ public sealed record ServerNotes(string TimeZones, PasswordRotation? Password = 
     /// <summary>Null: no table is blocked, or the node does not lead.</summary>
     public BlockedTable? BlockedTable { get; init; }
 
+    /// <summary>A digest of the tools' accounts and passwords. No session has an earlier one. Null: unknown.</summary>
+    public string? ToolLogins { get; init; }
+
     /// <summary>Whether the member's server lacks named time zones that the leader has, or is about to load.</summary>
     public static bool AwaitsTimeZones(ClusterView view, MemberView member)
     {

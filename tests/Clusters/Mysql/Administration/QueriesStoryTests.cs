@@ -46,7 +46,7 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
 
             var shown = await MysqlhaProgram.RunAsync("queries");
             Assert.Equal(0, shown.Exit);
-            Assert.Contains(string.Create(CultureInfo.InvariantCulture, $"session {blocker} "), shown.Output, StringComparison.Ordinal);
+            Assert.Contains(string.Create(CultureInfo.InvariantCulture, $"session {blocker}/"), shown.Output, StringComparison.Ordinal);
             var killed = await MysqlhaProgram.RunAsync("kill-session", blocker.ToString(CultureInfo.InvariantCulture));
             Assert.True(killed.Exit == 0, killed.Errors);
             _ = await waits;

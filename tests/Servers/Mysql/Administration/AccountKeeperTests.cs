@@ -78,7 +78,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
     /// An account with the grant option can revoke privileges from its own grantor, and no other user could restore them.
     /// </summary>
     [Fact]
-    public async Task Repair_restores_the_privileges_and_password_of_the_application_account()
+    public async Task Repair_restores_the_privileges_of_the_application_account_and_its_password_only_on_request()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -86,7 +86,13 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
         await leader.ClientDoesAsync("REVOKE ALL PRIVILEGES, GRANT OPTION FROM app", "SET PASSWORD = 'forgotten'");
         _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("SELECT 1"));
 
-        var repaired = (await leader.Server.HandleAsync(new RepairUserRequest(0), Order, TestNode.Within(40))).OrThrow();
+        _ = (await leader.Server.HandleAsync(new RepairUserRequest(0), Order, TestNode.Within(40))).OrThrow();
+        _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("SELECT 1"));
+        await using var changed = MysqlDriver.Remote(leader.Options.Host, leader.Options.Port, "app", "forgotten");
+        await MysqlDriver.OpenAsync(changed);
+        await changed.ExecuteAsync("CREATE DATABASE kept");
+
+        var repaired = (await leader.Server.HandleAsync(new RepairUserRequest(0, Password: true), Order, TestNode.Within(40))).OrThrow();
 
         Assert.Equal((OperatorOutcome.Done, null), (repaired.Outcome, repaired.Password));
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE USER other IDENTIFIED BY 'o'", "GRANT ALL ON shop.* TO other");

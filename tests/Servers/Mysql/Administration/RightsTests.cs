@@ -106,6 +106,10 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
             ]
         },
         {
+            UserRules.Reader,
+            ["SELECT * FROM shop.orders", "SHOW CREATE VIEW shop.seen", "EXPLAIN SELECT * FROM shop.seen", "SHOW VARIABLES", "SHOW STATUS"]
+        },
+        {
             UserRules.Operator,
             [
                 "SHOW GRANTS FOR 'app'@'%'", "SHOW PROCESSLIST", "EXPLAIN SELECT * FROM shop.orders",
@@ -166,6 +170,16 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
         await ExpectAsync(await ToolAsync(UserRules.SchemaChange), rows: true, hashes: false, accounts: false);
         await ExpectAsync(await ToolAsync(UserRules.Backup), rows: true, hashes: true, accounts: false);
         await ExpectAsync(await ToolAsync(UserRules.Operator), rows: true, hashes: true, accounts: false);
+        var reader = await ToolAsync(UserRules.Reader);
+        await ExpectAsync(reader, rows: true, hashes: false, accounts: false);
+
+        await leader.ClientDoesAsync("CREATE PROCEDURE shop.empties() DELETE FROM shop.orders");
+        await using var reading = await OpenAsync(leader, reader.User, reader.Password);
+        foreach (var denied in (string[])["DELETE FROM shop.orders", "CALL shop.empties()", "LOCK TABLES shop.orders READ",
+            "CREATE TEMPORARY TABLE shop.t (n INT)", "TABLE performance_schema.threads", "TABLE sys.processlist"])
+        {
+            Assert.False(await IsAllowedAsync(reading, denied), denied);
+        }
 
         async Task<(string User, string Password)> ToolAsync(string kind)
         {
@@ -287,7 +301,7 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
             return ("ann", "a");
         }
 
-        var schema = UserRules.WithSchema.Contains(kind) ? "monitoring" : null;
+        var schema = kind is UserRules.Exporter or UserRules.ChangeReader ? "monitoring" : null;
         var answer = (await leader.Server.HandleAsync(new AddUserRequest(0, @"to'ol \ ü", kind, schema), TestNode.Order("tool's"),
             TestNode.Within(40))).OrThrow();
         Assert.Equal((OperatorOutcome.Done, @"to'ol \ ü", "tool's"), (answer.Outcome, answer.User, answer.Password));

@@ -22,11 +22,11 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
         Assert.Equal("no-rotation", (await AskAsync(node, new FinishRotationRequest(0))).Reason.Code);
         var second = (await AskAsync(node, new RotatePasswordRequest(0))).Password!;
         Assert.Equal(second, (await AskAsync(node, new RotatePasswordRequest(0))).Password);
-        _ = await AskAsync(node, new RepairUserRequest(0));
+        _ = await AskAsync(node, new RepairUserRequest(0, Password: true));
         Assert.Equal([App.Password, second], await ValidAsync(node, App.Password, second));
 
         await node.ClientDoesAsync($$"""ALTER USER app IDENTIFIED BY {{Sql.Quoted(App.Password)}} ATTRIBUTE '{"rotation": null}'""");
-        foreach (var request in (UserRequest[])[new FinishRotationRequest(0), new RepairUserRequest(0)])
+        foreach (var request in (UserRequest[])[new FinishRotationRequest(0), new RepairUserRequest(0, Password: true)])
         {
             _ = await AskAsync(node, request);
             Assert.Equal([second], await ValidAsync(node, App.Password, second));
@@ -77,8 +77,48 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
 
         var sleeping = client.ExecuteAsync("SELECT SLEEP(600)");
         await Eventually.HoldsAsync("it runs", async () => (await QueriesAsync()).Load!.Running is [{ Doing: "SELECT `SLEEP` (?)" }]);
-        _ = await AskAsync(node, new KillRequest(0, default, (await QueriesAsync()).Load!.Running![0].Id));
+        var listed = (await QueriesAsync()).Load!.Running![0];
+        var kill = new KillRequest(0, default, listed.Id) { Stamp = listed.Stamp };
+        _ = await AskAsync(node, kill);
         _ = await Assert.ThrowsAnyAsync<DbException>(() => sleeping);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_sessions_stamp_is_stable_and_differs_after_a_restart()
+    {
+        await using var node = await LeaderAsync();
+        var before = await StampAsync();
+        await Task.Delay(1500);
+        Assert.Equal(before, await StampAsync());
+
+        await node.KillAsync();
+        await node.StartAgainAsync();
+        Assert.NotEqual(before, await StampAsync());
+
+        async Task<string> StampAsync()
+        {
+            await using var agent = await node.AgentAsync();
+            return (await SessionStamps.ReadAsync(agent)).Of(12, "app");
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task The_first_check_ends_the_sessions_that_an_earlier_release_left_to_a_removed_account()
+    {
+        await using var node = await LeaderAsync();
+        var added = await AskAsync(node, new AddUserRequest(0, "gone", UserRules.Reader, null));
+        await using var gone = MysqlDriver.Remote(node.Options.Host, node.Options.Port, "gone", added.Password!);
+        await MysqlDriver.OpenAsync(gone);
+        await using var client = await node.ClientAsync();
+        await using var agent = await node.AgentAsync();
+        await agent.ExecuteAsync("DROP USER gone");
+
+        _ = await new ToolSessions(known: null).EndRevokedAsync(agent);
+
+        _ = await Assert.ThrowsAnyAsync<DbException>(() => gone.ExecuteAsync("DO 1"));
+        await client.ExecuteAsync("DO 1");
     }
 
     [Fact]

@@ -316,8 +316,8 @@ public sealed class PageDialogTests(Chromium browser)
             [
                 "maintenance 1 for 3600 s", "restart 2", "remove 2", "config max_connections=500", "config unset sql_mode",
                 "restart --rolling", "restart --rolling --all", "add 10.0.0.14:9638", "voters 5", "drill", "failover",
-                "maintenance 2, over", "backup verify 2", "user remove mon", "user repair", "user list", "user add mon --for backup",
-                "user add max --for cdc --schema maxwell", "user password mon", "failover",
+                "maintenance 2, over", "backup verify 2", "user remove mon", "user repair", "user list --all",
+                "user add mon --for backup", "user add max --for cdc --schema maxwell", "user password mon", "failover",
             ],
             api.Asked.SkipLast(1).Select(a => RequestText.Of(a, id => id == PageViews.Id(1) ? "1" : "2")));
         PageMeasures.AssertClean(tab, api.Address);

@@ -18,7 +18,7 @@ public sealed class PageLoadTests(Chromium browser)
             "totalMilliseconds":12300,
             "meanMilliseconds":1.025,"slowMilliseconds":2.1,"rowsExamined":99000000,"rowsSent":12000,"errors":0,"withoutIndex":12000}],
           "blocked":[{"on":"shop.orders","waits":{"id":12,"account":"shop@10.0.0.5","doing":"UPDATE `orders`","milliseconds":12000},
-            "blocks":{"id":34,"account":"report@10.0.0.6","doing":"idle","milliseconds":30000}}]}}
+            "blocks":{"id":34,"account":"report@10.0.0.6","doing":"idle","milliseconds":30000,"stamp":"9f3a1c"}}]}}
         """;
 
     private const string Slow =
@@ -60,7 +60,8 @@ public sealed class PageLoadTests(Chromium browser)
         await tab.ShowsAsync("#dialog-answer", "session 34 (report@10.0.0.6) is ended");
         var id = PageViews.Id(1).Hex;
         Assert.Equal(
-            [($"/v1/members/{id}/queries", """{"by":"total","most":10}"""), ($"/v1/members/{id}/kill", """{"session":34}"""),
+            [($"/v1/members/{id}/queries", """{"by":"total","most":10}"""),
+                ($"/v1/members/{id}/kill", """{"session":34,"stamp":"9f3a1c"}"""),
                 ($"/v1/members/{id}/queries", """{"by":"total","most":10}""")],
             door.Done.Select(a => (a.Path, a.Body)));
 
