@@ -72,7 +72,7 @@ public sealed class ToolAccountStoryTests(SandboxCluster cluster) : SessionStory
         {
             var session = await OpenAsync(node, 3306, reader);
             Assert.Equal("seen", await session.AskAsync($"SELECT v FROM {Schema}.t"));
-            Assert.Contains("1142", await session.AskAsync($"DELETE FROM {Schema}.t"), StringComparison.Ordinal);
+            Assert.Equal(node == Status.LeaderNumber ? "error 1142" : "error 1290", await session.AskAsync($"DELETE FROM {Schema}.t"));
             var refused = await Assert.ThrowsAnyAsync<Exception>(() => OpenAsync(node, 3306, reader));
             Assert.Contains("error 1226", refused.Message, StringComparison.Ordinal);
         }
