@@ -59,7 +59,7 @@ config:
   # A network load balancer in front of the nodes, open to clientsFrom: none, internal (private addresses only) or internet-facing. The
   # outputs sessionEndpoint, writerEndpoint, readerEndpoint and binlogEndpoint give its ports 6450, 6446, 6447 and 6451.
   mysql-ha-stack:loadBalancer: none
-  # Port 6450 sees the client's address, for accounts that are limited by host. false avoids rare connection errors (docs/aws/connect.md).
+  # Nodes see the client's address, for accounts that are limited by host. false avoids rare connection errors (docs/aws/connect.md).
   mysql-ha-stack:preserveClientIp: true
 
   # To use your own key pair instead of a generated one, set an authorized_keys line (ssh-ed25519 or ssh-rsa) and run

@@ -8,7 +8,8 @@ namespace MySqlHa.Forwarding;
 
 /// <summary>
 /// The proxy for clients: one port leads to the leader, one to followers, and one never to the leader. Bytes are passed on unchanged, so
-/// TLS is between client and server. It does not decide which server may accept writes.
+/// TLS is between client and server, unless <see cref="HostCheck"/> needs the account's name. It does not decide which server may accept
+/// writes.
 /// </summary>
 public sealed class ClientProxy : IDisposable
 {

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace MySqlHa.Forwarding;
 
 /// <summary>The first packet of a MySQL server.</summary>
@@ -13,10 +15,7 @@ internal static class Greeting
     /// </summary>
     public static ReadOnlySpan<byte> WithoutId(ReadOnlySpan<byte> packet)
     {
-        // After the header and the protocol's version: the server's version, which ends with a zero, and the id.
-        var version = packet.Length > Header + 1 && packet[Header] == Protocol ? packet[(Header + 1)..].IndexOf((byte)0) : -1;
-        var id = Header + 1 + version + 1;
-        if (version < 0 || packet.Length < id + IdBytes)
+        if (PlaceOfId(packet) is not { } id)
         {
             return packet;
         }
@@ -24,5 +23,17 @@ internal static class Greeting
         var changed = packet.ToArray();
         changed.AsSpan(id, IdBytes).Clear();
         return changed;
+    }
+
+    /// <summary>0: the packet has none.</summary>
+    public static uint IdIn(ReadOnlySpan<byte> packet) =>
+        PlaceOfId(packet) is { } id ? BinaryPrimitives.ReadUInt32LittleEndian(packet[id..]) : 0;
+
+    private static int? PlaceOfId(ReadOnlySpan<byte> packet)
+    {
+        // After the header and the protocol's version: the server's version, which ends with a zero, and the id.
+        var version = packet.Length > Header + 1 && packet[Header] == Protocol ? packet[(Header + 1)..].IndexOf((byte)0) : -1;
+        var id = Header + 1 + version + 1;
+        return version < 0 || packet.Length < id + IdBytes ? null : id;
     }
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using MySqlHa.Linux;
 using MySqlHa.Model;
 
@@ -168,7 +167,7 @@ internal sealed partial class ProxyLoop
     /// <param name="target">The server, whose load already includes this session.</param>
     private bool Connect(Session session, RouteTarget target, EarlyLogin? early, long epoch)
     {
-        var socket = SocketCalls.Connect(new IPEndPoint(IPAddress.Parse(target.Host), target.Port));
+        var socket = Hosts.Connect(session, target);
         if (socket < 0)
         {
             _selector.Left(target.Node);
@@ -220,7 +219,7 @@ internal sealed partial class ProxyLoop
         {
             ConnectFailed(session);
         }
-        else if (SocketCalls.IsConnected(session.Server.Socket))
+        else if (SocketCalls.IsConnected(session.Server.Socket) && !Hosts.Delays(session))
         {
             Leave(session, session.Early is null ? SessionStage.Open : SessionStage.Early);
             if (session.Early is not null)
@@ -232,7 +231,7 @@ internal sealed partial class ProxyLoop
             _interest.Update(session);
         }
 
-        // Otherwise this is a stale event from the session's previous server.
+        // Otherwise the session waits, or this is a stale event from its previous server.
     }
 
     /// <summary>A follower that does not answer is not tried again for this client. A leader is, as long as the client waits.</summary>
@@ -271,6 +270,7 @@ internal sealed partial class ProxyLoop
         SocketCalls.Close(server.Socket);
         server.Clear();
         session.Early = null;
+        session.Passage?.End();
         Leave(session, SessionStage.Waiting);
     }
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.InteropServices;
 using MySqlHa.Linux;
 using MySqlHa.Model;
 
@@ -42,6 +41,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
 
     /// <summary>Thread-safe: the number of its clients, including those that are being handed to it.</summary>
     public int Clients => Volatile.Read(ref _clients);
+
+    private HostCheck Hosts => field ??= new(_options.HostLimits, poller, _sessions, _interest);
 
     /// <summary>Thread-safe: hands it a client. False: it is stopping.</summary>
     public bool Give(ClientPort port, int client)
@@ -95,10 +96,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             }
 
             Expire();
-            foreach (var lost in _lostPeers.In(_sessions, _now))
-            {
-                Close(lost);
-            }
+            CloseEach(Hosts.Advance(_now));
+            CloseEach(_lostPeers.In(_sessions, _now));
 
             foreach (var idle in _stale.IdleIn(_sessions, _now))
             {
@@ -132,12 +131,16 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             _ = _sessions.Add(given.Port, given.Client, _now);
         }
 
-        foreach (var session in _sessions.All())
+        CloseEach(_sessions.All());
+        _relay.CountIn(_counters);
+    }
+
+    private void CloseEach(IEnumerable<Session> sessions)
+    {
+        foreach (var session in sessions)
         {
             Close(session);
         }
-
-        _relay.CountIn(_counters);
     }
 
     private void Handle(Readiness ready, ulong token)
@@ -238,9 +241,10 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             return false;
         }
 
-        if (!session.Used && end == session.Server && _selector.MayChooseOther(session.Port))
+        if (!session.Used && end == session.Server)
         {
-            moved = Greeting.WithoutId(moved);
+            session.Passage?.Greeted(moved);
+            moved = _selector.MayChooseOther(session.Port) ? Greeting.WithoutId(moved) : moved;
         }
 
         if (good)

@@ -19,6 +19,9 @@ public sealed record ProxyOptions(string Host, int ReadWritePort = 6446, int Rea
     /// </summary>
     public Func<bool> LeaseRuns { get; init; } = () => true;
 
+    /// <summary>Null: clients get the accounts of the proxy's address.</summary>
+    public IHostLimits? HostLimits { get; init; }
+
     /// <summary>The result of <see cref="ClientProxy.ListenForBinlog"/>, which the caller disposes of after the proxy.</summary>
     public Socket? BinlogListener { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using MySqlHa.Model;
 
 namespace MySqlHa.Forwarding;
@@ -73,6 +74,17 @@ internal sealed class Session(int slot, uint generation, ClientPort port, int cl
 
     /// <summary>When the server last sent something during an early login, by the loop's clock in milliseconds.</summary>
     public long Heard { get; set; }
+
+    /// <summary>The client's address; null: it was not needed yet.</summary>
+    public IPAddress? Address { get; set; }
+
+    /// <summary>Its connection to its last server that saw another address than the client's. A relay's thread reads it too.</summary>
+    public Passage? Passage { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public HostChecking Checking { get; set; }
+
+    /// <summary><see cref="Client"/> leads to a relay that checks its logins.</summary>
+    public bool IsRelayed { get; set; }
 
     /// <summary>Servers that refused it.</summary>
     public List<NodeId> Refused { get; } = [];

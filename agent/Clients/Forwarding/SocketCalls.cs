@@ -41,7 +41,8 @@ internal static unsafe class SocketCalls
     /// <summary>
     /// Begins to connect to the server; -1: not even that is possible. An error shows when the socket is ready for writing.
     /// </summary>
-    public static int Connect(IPEndPoint server)
+    /// <param name="from">Null: the kernel chooses the address.</param>
+    public static int Connect(IPEndPoint server, IPAddress? from = null)
     {
         var address = server.Serialize();
         var socket = Libc.socket((int)address.Buffer.Span[0], Stream | Libc.NonBlocking | Libc.CloseOnExec, Tcp);
@@ -53,7 +54,7 @@ internal static unsafe class SocketCalls
         Prepare(socket);
         fixed (byte* bytes = address.Buffer.Span)
         {
-            var hasFailed = Libc.connect(socket, bytes, (uint)address.Size) < 0;
+            var hasFailed = (from is not null && !Bind(socket, from)) || Libc.connect(socket, bytes, (uint)address.Size) < 0;
             if (hasFailed && Marshal.GetLastPInvokeError() is not (InProgress or Libc.Interrupted))
             {
                 Close(socket);
@@ -64,6 +65,18 @@ internal static unsafe class SocketCalls
         return socket;
     }
 
+    /// <summary>Two local sockets that are connected to each other; null: an error.</summary>
+    public static (int, int)? Pair()
+    {
+        const int Local = 1;
+        var sockets = stackalloc int[2];
+        return Libc.socketpair(Local, Stream | Libc.NonBlocking | Libc.CloseOnExec, 0, sockets) == 0 ? (sockets[0], sockets[1]) : null;
+    }
+
+    /// <summary>The peer's address as a server names it; null: an error.</summary>
+    public static IPAddress? PeerOf(int socket) =>
+        EndOf(socket, ofPeer: true)?.Address is { } peer ? (peer.IsIPv4MappedToIPv6 ? peer.MapToIPv4() : peer) : null;
+
     /// <summary>Whether the server has accepted the connection.</summary>
     public static bool IsConnected(int socket)
     {
@@ -73,15 +86,7 @@ internal static unsafe class SocketCalls
     }
 
     /// <summary>The address and port by which the peer knows this socket; null: an error.</summary>
-    public static IPEndPoint? OwnEnd(int socket)
-    {
-        var address = new SocketAddress(AddressFamily.InterNetworkV6); // it has room for either family, and the kernel sets that
-        var length = (uint)address.Size;
-        fixed (byte* bytes = address.Buffer.Span)
-        {
-            return Libc.getsockname(socket, bytes, &length) == 0 ? (IPEndPoint)new IPEndPoint(IPAddress.Any, 0).Create(address) : null;
-        }
-    }
+    public static IPEndPoint? OwnEnd(int socket) => EndOf(socket, ofPeer: false);
 
     /// <summary>The error of a connection; 0: none so far.</summary>
     public static int ErrorOf(int socket)
@@ -136,6 +141,29 @@ internal static unsafe class SocketCalls
     public static void EndSending(int socket) => _ = Libc.shutdown(socket, Write);
 
     public static void Close(int socket) => _ = Libc.close(socket);
+
+    private static IPEndPoint? EndOf(int socket, bool ofPeer)
+    {
+        var address = new SocketAddress(AddressFamily.InterNetworkV6); // it has room for either family, and the kernel sets that
+        var length = (uint)address.Size;
+        fixed (byte* bytes = address.Buffer.Span)
+        {
+            var result = ofPeer ? Libc.getpeername(socket, bytes, &length) : Libc.getsockname(socket, bytes, &length);
+            return result == 0 ? (IPEndPoint)new IPEndPoint(IPAddress.Any, 0).Create(address) : null;
+        }
+    }
+
+    /// <summary>The port is chosen only with the connection, so that connections to different servers can share it.</summary>
+    private static bool Bind(int socket, IPAddress own)
+    {
+        const int Ip = 0, NoPortYet = 24;
+        Set(socket, Ip, NoPortYet, 1);
+        var address = new IPEndPoint(own, 0).Serialize();
+        fixed (byte* bytes = address.Buffer.Span)
+        {
+            return Libc.bind(socket, bytes, (uint)address.Size) == 0;
+        }
+    }
 
     /// <summary>
     /// Small messages are sent at once. If a peer disappears silently, keepalive probes detect that on an idle connection within about a

@@ -7,7 +7,8 @@ namespace MySqlHa.Packets;
 public sealed record LoginRequest(
     Capabilities Capabilities, byte Collation, byte[] User, byte[] Proof, byte[] Schema, byte[] Plugin, byte[] Attributes)
 {
-    private const int FixedLength = 32;
+    /// <summary>The part before the names. Alone, it is the request for TLS.</summary>
+    public const int FixedLength = 32;
     private const int Reserved = 23;
 
     public string UserName => Encoding.UTF8.GetString(User);
@@ -15,15 +16,27 @@ public sealed record LoginRequest(
     public static bool AsksForTls(ReadOnlySpan<byte> payload) =>
         payload.Length >= FixedLength && ((Capabilities)new PacketReader(payload).Fixed(4)).HasFlag(Capabilities.Tls);
 
+    /// <summary>Reads only the account's name, so the rest may be anything that a server accepts.</summary>
+    public static string UserIn(ReadOnlySpan<byte> payload)
+    {
+        var reader = new PacketReader(payload);
+        _ = CapabilitiesIn(ref reader);
+        _ = reader.Bytes(FixedLength - 4);
+        return Encoding.UTF8.GetString(reader.Terminated());
+    }
+
+    /// <summary>The same for COM_CHANGE_USER.</summary>
+    public static string UserInChange(ReadOnlySpan<byte> payload)
+    {
+        var reader = new PacketReader(payload);
+        _ = reader.Byte();
+        return Encoding.UTF8.GetString(reader.Terminated());
+    }
+
     public static LoginRequest Read(ReadOnlySpan<byte> payload)
     {
         var reader = new PacketReader(payload);
-        var asked = (Capabilities)reader.Fixed(4) & Capabilities.Offered; // the mysql client also asks for what was not offered
-        if (!asked.HasFlag(Capabilities.Protocol41 | Capabilities.SecureConnection))
-        {
-            throw new InvalidDataException($"the client's protocol is older than 4.1: its capabilities are 0x{(uint)asked:x8}");
-        }
-
+        var asked = CapabilitiesIn(ref reader);
         _ = reader.Fixed(4); // the largest packet
         var collation = reader.Byte();
         _ = reader.Bytes(Reserved);
@@ -87,6 +100,14 @@ public sealed record LoginRequest(
 
     public void WriteChangeUser(PacketWriter output) => output.Begin().Byte((byte)CommandCode.ChangeUser)
         .Terminated(User).Counted(Proof).Terminated(Schema).Fixed(Collation, 2).Terminated(Plugin).Counted(Attributes).End();
+
+    private static Capabilities CapabilitiesIn(ref PacketReader reader)
+    {
+        var asked = (Capabilities)reader.Fixed(4) & Capabilities.Offered; // the mysql client also asks for what was not offered
+        return asked.HasFlag(Capabilities.Protocol41 | Capabilities.SecureConnection)
+            ? asked
+            : throw new InvalidDataException($"the client's protocol is older than 4.1: its capabilities are 0x{(uint)asked:x8}");
+    }
 
     private PacketWriter Begin(PacketWriter output) =>
         output.Begin().Fixed((uint)Capabilities, 4).Fixed(1 << 30, 4).Byte(Collation).Fixed(0, Reserved);

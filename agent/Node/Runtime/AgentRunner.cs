@@ -152,6 +152,8 @@ public static class AgentRunner
         await using var ring = RingTransport.Start(
             new RingOptions(self, options.Listen, options.Ports.Ring, keys) { NameOf = node => loop.View.NameOf(node) }, loop, logger);
         loop.Ring = ring;
+        await using var hosts = new HostLimits(
+            target => effects.ProxyAnswers.AccessTo(target, late.State), new RelayTls(certificate, () => late.State));
         using var proxy = options.Proxy is { } settings
             ? ClientProxy.Start(
                 ProxyOptionsOf(settings) with
@@ -160,6 +162,7 @@ public static class AgentRunner
                     MostFiles = files,
                     LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero,
                     BinlogListener = binlog,
+                    HostLimits = hosts,
                 },
                 logger, kept)
             : null;
@@ -180,6 +183,7 @@ public static class AgentRunner
             Watching.UntilCancelledAsync(
                 "the relay logs", RelayLogsEvery, () => effects.ProxyAnswers.Evidence.Keep(always: false), logger, ends.Token),
             Watching.UntilCancelledAsync("stored code", StoredCodeEvery, effects.ProxyAnswers.FollowCode, logger, ends.Token),
+            hosts.RunAsync(logger, ends.Token),
             usage.RunAsync(logger, ends.Token),
             new MachineWatch(options, effects, loop).RunAsync(logger, ends.Token),
             new OwnJobWatch(effects, loop).RunAsync(logger, ends.Token),

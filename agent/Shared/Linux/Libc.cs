@@ -120,6 +120,12 @@ public static unsafe partial class Libc
     public static partial int socket(int family, int type, int protocol);
 
     [LibraryImport(Name, SetLastError = true)]
+    public static partial int socketpair(int family, int type, int protocol, int* sockets);
+
+    [LibraryImport(Name, SetLastError = true)]
+    public static partial int bind(int socket, byte* address, uint length);
+
+    [LibraryImport(Name, SetLastError = true)]
     public static partial int accept4(int listener, void* address, uint* length, int flags);
 
     [LibraryImport(Name, SetLastError = true)]

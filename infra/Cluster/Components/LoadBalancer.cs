@@ -102,8 +102,7 @@ internal sealed class LoadBalancer : ComponentResource
         }
 
         // With the client's address, two connections from one address and port collide if different zones send them to one node.
-        // Only the session proxy reads the address, for accounts that are limited by host.
-        var needsClientAddress = port == Ports.Sessions && _plan.Settings.PreservesClientIp;
+        // Without it, every client gets the accounts that are limited to the load balancer's network.
         var child = new CustomResourceOptions { Parent = this };
         var nodes = new Aws.LB.TargetGroup(_plan.Resource($"{_name}-{what}"), new Aws.LB.TargetGroupArgs
         {
@@ -112,7 +111,7 @@ internal sealed class LoadBalancer : ComponentResource
             TargetType = "instance",
             Protocol = "TCP",
             Port = port,
-            PreserveClientIp = needsClientAddress ? "true" : "false",
+            PreserveClientIp = _plan.Settings.PreservesClientIp ? "true" : "false",
             HealthCheck = check,
             TargetHealthStates = { unhealthy },
             // A machine leaves the cluster before it is removed, so there is nothing to drain.

@@ -54,7 +54,7 @@ public sealed class LoadBalancerTests
         foreach (var (name, port) in new[] { ("writers", 6446.0), ("readers", 6447.0), ("binlog", 6451.0) })
         {
             var group = run.Of(Targets).Single(g => g.Name == $"load-balancer-{name}");
-            Assert.Equal(("TCP", port, "instance", "false"),
+            Assert.Equal(("TCP", port, "instance", "true"),
                 (group.Text("protocol"), group.Inputs["port"], group.Text("targetType"), group.Text("preserveClientIp")));
             var check = group.Map("healthCheck");
             Assert.Equal(("HTTP", "9631", "/readiness", "200"), (check["protocol"], check["port"], check["path"], check["matcher"]));
@@ -134,11 +134,11 @@ public sealed class LoadBalancerTests
     [Theory]
     [InlineData("true")]
     [InlineData("false")]
-    public async Task Only_the_port_for_sessions_can_keep_the_address_of_the_client(string preserves)
+    public async Task Every_port_can_keep_the_address_of_the_client(string preserves)
     {
         var run = await OfAsync("internal", ("preserveClientIp", preserves));
         var ports = run.Of(Targets).Select(group => $"{group.Inputs["port"]} {group.Text("preserveClientIp")}");
-        Assert.Equal(["6446 false", "6447 false", $"6450 {preserves}", "6451 false"], ports.Order(StringComparer.Ordinal));
+        Assert.Equal(((int[])[6446, 6447, 6450, 6451]).Select(port => $"{port} {preserves}"), ports.Order(StringComparer.Ordinal));
     }
 
     /// <summary>The provider replaces a load balancer that loses a subnet, although AWS can remove the subnet in place.</summary>

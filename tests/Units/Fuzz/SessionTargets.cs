@@ -21,6 +21,10 @@ internal static class SessionTargets
         new("logins", [Payload(Login.Write)],
             bytes => _ = (LoginRequest.AsksForTls(bytes), LoginRequest.Read(bytes).Attribute([])), IsInvalid),
         new("changes of user", [[.. "\u0011app\0\u0001xshop\0-\0plugin\0\0"u8]], bytes => Login.ChangeUser(bytes), IsInvalid),
+        new("names in logins", [Payload(Login.Write)], bytes => LoginRequest.UserIn(bytes), IsInvalid),
+        new("names in changes of user", [[.. "\u0011app\0\0"u8]], bytes => LoginRequest.UserInChange(bytes), IsInvalid),
+        new("relayed greetings", [Payload(new Greeting([56], 7, new byte[20], 255, 0).Write)],
+            bytes => CheckedRelay.WithoutCompression([.. bytes]), IsInvalid),
         new("greetings", [Payload(new Greeting([56], 7, new byte[20], 255, 0).Write)], bytes => Greeting.Read(bytes), IsInvalid),
         new("answers of servers",
             [

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace MySqlHa.Sessions;
 
 /// <summary>The cluster's certificate authorities. Thread-safe.</summary>
-internal sealed class Authorities(string pem)
+public sealed class Authorities(string pem)
 {
     // Each login would build the chain again.
     private readonly ConcurrentDictionary<string, bool> _issued = new();

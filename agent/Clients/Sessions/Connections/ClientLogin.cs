@@ -12,7 +12,7 @@ namespace MySqlHa.Sessions;
 internal sealed class ClientLogin(SessionProxy proxy, Wire client)
 {
     /// <summary>MySQL allows 64 KiB of connection attributes.</summary>
-    private const int LongestRequest = 66 * 1024;
+    public const int LongestRequest = 66 * 1024;
 
     /// <summary>
     /// Bounds what a client may send before it is known. A password that is encrypted with <see cref="Key"/> has 256 bytes.

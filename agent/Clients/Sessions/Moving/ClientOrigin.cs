@@ -24,7 +24,7 @@ internal static class ClientOrigin
     public static async Task<bool> AdmitAsync(SessionProxy proxy, Wire client, string user, ServerLink link, IPAddress proxyAddress)
     {
         var isSecure = IsSecure(client, proxy.Options);
-        var from = DirectAddress(client, link, proxyAddress);
+        var from = ClientAddress.Direct(client.Remote, link.Wire.Remote!, proxyAddress);
         if (isSecure && from.Equals(proxyAddress))
         {
             return true;
@@ -44,20 +44,7 @@ internal static class ClientOrigin
     private static bool IsSecure(Wire client, SessionProxyOptions options) =>
         client.IsSecure || (IsLocal(client) && options.TrustsLocalClients);
 
-    /// <summary>The address that the server would see if the client connected directly.</summary>
-    private static IPAddress DirectAddress(Wire client, ServerLink link, IPAddress proxyAddress)
-    {
-        if (client.Remote is null)
-        {
-            return proxyAddress;
-        }
-
-        // A local client would reach another machine from the same address as the proxy.
-        var sharesAddress = IsLocal(client) && !IPAddress.IsLoopback(link.Wire.Remote!);
-        return sharesAddress ? proxyAddress : client.Remote;
-    }
-
-    private static SqlError Denied(string user, IPAddress from)
+    public static SqlError Denied(string user, IPAddress from)
     {
         var text = $"Access denied for user '{user}'@'{from}'"
             + "; an account that is limited by host or certificate needs a proxy beside the application, or a direct connection";

@@ -27,7 +27,6 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
     private const int NoSuchGrant = 1141;
     private readonly HashSet<string> _droppedLocally = [];
     private readonly NewNames _patterns = new();
-    private readonly NewNames _limited = new();
     private MysqlSession _session = new(access);
     private bool _allowsComparisons;
     private bool _allowsInspecting;
@@ -216,25 +215,14 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
             }
         }
 
-        const string Doubtful = $"{AccountStatements.PatternGrants}; {AccountStatements.LimitedToAddresses}";
-        var answers = await connection.QueryAllAsync(Doubtful);
-        var patterns = _patterns.Among(answers[0].Select(r => r.Text("name")));
+        var granted = await connection.QueryAsync(AccountStatements.PatternGrants);
+        var patterns = _patterns.Among(granted.Select(r => r.Text("name")));
         if (patterns is not null)
         {
             notices = notices.Add(new Reason(
                 "grant-pattern",
                 $"names of schemas are taken literally, so these grants match no others: {patterns}."
                 + @" Run GRANT … ON `NAME`.* for each schema, without \ and %, and revoke the pattern"));
-        }
-
-        var limited = _limited.Among(answers[1].Select(r => r.Text("name")));
-        if (limited is not null)
-        {
-            notices = notices.Add(new Reason(
-                "account-address",
-                "these accounts are limited to addresses, but through a proxy port MySQL sees the node's"
-                + $" address: {limited}. One that matches a node is open to every client that knows its"
-                + " password, and any other is refused. Use '%' and a firewall, or REQUIRE X509"));
         }
 
         return notices;

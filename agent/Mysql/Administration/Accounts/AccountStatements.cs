@@ -42,13 +42,6 @@ public static class AccountStatements
     internal const string PatternGrants =
         $"SELECT CONCAT(QUOTE(d.User), '@', QUOTE(d.Host), ' on `', d.Db, '`') AS name FROM mysql.db d WHERE {IsPattern}";
 
-    /// <summary>Users' accounts that can log in only from some addresses.</summary>
-    internal const string LimitedToAddresses =
-        """
-        SELECT CONCAT(QUOTE(User), '@', QUOTE(Host)) AS name FROM mysql.user
-        WHERE Host NOT IN ('%', '', 'localhost') AND account_locked = 'N' AND User NOT LIKE 'mysqlha\\_%'
-        """;
-
     /// <summary>Whether the account has <see cref="Rights.Inspecting"/>. No row: it is missing, or the agent cannot grant them.</summary>
     internal static string MayInspect(string user) =>
         $"SELECT Show_db_priv = 'Y' AS granted FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%'"

@@ -13,16 +13,14 @@ public static class ProxyQueries
         "SELECT 1 AS applied FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = '' AND SERVICE_STATE = 'ON'"
         + " AND WAIT_FOR_EXECUTED_GTID_SET(RECEIVED_TRANSACTION_SET, 1) = 0";
 
-    /// <summary>
-    /// If the same accounts match both addresses, the server chooses the same one for both. Null: this follower's accounts may be outdated.
-    /// </summary>
-    public static async Task<Admission?> AdmitAsync(DbConnection connection, AdmissionQuestion question, bool leads)
-    {
-        if (!leads && await connection.QueryAsync(AllApplied) is [])
-        {
-            return null;
-        }
+    /// <summary>Null: this follower's accounts may be outdated.</summary>
+    public static async Task<Admission?> AdmitAsLeaderAsync(DbConnection connection, AdmissionQuestion question, bool leads) =>
+        !leads && await connection.QueryAsync(AllApplied) is [] ? null : await AdmitAsync(connection, question);
 
+    /// <summary>If the same accounts match both addresses, the server chooses the same one for both.</summary>
+    /// <param name="passesCertificate">The server sees whether the client has a certificate, so it can check that itself.</param>
+    public static async Task<Admission?> AdmitAsync(DbConnection connection, AdmissionQuestion question, bool passesCertificate = false)
+    {
         // The server converts a name from the client's character set, so one that is not ASCII may stand for any other.
         var users = Ascii.IsValid(question.User)
             ? $"User = {Sql.Quoted(question.User)}"
@@ -52,7 +50,7 @@ public static class ProxyQueries
         bool TreatsBothAlike(Row account) =>
             Matches(account, client) == true
             && Matches(account, proxy) == true
-            && account.Text("tls") is "" or "ANY";
+            && (passesCertificate || account.Text("tls") is "" or "ANY");
     }
 
     /// <summary>Also returns the hashes of the accounts that use mysql_native_password.</summary>

@@ -48,6 +48,8 @@ internal sealed class DeferredLoop
     /// <summary>The latest view; null: there is none yet.</summary>
     public ClusterView? View => _loop?.View;
 
+    public ClusterState State => _core?.State ?? ClusterState.Empty;
+
     /// <summary>Null: the cluster never was a standby, and never had one.</summary>
     public StandbyRecord? Standby => _core?.State.Standby;
 

@@ -61,6 +61,19 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
         return answer;
     }
 
+    /// <summary>How to read the accounts of the server behind a route, which may name its agent's port. Null: it is not known.</summary>
+    public ServerAccess? AccessTo(RouteTarget target, ClusterState state)
+    {
+        if (target.IsSource())
+        {
+            return state.Link is { } link ? LinkSessions.AccessTo(link.Source, setup.Accounts.OnSource(state.ClusterId)) : null;
+        }
+
+        return state.Members.GetValueOrDefault(target.Node) is { } member
+            ? ServerAccess.At(target.Host, member.Address.MysqlPort, setup.Accounts.Cloning)
+            : null;
+    }
+
     public async ValueTask DisposeAsync()
     {
         Evidence.Dispose();

@@ -29,7 +29,7 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
 
     public async Task<AgentMessage> AnswerAsync(ProxyMessage question, bool leads) => question switch
     {
-        { Admission: { } login } => new() { Admission = await QueryAsync(_admissions, c => ProxyQueries.AdmitAsync(c, login, leads)) },
+        { Admission: { } login } => new() { Admission = await AskAsync(c => ProxyQueries.AdmitAsLeaderAsync(c, login, leads)) },
         { Hidden: true } => new() { Hidden = await _hidden.NextAsync(() => QueryAsync(_listings, ProxyQueries.HiddenAsync)) },
         { Executed: true } => new() { Executed = await _executed.NextAsync(() => QueryAsync(_admissions, ProxyQueries.ExecutedAsync)) },
         { Code: { } known } => await CodeAsync(known, question.CodeSince),
@@ -37,6 +37,9 @@ internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken>
         { Account: { } account } => new() { Account = await QueryAsync(_admissions, c => DescribeAsync(c, account)) },
         _ => new(),
     };
+
+    /// <summary>Runs a query for which a login waits. Null: the server did not answer.</summary>
+    public Task<T?> AskAsync<T>(Func<DbConnection, Task<T?>> query) => QueryAsync(_admissions, query);
 
     /// <summary>Closes the connections when the questions under way are over.</summary>
     public async Task RetireAsync()

@@ -8,10 +8,6 @@ public static class EventCodes
 {
     internal static IReadOnlyList<EventDescription> Descriptions { get; } =
     [
-        new("account-address", Node,
-            "The leader found accounts that are limited to addresses, "
-            + "which does not work through the proxy",
-            "applications/clients.md"),
         new("account-dropped", Node,
             "The leader deleted an account that would have matched members at login and locked them out"),
         new("admitted", Cluster, "A node became a member"),
