@@ -140,7 +140,7 @@ internal sealed partial class ProxyLoop
             return;
         }
 
-        while (_selector.Join(session.Port, session.Refused) is { } target)
+        while (_selector.Join(session) is { } target)
         {
             var isConnecting = Connect(session, target, early: null, _selector.Routes.Epoch);
             if (isConnecting)

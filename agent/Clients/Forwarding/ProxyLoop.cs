@@ -23,7 +23,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     private readonly SessionTable _sessions = new();
     private readonly LostPeers _lostPeers = new();
     private readonly StaleReaders _stale = new();
-    private readonly RouteSelector _selector = new(crew.Loads);
+    private readonly RouteSelector _selector = new(crew.Loads, crew.Options.Self);
     private readonly OwnServerGate _gate = new(crew.Options);
     private readonly SocketInterest _interest = new(poller);
     private readonly ClientListener _listener = new(crew, poller, listeners);

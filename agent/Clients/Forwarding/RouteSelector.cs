@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Forwarding;
 
 /// <summary>Chooses the server for a new client, by the routes of one thread.</summary>
-internal sealed class RouteSelector(ServerLoads loads)
+internal sealed class RouteSelector(ServerLoads loads, NodeId self)
 {
     public ClientRoutes Routes { get; set; } = ClientRoutes.None;
 
@@ -11,12 +11,11 @@ internal sealed class RouteSelector(ServerLoads loads)
     /// For writing: the leader. For reading: a follower, or the leader if there is none. For the binary log: only a follower. Null: no
     /// server now. The server's load includes the client until <see cref="Left"/>.
     /// </summary>
-    /// <param name="refused">The servers that refused this client.</param>
-    public RouteTarget? Join(ClientPort port, IReadOnlyCollection<NodeId> refused) => port switch
+    public RouteTarget? Join(Session session) => session.Port switch
     {
-        ClientPort.ReadWrite => Joined(Routes.Writer, refused),
-        ClientPort.ReadOnly => loads.JoinFewest(Routes.Readers, refused) ?? Joined(Routes.Writer, refused),
-        _ => Joined(Routes.BinlogSources.FirstOrDefault(source => !refused.Contains(source.Node)), refused),
+        ClientPort.ReadWrite => Joined(Routes.Writer, session.Refused),
+        ClientPort.ReadOnly => loads.JoinFewest(Routes.Readers, session.Refused) ?? Joined(Routes.Writer, session.Refused),
+        _ => Joined(BinlogSources(session).FirstOrDefault(source => !session.Refused.Contains(source.Node)), session.Refused),
     };
 
     /// <summary>
@@ -39,6 +38,14 @@ internal sealed class RouteSelector(ServerLoads loads)
         readWrite ? Joined(Routes.Successor, refused) : null;
 
     public void Left(NodeId node) => loads.Leave(node);
+
+    /// <summary>Two followers may each take the other for the better one, so a reader that comes from another one stays here.</summary>
+    private IEnumerable<RouteTarget> BinlogSources(Session session)
+    {
+        var client = $"{session.Address ?? SocketCalls.PeerOf(session.Client.Socket)}";
+        var isForwarded = Routes.BinlogSources.Any(source => source.Node != self && source.Host == client);
+        return isForwarded ? Routes.BinlogSources.OrderBy(source => source.Node != self) : Routes.BinlogSources;
+    }
 
     private RouteTarget? Joined(RouteTarget? target, IReadOnlyCollection<NodeId> refused)
     {

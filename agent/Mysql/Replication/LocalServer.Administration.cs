@@ -14,6 +14,8 @@ public sealed partial class LocalServer
 
     public ServerActivity Activity { get; } = new();
 
+    public RefusedReaders RefusedReaders { get; } = new();
+
     /// <summary>
     /// Returns the sessions of a leader's clients that have been busy for at least this time, and ends those that <paramref name="ends"/>
     /// selects.
@@ -78,6 +80,24 @@ public sealed partial class LocalServer
     public Task<Outcome<ImmutableArray<Reason>>> FixAccountsAsync(AccountOrder order, CancellationToken cancellation) =>
         OfAsync(() => _accounts.ReconcileAsync(order, cancellation), () => "accounts");
 
+    /// <summary>Called regularly on a leader. See <see cref="LeaderLog"/>.</summary>
+    public Task<Outcome<Nothing>> KeepReadersOutAsync(CancellationToken cancellation) =>
+        RunAsync(_readers, async connection =>
+        {
+            await LeaderLog.KeepAsync(connection, _writing, RefusedReaders.Add);
+            return default(Nothing);
+        }, cancellation);
+
+    /// <summary>
+    /// Deletes the binary logs before this one, and returns the readers that were in the way. It uses a new connection, because the
+    /// statement may wait for as long as a commit.
+    /// </summary>
+    public async Task<Outcome<ImmutableArray<string>>> PurgeLogsAsync(string firstToKeep, bool endsReaders, CancellationToken cancellation)
+    {
+        await using var aside = new MysqlSession(_access);
+        return await RunAsync(aside, connection => LogPurging.RunAsync(connection, firstToKeep, endsReaders), cancellation);
+    }
+
     /// <summary>Called regularly on a leader: ends sessions whose global read lock is older than the limit and blocks a write.</summary>
     public Task<Outcome<ImmutableArray<Reason>>> EndReadLocksAsync(TimeSpan limit, CancellationToken cancellation) =>
         RunAsync(_clients, connection => _readLocks.EndAsync(connection, limit), cancellation);
@@ -87,9 +107,17 @@ public sealed partial class LocalServer
     {
         return OfAsync(AnswerAsync, () => "a request");
 
-        Task<OperatorAnswer> AnswerAsync() => request is UserRequest users
-            ? _accounts.HandleUserAsync(users, order, cancellation)
-            : Activity.HandleAsync(_access, request, cancellation);
+        async Task<OperatorAnswer> AnswerAsync()
+        {
+            if (request is not UserRequest users)
+            {
+                return await Activity.HandleAsync(_access, request, cancellation);
+            }
+
+            var answer = await _accounts.HandleUserAsync(users, order, cancellation);
+            _ = await KeepReadersOutAsync(cancellation); // before anybody knows the password
+            return answer;
+        }
     }
 
     /// <summary>

@@ -24,6 +24,7 @@ public sealed partial class LocalServer : IAsyncDisposable
     private readonly MysqlSession _clients;
     private readonly MysqlSession _busy;
     private readonly MysqlSession _inspections;
+    private readonly MysqlSession _readers;
     private readonly PreparedBranches _branches = new();
     private readonly MysqlSession _errant;
     private readonly SemaphoreSlim _writing = new(1);
@@ -45,6 +46,7 @@ public sealed partial class LocalServer : IAsyncDisposable
         _clients = new MysqlSession(access);
         _busy = new MysqlSession(access);
         _inspections = new MysqlSession(access);
+        _readers = new MysqlSession(access);
         _errant = new MysqlSession(access);
         _probe = new Probe(access);
         var readers = new ChangeReaders();
@@ -70,6 +72,7 @@ public sealed partial class LocalServer : IAsyncDisposable
             await _lock.TakeAsync(connection, fromAnyone: true);
             _demotionHangs = false;
             _ = await _demotion.UseAsync(own => own.RowAsync("SELECT 1 AS one"), cancellation);
+            _ = await _readers.UseAsync(own => own.RowAsync("SELECT 1 AS one"), cancellation);
             await _markers.ReadyAsync(cancellation);
             return default(Nothing);
         }, cancellation);
@@ -106,10 +109,16 @@ public sealed partial class LocalServer : IAsyncDisposable
     /// R2: makes the server writable, after everything received is applied and W is set. Ordinary clients are not let in yet.
     /// </summary>
     public Task<Outcome<Promoted>> PromoteAsync(PromoteOrder order, CancellationToken cancellation) =>
-        RunAsync(_effects, connection =>
+        RunAsync(_effects, async connection =>
         {
             RequireNoHangingDemotion();
-            return Leading.PromoteAsync(connection, order);
+            var promoted = await Leading.PromoteAsync(connection, order, RefusedReaders.Add);
+            if (order.AcknowledgementsPerCommit > 0)
+            {
+                _ = KeepReadersOutAsync(cancellation); // clients do not wait for that, and the upkeep repeats it
+            }
+
+            return promoted;
         }, cancellation);
 
     /// <summary>
@@ -174,10 +183,6 @@ public sealed partial class LocalServer : IAsyncDisposable
             RequireNoHangingDemotion();
             return Leading.RearmAsync(connection, count);
         }, cancellation);
-
-    /// <summary>Deletes the binary logs before this one.</summary>
-    public Task<Outcome<Nothing>> PurgeLogsAsync(string firstToKeep, CancellationToken cancellation) =>
-        OnOwnConnectionAsync(Statements.PurgeLogs(firstToKeep), cancellation);
 
     /// <summary>Delays each group of commits before it is synced.</summary>
     public Task<Outcome<Nothing>> DelayCommitsAsync(int microseconds, CancellationToken cancellation) =>
@@ -293,7 +298,7 @@ public sealed partial class LocalServer : IAsyncDisposable
         IAsyncDisposable[] parts =
         [
             AccountGate, _effects, _demotion, _slow, _settings, _clients, _busy, _errant,
-            _probe, _markers, _cloning, _accounts, _inspections,
+            _probe, _markers, _cloning, _accounts, _inspections, _readers,
         ];
         foreach (var part in parts)
         {

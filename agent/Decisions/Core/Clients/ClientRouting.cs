@@ -110,18 +110,15 @@ internal sealed class ClientRouting(NodeContext node)
         };
     }
 
-    /// <summary>
-    /// Only ackers count, because a failover may drop what another follower has received. The order is the same at each time, so that the
-    /// connections of one program reach one server.
-    /// </summary>
+    /// <summary>Only ackers count, because a failover may drop what another follower has received.</summary>
     private ImmutableArray<RouteTarget> BinlogSources()
     {
         var ackers = node.State.Current?.Ackers.AsEnumerable() ?? [];
-        var ownFirst = ackers.Where(MayServeBinlog).OrderBy(acker => acker != node.Self).ThenBy(acker => acker);
-        return [.. ownFirst.Select(BinlogTarget).OfType<RouteTarget>()];
+        var followers = ackers.Where(MayServeBinlog).Select(acker => (acker, node.Reports.Of(acker)!.Status!)).ToList();
+        return [.. BinlogOrder.Of(followers, node.Self, node.Options.MostLag).Select(BinlogTarget).OfType<RouteTarget>()];
     }
 
-    /// <summary>Lag does not matter: the log is only later, and tools that change schemas throttle by that lag.</summary>
+    /// <summary>A follower that lags keeps its readers: the log is only later, and schema changes throttle by that lag.</summary>
     private bool MayServeBinlog(NodeId member)
     {
         if (node.Reports.Of(member) is not { Status: { } status } report || !Serves(report))

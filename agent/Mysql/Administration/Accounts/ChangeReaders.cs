@@ -9,6 +9,7 @@ namespace MySqlHa.Administration;
 /// <summary>
 /// Keeps readers of a leader's binary log from acknowledging commits. MySQL counts every reader that asks for it, and no privilege controls
 /// that. A reader that is only disconnected comes back at once, so its account also loses the right to read the log.
+/// This concerns those that <see cref="LeaderLog"/> does not keep out: a link's source, and others for a moment.
 /// </summary>
 public sealed class ChangeReaders
 {

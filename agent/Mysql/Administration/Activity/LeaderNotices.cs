@@ -8,14 +8,7 @@ namespace MySqlHa.Administration;
 /// <summary>Finds clients of a leader that operators should know about. It ends none of them.</summary>
 public static class LeaderNotices
 {
-    private const int MostNamed = 10;
     private const int BlockedSeconds = 3;
-
-    private const string Readers =
-        """
-        SELECT USER AS user, HOST AS host FROM information_schema.PROCESSLIST
-          WHERE COMMAND LIKE 'Binlog Dump%' AND USER NOT LIKE 'mysqlha\\_%'
-        """;
 
     /// <summary>
     /// Only ordinary statements show that a table is blocked: the age of an ALTER that waits includes the time for which it has worked.
@@ -33,14 +26,8 @@ public static class LeaderNotices
           WHERE t.PROCESSLIST_ID IS NOT NULL AND COALESCE(t.PROCESSLIST_STATE, '') <> 'Waiting for table metadata lock'
         """;
 
-    /// <summary>The readers of the binary log that are no members, as user@host in order.</summary>
-    public static async Task<ImmutableArray<string>> BinlogReadersAsync(DbConnection connection)
-    {
-        var readers = await connection.QueryAsync(Readers);
-        var accounts = readers.Select(r => $"{r.Text("user")}@{WithoutPort(r.Text("host"))}");
-        var names = accounts.Select(account => PlainText.OneLine(account));
-        return [.. names.Distinct().Order(StringComparer.Ordinal).Take(MostNamed)];
-    }
+    /// <summary>A row of the process list as user@host.</summary>
+    public static string NameOf(Row session) => PlainText.OneLine($"{session.Text("user")}@{WithoutPort(session.Text("host"))}");
 
     /// <summary>A blocked table has a holder and a waiting session that are both busy, so other servers need no query.</summary>
     public static bool MayBlockTable(ImmutableArray<ServerSession> busy) => busy.Length >= 2;

@@ -13,16 +13,23 @@ internal static class Leading
     private const string NotMadeWritable = "Not made writable";
 
     /// <summary>
-    /// Makes the server writable in two round trips, because clients wait: one reads which transactions it holds, one sets W and opens it.
+    /// Makes the server writable in three round trips, because clients wait: they read which transactions it holds, look for readers of
+    /// its log, and set W and open it.
     /// After a hand-over nothing more can arrive from the old leader, so the receiver is stopped and its channel removed later
     /// (<see cref="ForgetSourceAsync"/>), because that waits for a disk sync.
     /// </summary>
-    public static async Task<Promoted> PromoteAsync(DbConnection connection, PromoteOrder order)
+    /// <param name="endedReader">Gets each foreign reader of the log from the server's time as a follower.</param>
+    public static async Task<Promoted> PromoteAsync(DbConnection connection, PromoteOrder order, Action<string> endedReader)
     {
         var required = order.AcknowledgementsPerCommit;
         var executed = order.After is { } last
             ? await RequireAppliedAsync(connection, last)
             : await EndReceivingAsync(connection);
+        if (required > 0)
+        {
+            (await LeaderLog.EndReadersAsync(connection)).ForEach(endedReader);
+        }
+
         await order.Recorded;
         if (order.LockedOut.Count > 0 && await HaveAccessAsync(connection, order.LockedOut))
         {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Globalization;
+using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 
@@ -9,6 +10,8 @@ namespace MySqlHa.Replication;
 /// <summary>Operations on a follower: promise and follow.</summary>
 internal static class Receiving
 {
+    private const int TableAccessDenied = 1142;
+
     private const string RowsOfApplier =
         """
         SELECT COALESCE(SUM(trx_rows_modified), 0) AS changed FROM information_schema.INNODB_TRX
@@ -314,6 +317,7 @@ internal static class Receiving
         }
         while (!timeout.IsCompleted);
 
+        await AllowLogReadersAsync(connection);
         if (order.OpenToReaders)
         {
             RequireAllowed(order);
@@ -321,6 +325,18 @@ internal static class Receiving
         }
 
         return new Following(Probe.Receiver(channel), keptRelayLog, acknowledging);
+    }
+
+    private static async Task AllowLogReadersAsync(DbConnection connection)
+    {
+        try
+        {
+            await LeaderLog.AllowAsync(connection);
+        }
+        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == TableAccessDenied)
+        {
+            // The agent's rights are of an earlier version, with which it has withheld nothing either.
+        }
     }
 
     /// <summary>

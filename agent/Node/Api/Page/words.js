@@ -227,7 +227,7 @@ function leaderNotes(view) {
       + `which session ${blocked.session} of ${blocked.account} holds (${blocked.doing})`);
   }
   if (readers && view.acksNeeded > 0) {
-    found.push(`the leader's binary log sends commits that a failover may undo to ${readers.join(", ")}: `
+    found.push(`the leader refuses its binary log to ${readers.join(", ")}, because a failover may undo its commits: `
       + `connect such readers to ${view.proxy?.binlog ? `port ${view.proxy.binlog.port}` : "a follower"}`);
   }
   return found;

@@ -15,7 +15,7 @@ using static MySqlHa.Runtime.EffectResults;
 namespace MySqlHa.Runtime;
 
 /// <summary>Effects that make room on the disk of a running server.</summary>
-internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupKeeper backups, DiskReserve reserve)
+internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupKeeper backups, DiskReserve reserve, DeferredLoop loop)
 {
     private const long WorthRotating = 16 * DiskSpace.MiB;
 
@@ -29,6 +29,7 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
 
     private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(10);
+    private readonly NewNames _behind = new();
 
     public async Task<EffectResult> FindUsersAsync(LocalServer server, CancellationToken life)
     {
@@ -59,9 +60,16 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
     {
         var logs = BinlogSizes.Read(options.MysqldDirectory);
         var archived = logs.FirstToKeep(purge.Had) is null ? GtidSet.Empty : await ArchivedOfAsync(purge.Had, life);
-        if (FirstToKeep(logs, DiskWatch.Measure(options.Data), archived, purge.IfScarce) is { } first)
+        var disk = DiskWatch.Measure(options.Data);
+        if (FirstToKeep(logs, disk, archived, purge.IfScarce) is { } first)
         {
-            var outcome = await server.PurgeLogsAsync(Path.GetFileName(first), Within(PurgeTimeout, life));
+            var isScarce = disk.Lacks(DiskRoom.Scarce) > 0;
+            var outcome = await server.PurgeLogsAsync(Path.GetFileName(first), endsReaders: isScarce, Within(PurgeTimeout, life));
+            if (outcome is Outcome<ImmutableArray<string>>.Done { Value: var readers })
+            {
+                NameReaders(readers, ended: isScarce);
+            }
+
             return Of(outcome) with { Freed = logs.Bytes - BinlogSizes.Read(options.MysqldDirectory).Bytes };
         }
 
@@ -96,6 +104,15 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
         catch (IOException)
         {
             return GtidSet.Empty;
+        }
+    }
+
+    private void NameReaders(ImmutableArray<string> readers, bool ended)
+    {
+        var added = _behind.Among(readers);
+        if ((ended && !readers.IsEmpty ? NewNames.List(readers) : added) is { } names)
+        {
+            loop.PostOrWait(new AccountsNoted(LogPurging.EventOf(names, ended)));
         }
     }
 

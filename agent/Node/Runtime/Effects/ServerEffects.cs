@@ -30,7 +30,7 @@ internal sealed class ServerEffects(
     private static readonly TimeSpan RotateTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private readonly SettingsEffects _settings = new(setup);
-    private readonly RoomEffects _room = new(options, host, backups, reserve);
+    private readonly RoomEffects _room = new(options, host, backups, reserve, loop);
     private readonly ApplierThreads _appliers = new();
 
     private TimeSpan Lease => options.Timing.Lease;

@@ -25,7 +25,7 @@ internal sealed class ClusterAccountNames(byte[] secret, string clientUser, Inhe
     public MysqlAccount Election => Account("mysqlha_election", "election");
 
     /// <summary>The source of a link follows the cluster with it. An underscore would mark it as a member, which may acknowledge.</summary>
-    public MysqlAccount WayBack => Account("mysqlha-link", "way back");
+    public MysqlAccount WayBack => Account(LeaderLog.WayBackUser, "way back");
 
     /// <summary>The cluster's account on the source of a link.</summary>
     public MysqlAccount OnSource(string clusterId) => Account($"mysqlha_link_{clusterId[..8]}", "link");

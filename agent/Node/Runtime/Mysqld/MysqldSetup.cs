@@ -99,7 +99,8 @@ internal sealed class MysqldSetup(
     public MysqldOptions ToStart() =>
         WithCertificate(WithCluster() with
         {
-            StartStatements = [.. BootstrapSql.AgentRights(Accounts.Agent), .. BootstrapSql.AdminAccount(Accounts.Agent)],
+            StartStatements =
+                [.. BootstrapSql.AgentRights(Accounts.Agent), .. BootstrapSql.AdminAccount(Accounts.Agent), .. LeaderLog.AtStart],
         });
 
     private MysqldOptions With(ImmutableSortedDictionary<string, string> cluster) => Options with

@@ -14,6 +14,10 @@ internal sealed class AccountUpkeep(MysqldSetup setup, DeferredLoop loop)
     public async Task<string> CheckAsync(LocalServer server, CancellationToken life) =>
         Report(await server.FixAccountsAsync(setup.WantedAccounts(loop), life));
 
+    /// <summary>Runs apart from the other work, which may wait for an acknowledgement.</summary>
+    public static async Task<string> KeepReadersOutAsync(LocalServer server, CancellationToken life) =>
+        await server.KeepReadersOutAsync(life) is Outcome<Nothing>.Failed failed ? ServerCalls.Sentence(failed) : "";
+
     /// <summary>Runs apart from the other work, which may wait for such a lock.</summary>
     public async Task<string> EndReadLocksAsync(LocalServer server, CancellationToken life) =>
         Report(await server.EndReadLocksAsync(LongestReadLock, life));

@@ -86,11 +86,16 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
     {
         var outcome = leader is null
             ? new Outcome<ImmutableArray<string>>.Done([])
-            : await leader.InspectAsync(LeaderNotices.BinlogReadersAsync, life);
+            : await leader.InspectAsync(leader.RefusedReaders.ListAsync, life);
 
         // Notes compare arrays by reference, so an equal one would be posted again.
         if (outcome is Outcome<ImmutableArray<string>>.Done { Value: var readers } && !readers.SequenceEqual(_notes.BinlogReaders ?? []))
         {
+            if (readers.Except(_notes.BinlogReaders ?? []).ToList() is { Count: > 0 } added)
+            {
+                loop.PostOrWait(new AccountsNoted(RefusedReaders.EventOf(NewNames.List(added))));
+            }
+
             Change(notes => notes with { BinlogReaders = readers.IsEmpty ? null : readers });
         }
 

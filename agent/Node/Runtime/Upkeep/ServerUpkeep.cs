@@ -41,6 +41,7 @@ internal sealed class ServerUpkeep(
         var cache = new CacheUpkeep(options, setup, host, loop);
         return Task.WhenAll(
             RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
+            RepeatAsync(AccountsEvery, WhileLeading(AccountUpkeep.KeepReadersOutAsync), Failed("the log's readers"), cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
             RepeatAsync(Every, WhileLeading(WhenWritable(events.CheckAsync)), EffectLog.EventsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(engines.CheckAsync), EffectLog.EnginesNotKnown, cancellation),

@@ -39,7 +39,7 @@ public sealed record ClientRoutes(
     public long SuccessorEpoch { get; init; }
 
     /// <summary>
-    /// The followers for readers of the binary log, in the order in which they are tried: this node's own mysqld, and then the agents of
+    /// The followers for readers of the binary log, in the order in which they are tried: this node's own mysqld, or the agents of
     /// other nodes. Only a server's own agent knows in time that it is promoted, so no proxy connects such a reader to another's mysqld.
     /// </summary>
     public ImmutableArray<RouteTarget> BinlogSources { get; init; } = [];

@@ -40,7 +40,7 @@ public static class OwnerHints
         if (leader?.BinlogReaders is { } readers && view.AcksNeeded > 0)
         {
             var port = view.Proxy?.Binlog is { } binlog ? $"port {binlog.Port}" : "a follower";
-            yield return $"binary log: the leader sends commits that a failover may undo to {string.Join(", ", readers)}."
+            yield return $"binary log: the leader refuses {string.Join(", ", readers)}, because a failover may undo its commits."
                 + $" Connect such readers to {port}";
         }
 

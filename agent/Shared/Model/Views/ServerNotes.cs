@@ -20,7 +20,7 @@ public sealed record ServerNotes(string TimeZones, PasswordRotation? Password = 
     /// <summary>Null: the node is not configured for one flush, and uses two.</summary>
     public OneFlushState? OneFlush { get; init; }
 
-    /// <summary>Who reads the leader's binary log without being a member, as user@host; null: nobody, or it does not lead.</summary>
+    /// <summary>Whom the leader has refused its binary log in the last minute, as user@host; null: nobody, or it does not lead.</summary>
     public ImmutableArray<string>? BinlogReaders { get; init; }
 
     /// <summary>Null: no table is blocked, or the node does not lead.</summary>

@@ -39,19 +39,19 @@ public sealed class BinlogReaderTests(SandboxCluster cluster, ITestOutputHelper 
             await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("switchover", $"{(node % 3) + 1}"));
             await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("kill-node", $"{node}", "--machine"));
 
-            // A reader of the leader itself shows that this partition does undo commits.
+            // A reader that the leader does serve shows that this partition undoes commits.
             leader = (await cluster.HealthyAsync(within: 60)).LeaderNumber;
-            terminal.Options($"cdc{leader}.cnf", ClusterTerminal.Named("cdc"), password, SandboxCluster.AddressOf(leader), 3306);
+            await WayBackAccount.CreateAsync(leader);
+            var exempt = WayBackAccount.Login;
+            terminal.Options($"cdc{leader}.cnf", exempt.User, exempt.Password, SandboxCluster.AddressOf(leader), 3306);
             var onLeader = new ChangeReader(terminal, earlier) { Table = Probe };
             var reading = onLeader.ReadAsync(leader, enough.Token);
-            await Eventually.HoldsAsync("status names the reader", async () => await NoticeAsync() is not null, seconds: 30);
-            Assert.Contains($"{ClusterTerminal.Named("cdc")}@", await NoticeAsync(), StringComparison.Ordinal);
+            await Eventually.HoldsAsync("it reads", () => !onLeader.Orders.IsEmpty, seconds: 30);
             await ChangeLeaderAsync(probe, node => SandboxProgram.RunAsync("partition", $"{node}"));
 
             await probe.EveryRowIsEverywhereAsync(cluster);
             var kept = await cluster.ReadAsync(leader, "SELECT id FROM t.probe ORDER BY id");
             await Eventually.HoldsAsync("all is read", () => readers.TrueForAll(r => !kept.Except(r.Orders).Any()), seconds: 60);
-            await Eventually.HoldsAsync("the notice is gone", async () => await NoticeAsync() is null, seconds: 30);
             await enough.CancelAsync();
             var runs = await Task.WhenAll(following);
             _ = await reading;
@@ -63,16 +63,13 @@ public sealed class BinlogReaderTests(SandboxCluster cluster, ITestOutputHelper 
         finally
         {
             await enough.CancelAsync();
-            _ = await cluster.ReadyAsync(within: 120);
+            await WayBackAccount.DropAsync((await cluster.ReadyAsync(within: 120)).LeaderNumber);
             await ClusterTerminal.RemoveAsync("cdc");
         }
     }
 
     private static async Task<GtidSet> ExecutedAsync(Terminal terminal) =>
         GtidSet.Parse(await terminal.RunAsync("mysql --defaults-file=app.cnf -N --raw -e 'SELECT @@global.gtid_executed'"));
-
-    private static async Task<string?> NoticeAsync() => (await MysqlhaProgram.RunAsync("status")).Output.Split('\n')
-        .FirstOrDefault(line => line.StartsWith("binary log: the leader", StringComparison.Ordinal));
 
     /// <param name="fault">Gets the leader.</param>
     private async Task ChangeLeaderAsync(WritersProbe probe, Func<int, Task> fault)

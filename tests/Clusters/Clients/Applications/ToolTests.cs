@@ -246,10 +246,11 @@ public sealed class ToolTests(SandboxCluster cluster)
                 await UntilReadAsync(50);
                 await SandboxProgram.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
                 await shop.WaitForMoreAsync(orders: 50, within: 60);
+                _ = await reading.WaitAsync(TimeSpan.FromSeconds(30)); // its server leads now
                 await SandboxProgram.RunAsync("kill-node", second.ToString(CultureInfo.InvariantCulture));
                 await shop.WaitForMoreAsync(orders: 50, within: 60);
-                _ = await reading.WaitAsync(TimeSpan.FromSeconds(30)); // its server is gone
-                reading = reader.ReadAsync(third, enough.Token);
+                var leader = (await cluster.ReadyAsync(within: 120)).LeaderNumber;
+                reading = reader.ReadAsync(leader == third ? first : third, enough.Token);
                 last = shop.Last;
             }
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using MySqlHa.Packets;
+using MySqlHa.Tests.Clusters.Applications;
 using MySqlHa.Tests.Clusters.Harness;
 using MySqlHa.Tests.Clusters.Sessions;
-using MySqlHa.Tests.Fixtures.Applications;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -17,7 +17,6 @@ namespace MySqlHa.Tests.Clusters.Failover;
 [Trait(Tier.Name, Tier.Nightly)]
 public sealed class StuckAcksTests(SandboxCluster cluster, ITestOutputHelper output)
 {
-    private const string Kind = "cdc";
     private const byte BinlogDump = 0x12;
     private const byte AckMark = 0xef;
     private const int AcksInOneWrite = 2000;
@@ -38,7 +37,7 @@ public sealed class StuckAcksTests(SandboxCluster cluster, ITestOutputHelper out
         Assert.Contains("acknowledgements that were lost", await File.ReadAllTextAsync(cluster[leader].LogFile), StringComparison.Ordinal);
         _ = await cluster.HealthyAsync(within: 60);
         await probe.EveryRowIsEverywhereAsync(cluster);
-        await ClusterTerminal.RemoveAsync(Kind);
+        await WayBackAccount.DropAsync((await cluster.HealthyAsync(within: 60)).LeaderNumber);
     }
 
     /// <summary>Sends so many acknowledgements that nearly every moment is within a record, until the agent ends this reader.</summary>
@@ -70,18 +69,15 @@ public sealed class StuckAcksTests(SandboxCluster cluster, ITestOutputHelper out
     private async Task JamAsync(int leader)
     {
         var host = SandboxCluster.AddressOf(leader);
-        using var terminal = new Terminal();
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            var account = new SandboxStatus.Account(ClusterTerminal.Named(Kind), await terminal.AccountAsync(Kind, host, 3306));
-            using var reader = await RawClient.OpenAsync(host, account, port: 3306);
+            await WayBackAccount.CreateAsync(leader); // anew, because each attempt costs it its right
+            using var reader = await RawClient.OpenAsync(host, WayBackAccount.Login, port: 3306);
             await FloodAsync(reader);
             if (!await Eventually.HoldsInTimeAsync(() => HasEndedAsync(leader, reader.Id), seconds: 4))
             {
                 return;
             }
-
-            await ClusterTerminal.RemoveAsync(Kind); // it has lost its right
         }
 
         Assert.Fail($"MySQL survived {Attempts} kills. If this version has a fix, remove this test and its cause from docs/protocol.md.");

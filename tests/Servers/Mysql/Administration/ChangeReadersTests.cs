@@ -1,5 +1,4 @@
 using MySqlHa.Administration;
-using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Harness;
@@ -8,11 +7,12 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Administration;
 
-/// <summary>A user's replica with a change data capture account cannot acknowledge commits in place of a member.</summary>
+/// <summary>A replica that may read the leader's log, as a link's source does, cannot acknowledge commits in place of a member.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
-    private const string MayRead = "Repl_slave_priv FROM mysql.user WHERE User = 'reader'";
+    private const string Reader = LeaderLog.WayBackUser;
+    private const string MayRead = $"Repl_slave_priv FROM mysql.user WHERE User = '{Reader}'";
     private static readonly AccountOrder Order = TestNode.Order("reader's");
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<
         _ = await follower.UntilAsync("all applied", s => s.Executed.Contains(status.Executed));
         Assert.Equal("N", await follower.ClientReadsAsync(MayRead));
 
-        _ = (await leader.Server.HandleAsync(new RemoveUserRequest(0, "reader"), Order, TestNode.Within(40))).OrThrow();
+        await leader.AgentDoesAsync($"DROP USER '{Reader}'");
         await AddAccountAsync(leader);
         _ = await reader.Server.PromiseAsync(TestNode.Within(40));
         await ReadAsync(reader, leader, acknowledge: false);
@@ -69,17 +69,14 @@ public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<
         _ = (await marker).OrThrow();
     }
 
-    private static async Task AddAccountAsync(TestNode leader)
-    {
-        var made = await leader.Server.HandleAsync(new AddUserRequest(0, "reader", "cdc", null), Order, TestNode.Within(40));
-        Assert.Equal(OperatorOutcome.Done, made.OrThrow().Outcome);
-    }
+    private static Task AddAccountAsync(TestNode leader) =>
+        leader.AgentDoesAsync($"CREATE USER '{Reader}' IDENTIFIED BY 'reader''s'; GRANT REPLICATION SLAVE ON *.* TO '{Reader}'");
 
     private static async Task ReadAsync(TestNode reader, TestNode source, bool acknowledge)
     {
         var all = (await source.StatusAsync()).Executed;
         _ = await reader.Server.FollowAsync(
-            reader.OrderTo(source, acknowledge) with { User = "reader", Password = "reader's" }, TestNode.Within(40));
+            reader.OrderTo(source, acknowledge) with { User = Reader, Password = "reader's" }, TestNode.Within(40));
         _ = await reader.UntilAsync("it has read everything", s => s.Executed.Contains(all));
     }
 

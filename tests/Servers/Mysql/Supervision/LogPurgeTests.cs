@@ -34,7 +34,7 @@ public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<Mysql
             var logs = BinlogSizes.Read(node.Options.DataDirectory);
             var first = logs.FirstToKeep(had);
             Assert.Equal(logs.Logs[^2].Path, first);
-            _ = (await node.Server.PurgeLogsAsync(Path.GetFileName(first!), TestNode.Within(40))).OrThrow();
+            _ = (await node.Server.PurgeLogsAsync(Path.GetFileName(first!), endsReaders: false, TestNode.Within(40))).OrThrow();
             var left = BinlogSizes.Read(node.Options.DataDirectory);
             Assert.Equal([first, logs.Logs[^1].Path], left.Logs.Select(l => l.Path));
             Assert.True(left.Bytes < logs.Bytes);

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MySqlHa.Forwarding;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Units.Forwarding;
@@ -79,6 +80,22 @@ public sealed class BinlogPortTests : ProxyFixture, IDisposable
         proxy.Follow(To(next, epoch: 2) with { BinlogSources = [own.Target] });
 
         Assert.Equal("event", await reader.AskAsync("event"));
+    }
+
+    [Fact]
+    public async Task Two_followers_that_prefer_each_other_forward_a_reader_at_most_once()
+    {
+        var (a, b) = (Server('a'), Server('b'));
+        var (first, second) = (StartBeside(a, Options), StartBeside(b, Options));
+        first.Follow(ClientRoutes.None with { BinlogSources = [AgentOf(b, second), a.Target] });
+        second.Follow(ClientRoutes.None with { BinlogSources = [AgentOf(a, first), b.Target] });
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.99"), 0));
+
+        await socket.ConnectAsync(IPAddress.Loopback, first.BinlogPort!.Value);
+
+        await Eventually.HoldsAsync("the other follower has the reader", () => b.Accepted == 1);
+        Assert.Equal((0, 1L, 1L), (a.Accepted, first.View().Binlog!.Accepted, second.View().Binlog!.Accepted));
     }
 
     [Fact]

@@ -59,7 +59,9 @@ public sealed class SchemaChangeCommandTests
         var text = (await RunAsync(view, "status")).Output;
         var json = (await RunAsync(view, "status --json")).Output;
 
-        Assert.Contains("may undo to cdc@10.0.0.9. Connect such readers to port 6451", text, StringComparison.Ordinal);
+        Assert.Contains(
+            "refuses cdc@10.0.0.9, because a failover may undo its commits. Connect such readers to port 6451", text,
+            StringComparison.Ordinal);
         Assert.Contains("12 sessions wait for the table shop.orders, which session 4711 of app@10.0.0.7", text, StringComparison.Ordinal);
         Assert.Contains("\"binlogReaders\"", json, StringComparison.Ordinal);
         Assert.Contains("\"blockedTable\"", json, StringComparison.Ordinal);

@@ -36,6 +36,8 @@ public sealed partial class EventCodesTests
             "agent/Mysql/Administration/Accounts/ChangeReaders.cs",
             "agent/Mysql/Administration/Activity/LeaderNotices.cs",
             "agent/Mysql/Administration/Activity/ReadLockWatch.cs",
+            "agent/Mysql/Administration/Activity/RefusedReaders.cs",
+            "agent/Mysql/Replication/LogPurging.cs",
             "agent/Node/Runtime/Effects/DataEffects.cs",
             "agent/Node/Runtime/Mysqld/MysqldHost.cs",
             "agent/Node/Runtime/Proxies/SuspectEvents.cs",

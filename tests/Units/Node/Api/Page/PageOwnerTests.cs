@@ -84,7 +84,7 @@ public sealed class PageOwnerTests(Chromium browser)
         await tab.ShowsAsync("#connect", "3 logins were refused because the client used no TLS");
         var blocked = new BlockedTable("shop.orders", 12, 4711, "app@10.0.0.7", "idle");
         door.Api.View = view.With(view.Leader!.Value, m => m with { BinlogReaders = ["cdc@10.0.0.9"], BlockedTable = blocked });
-        await tab.ShowsAsync("#reasons", "commits that a failover may undo to cdc@10.0.0.9");
+        await tab.ShowsAsync("#reasons", "refuses its binary log to cdc@10.0.0.9");
         await tab.ShowsAsync("#reasons", "12 sessions wait for the table shop.orders, which session 4711");
         PageMeasures.AssertClean(tab, door.Address);
     }
