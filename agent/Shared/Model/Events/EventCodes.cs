@@ -8,10 +8,6 @@ public static class EventCodes
 {
     internal static IReadOnlyList<EventDescription> Descriptions { get; } =
     [
-        new("account-address", Node,
-            "The leader found accounts that are limited to addresses, "
-            + "which does not work through the proxy",
-            "applications/clients.md"),
         new("account-dropped", Node,
             "The leader deleted an account that would have matched members at login and locked them out"),
         new("admitted", Cluster, "A node became a member"),
@@ -95,9 +91,15 @@ public static class EventCodes
         new("plan-dropped", Cluster, "A planned switchover was dropped"),
         new("promised", Node, "The node accepts nothing more from an epoch"),
         new("promoted", Node, "`mysqld` on this node became writable"),
+        new("reader-behind", Node,
+            "A reader of old binary logs keeps them on a disk that is short of room, or was disconnected for that",
+            "applications/binlog.md"),
         new("reader-ended", Node,
             "The leader disconnected a reader of its binary log that acknowledged commits "
             + "like a member, and took `REPLICATION SLAVE` from its account"),
+        new("reader-refused", Node,
+            "The leader refused or disconnected a reader of its binary log, which has to use port 6451",
+            "applications/binlog.md"),
         new("relay-log-lost", Node,
             "Received transactions were deleted before they were applied. They are fetched again"),
         new("removed", Cluster, "A member was removed"),
