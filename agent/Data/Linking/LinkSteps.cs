@@ -32,6 +32,7 @@ internal sealed class LinkSteps(
 
     private readonly WayIn _in = new(server);
     private readonly WayBack _back = new();
+    private readonly AccountHandover _accounts = new();
     private readonly AutoIncrements _counters = new(new LongWork<Nothing>(answerAfter, leads));
     private readonly LongWork<TableFindings> _tableChecks = new(answerAfter, leads);
     private (List<string> Found, long Until) _obstacles = ([], 0);
@@ -67,6 +68,7 @@ internal sealed class LinkSteps(
             LinkStep.Copy => await CopyAsync(both, link),
             LinkStep.Follow => await FollowAsync(both, link),
             LinkStep.PrepareSwitch => await PrepareSwitchAsync(both, link, request!),
+            LinkStep.PrepareBack => await PrepareBackAsync(both, link, isUnverified: request!.Force),
             LinkStep.Lead => new LinkResult { Progress = await LeadAsync(both, link) },
             _ => new LinkResult { Link = await ChangeAsync(step, both, link, request) },
         };
@@ -94,8 +96,6 @@ internal sealed class LinkSteps(
                 return link;
             case LinkStep.DrainSource:
                 return await DrainSourceAsync(both, link);
-            case LinkStep.PrepareBack:
-                return await PrepareBackAsync(both, link, isUnverified: request!.Force);
             case LinkStep.DrainCluster:
                 return await DrainClusterAsync(both, link);
             case LinkStep.UnlockSource:
@@ -131,13 +131,13 @@ internal sealed class LinkSteps(
             "an event of the source has just changed; try again");
 
         await RequireStillEqualAsync(both.Source);
+        await _accounts.RequireUnchangedAsync(both.Source, isCluster: false);
         _drainedAt = await SourceLog.EndAsync(both.Cluster);
         var shared = link.Shared is null ? null : await both.Cluster.ExecutedAsync();
         return link with { Shared = shared };
     }
 
-    private async Task<LinkRecord> PrepareBackAsync(
-        LinkSessions both, LinkRecord link, bool isUnverified)
+    private async Task<LinkResult> PrepareBackAsync(LinkSessions both, LinkRecord link, bool isUnverified)
     {
         _goesBackUnverified = isUnverified;
         Require(link.Shared is not null, NoWayBack);
@@ -145,8 +145,15 @@ internal sealed class LinkSteps(
         var progress = await BackProgressAsync(both, link, compares: !isUnverified);
         Require(progress.WaitsFor);
         var events = await ScheduledEvents.ObserveClusterAsync(both.Cluster);
-        return link with { Locks = link.Locks! with { Events = [.. events] } };
+        var (unlocked, notes) = await _accounts.ToSourceAsync(both, link);
+        return Prepared(link with { Locks = new SourceLocks([.. unlocked], [.. events]) }, notes);
     }
+
+    private static LinkResult Prepared(LinkRecord next, List<string> notes) => new()
+    {
+        Link = next,
+        Answer = new(OperatorOutcome.Done, new Reason("link", "")) { Findings = notes.Count > 0 ? new([], [], [], [.. notes]) : null },
+    };
 
     private async Task<LinkRecord> DrainClusterAsync(LinkSessions both, LinkRecord link)
     {
@@ -154,6 +161,7 @@ internal sealed class LinkSteps(
 
         // read_only would not prevent XA COMMIT.
         Require(await Writers.LongWorkAsync(both.Cluster, both.Cluster));
+        await _accounts.RequireUnchangedAsync(both.Cluster, isCluster: true);
         var hasCaughtUp = await WayBack.CatchUpAsync(both);
         Require(hasCaughtUp, "the source did not catch up within a second; try again");
         if (!_goesBackUnverified)
@@ -303,20 +311,18 @@ internal sealed class LinkSteps(
             await WayBack.ProveAsync(both);
         }
 
-        var accounts = await SourceAccount.ReadAllAsync(both.Source);
         _settledEvents = await ScheduledEvents.NamesAsync(both.Cluster);
 
         // Some events may be newer than the last look at the source.
         await ScheduledEvents.ObserveAsync(both, _source!);
         var note = await ScheduledEvents.HoldBackAsync(both.Cluster);
-        var copied = await AccountCopy.RunAsync(both, _source!, accounts, link.Accounts);
+        var (handed, accounts) = await _accounts.ToClusterAsync(both, link, _source!);
         var toLock = accounts.Where(a => a.MustBeLocked).Select(a => a.Name);
         var toDisable = _source!.CanNameDefiners
             ? await ScheduledEvents.EnabledAsync(both.Source)
             : [];
-        var next = link with
+        var next = handed with
         {
-            Accounts = copied,
             Shared = withWayBack ? GtidSet.Empty : null,
             Locks = new SourceLocks([.. toLock], [.. toDisable]),
         };
@@ -325,12 +331,7 @@ internal sealed class LinkSteps(
         await AwaitComparisonAsync(both, link, isWayIn: true);
         var channel = await WayIn.ProgressAsync(both, link);
         Require(channel.WaitsFor);
-        var findings = note is null ? null : new LinkFindings([], [], [], [note]);
-        var answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("link", ""))
-        {
-            Findings = findings,
-        };
-        return new LinkResult { Link = next, Answer = answer };
+        return Prepared(next, note is null ? [] : [note]);
     }
 
     private async Task<LinkProgress> LeadAsync(LinkSessions both, LinkRecord link)

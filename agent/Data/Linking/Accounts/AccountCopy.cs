@@ -2,25 +2,27 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using MySqlHa.Administration;
-using MySqlHa.Replication;
+using MySqlHa.Model;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
-/// <summary>Copies the source's accounts with their passwords, and with no more rights than the application's account has.</summary>
+/// <summary>Copies the source's accounts with their passwords, and with the rights of <see cref="AccountPlan"/>.</summary>
 internal static class AccountCopy
 {
+    /// <summary>In place of a checksum: the account has to be copied again.</summary>
+    public const string Outdated = "";
+
     private const int UnknownSchema = 1049;
     private const int UnknownColumn = 1054;
     private const int UnknownTable = 1146;
     private const int UnknownRoutine = 1305;
-    private const int UnknownRole = 3523;
 
     /// <summary>A checksum only has to show a change, and each one is in the replicated record.</summary>
     private const int SumBytes = 8;
 
-    /// <summary>MySQL keeps grants on tables, columns and routines that were dropped. A role may be one that is not copied.</summary>
-    private static readonly int[] ObjectIsGone = [UnknownSchema, UnknownColumn, UnknownTable, UnknownRoutine, UnknownRole];
+    /// <summary>The source may have objects that the cluster does not have yet.</summary>
+    private static readonly int[] ObjectIsMissing = [UnknownSchema, UnknownColumn, UnknownTable, UnknownRoutine];
 
     public static Task<List<string>> PluginsAsync(TableReader cluster) =>
         cluster.ColumnAsync(
@@ -28,9 +30,7 @@ internal static class AccountCopy
 
     /// <summary>Replaces the accounts that have changed since the last copy, and returns the new checksums.</summary>
     public static async Task<ImmutableSortedDictionary<string, string>> RunAsync(
-        LinkSessions both,
-        ServerProfile source,
-        List<SourceAccount> accounts,
+        LinkSessions both, ServerProfile source, List<SourceAccount> accounts, AccountPlan plan,
         ImmutableSortedDictionary<string, string> before)
     {
         var plugins = await PluginsAsync(both.Cluster);
@@ -41,10 +41,10 @@ internal static class AccountCopy
             throw LinkSessions.Refused(string.Join("; ", obstacles));
         }
 
-        var wanted = await WantedAsync(both, source, accounts, plugins);
-        var changed = wanted.FindAll(
-            account => before.GetValueOrDefault(account.Name) != account.Sum);
-        if (changed.Exists(account => account.IsLocked))
+        var wanted = plan.Accounts.ConvertAll(planned => Wanted(both, planned, plugins));
+        var changed = wanted.FindAll(account => before.GetValueOrDefault(account.Name) != account.Sum);
+        var roles = plan.Accounts.SelectMany(account => account.Roles).Select(role => role.Name).ToHashSet();
+        if (changed.Exists(account => roles.Contains(account.Name)))
         {
             changed = [.. wanted]; // its users lose a role that is dropped
         }
@@ -59,50 +59,33 @@ internal static class AccountCopy
         }
 
         var gone = before.Keys.Except([own, .. wanted.Select(account => account.Name)]);
-        await ReplaceAsync(both.Cluster, gone, changed);
-        return wanted.ToImmutableSortedDictionary(account => account.Name, account => account.Sum);
+        var incomplete = await ReplaceAsync(both.Cluster, gone, changed);
+        return wanted.ToImmutableSortedDictionary(one => one.Name, one => incomplete.Contains(one.Name) ? Outdated : one.Sum);
     }
 
-    /// <summary>Roles come before the accounts that have them as defaults.</summary>
-    private static async Task<List<WantedAccount>> WantedAsync(
-        LinkSessions both, ServerProfile source, List<SourceAccount> accounts, List<string> plugins)
+    /// <summary>What <see cref="LinkRecord.NamedLosses"/> keeps of a loss.</summary>
+    public static string Sum(LinkSessions both, (string Account, string Loss) loss) => Sum(both, [loss.Account, loss.Loss]);
+
+    /// <summary>With a key, so that no password can be guessed from it.</summary>
+    public static string Sum(LinkSessions both, IEnumerable<string> statements)
     {
-        var schemas = source["partial_revokes"] == "ON"
-            ? null
-            : await both.Source.ColumnAsync($"{Statements.Schemas} ORDER BY 1");
-        var copied = accounts
-            .Where(a => a.IsCopied)
-            .OrderBy(a => a.Create.Contains(" DEFAULT ROLE ", StringComparison.Ordinal));
-        var wanted = new List<WantedAccount>();
-        foreach (var account in copied)
-        {
-            var name = account.Name;
-            var create = plugins.Contains(account.Plugin) ? account.Create : $"CREATE ROLE {name}";
-            var grants = account.Grants.SelectMany(line => GrantsFor(name, line, schemas)).ToList();
-            if (source.ActivatesAllRoles)
-            {
-                grants.Add($"SET DEFAULT ROLE ALL TO {name}");
-            }
-
-            var sum = Sum(both, grants.Append(create));
-            wanted.Add(new WantedAccount(name, account.IsLocked, create, grants, sum));
-        }
-
-        return wanted;
+        var key = Encoding.UTF8.GetBytes(both.Node.OnSource.Password);
+        var text = Encoding.UTF8.GetBytes(string.Join('\n', statements));
+        return Convert.ToHexStringLower(HMACSHA256.HashData(key, text), 0, SumBytes);
     }
 
-    private static IEnumerable<string> GrantsFor(string account, string line, List<string>? schemas)
+    private static WantedAccount Wanted(LinkSessions both, PlannedAccount planned, List<string> plugins)
     {
-        if (Grant.Read(line) is { } grant)
-        {
-            return grant.For(account, schemas);
-        }
-
-        var grantsRoles = line.StartsWith("GRANT `", StringComparison.Ordinal);
-        return grantsRoles ? [line] : [];
+        var account = planned.Source;
+        var needsMore = account.SecondHash.Length > 0 || (account.IsExpired && account.Hash.Length > 0);
+        List<string> create = plugins.Contains(account.Plugin)
+            ? [account.Create, .. needsMore ? account.SetPasswords() : []]
+            : [$"CREATE ROLE {account.Name}"];
+        return new WantedAccount(account.Name, create, planned.Statements, Sum(both, planned.Statements.Concat(create)));
     }
 
-    private static async Task ReplaceAsync(
+    /// <summary>Returns the accounts that have not got all their rights.</summary>
+    private static async Task<HashSet<string>> ReplaceAsync(
         TableReader cluster, IEnumerable<string> gone, List<WantedAccount> changed)
     {
         foreach (var name in gone.Concat(changed.Select(account => account.Name)))
@@ -110,25 +93,22 @@ internal static class AccountCopy
             _ = await cluster.RunAsync($"DROP USER IF EXISTS {name}");
         }
 
-        foreach (var account in changed)
+        foreach (var statement in changed.SelectMany(account => account.Create))
         {
-            _ = await cluster.RunAsync(account.Create);
+            _ = await cluster.RunAsync(statement);
         }
 
-        foreach (var grant in changed.SelectMany(account => account.Grants))
+        var incomplete = new HashSet<string>();
+        foreach (var (name, grant) in changed.SelectMany(account => account.Grants.Select(grant => (account.Name, grant))))
         {
-            _ = await cluster.TryAsync(grant, ObjectIsGone);
+            if (!await cluster.TryAsync(grant, ObjectIsMissing))
+            {
+                _ = incomplete.Add(name);
+            }
         }
+
+        return incomplete;
     }
 
-    /// <summary>With a key, so that no password can be guessed from it.</summary>
-    private static string Sum(LinkSessions both, IEnumerable<string> statements)
-    {
-        var key = Encoding.UTF8.GetBytes(both.Node.OnSource.Password);
-        var text = Encoding.UTF8.GetBytes(string.Join('\n', statements));
-        return Convert.ToHexStringLower(HMACSHA256.HashData(key, text), 0, SumBytes);
-    }
-
-    private sealed record WantedAccount(
-        string Name, bool IsLocked, string Create, List<string> Grants, string Sum);
+    private sealed record WantedAccount(string Name, List<string> Create, List<string> Grants, string Sum);
 }

@@ -284,7 +284,8 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
         ServerProfile source, ImmutableSortedDictionary<string, string> before)
     {
         var accounts = await SourceAccount.ReadAllAsync(_sessions.Source);
-        var allOutdated = before.ToImmutableSortedDictionary(account => account.Key, _ => "");
-        return await AccountCopy.RunAsync(_sessions, source, accounts, allOutdated);
+        var allOutdated = before.ToImmutableSortedDictionary(account => account.Key, _ => AccountCopy.Outdated);
+        var plan = await AccountPlan.ReadAsync(_sessions, source, accounts);
+        return await AccountCopy.RunAsync(_sessions, source, accounts, plan, allOutdated);
     }
 }

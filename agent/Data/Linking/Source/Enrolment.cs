@@ -40,7 +40,8 @@ internal static class Enrolment
         await using var both = new LinkSessions(node, source, administrator, cancellation);
         var facts = await LoginAsync(both, source);
         var clusterFacts = await ServerProfile.ReadAsync(both.Cluster);
-        var findings = await new SourceCheck(both, facts, clusterFacts).RunAsync(
+        var check = new SourceCheck(both, facts, clusterFacts);
+        var findings = await check.RunAsync(
             isVerified: request.Ca is not null, () => tableChecks.JoinAsync((facts["server_uuid"], login.User), CheckTablesAsync));
         if (!findings.Obstacles.IsEmpty)
         {
@@ -58,7 +59,7 @@ internal static class Enrolment
         await CreateAccountAsync(both, facts, request.Password);
         return Answer(OperatorOutcome.Done, new Reason("link", "")) with
         {
-            Link = new LinkRecord(source with { ServerUuid = facts["server_uuid"] }),
+            Link = new LinkRecord(source with { ServerUuid = facts["server_uuid"] }) { NamedLosses = [.. check.NamedLosses] },
         };
 
         async Task<TableFindings> CheckTablesAsync(Action<string> begin, CancellationToken stop)

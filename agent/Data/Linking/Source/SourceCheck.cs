@@ -21,6 +21,9 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
     private readonly List<string> _obstacles = [];
     private readonly List<string> _notes = [];
 
+    /// <summary>After the check: see <see cref="LinkRecord.NamedLosses"/>.</summary>
+    public List<string> NamedLosses { get; } = [];
+
     public static async Task<List<string>> ContentAsync(TableReader cluster)
     {
         var objects = await cluster.UseAsync(c => Catalog.ObjectsAsync(c, null, null));
@@ -344,14 +347,8 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
             merged.Select(a => a.Name),
             "the cluster's own account will also accept the password of",
             "after the move, 'mysqlha user rotate --finish' ends that");
-        foreach (var account in copied)
-        {
-            var grants = account.Grants.Select(Grant.Read).OfType<Grant>();
-            Add(
-                _notes,
-                grants.SelectMany(grant => grant.Dropped).Distinct(),
-                $"in the cluster {account.Name} will lack",
-                "for tools that need them, see 'mysqlha user add'");
-        }
+        var plan = await AccountPlan.ReadAsync(both, source, accounts);
+        NamedLosses.AddRange(plan.Losses.Select(loss => AccountCopy.Sum(both, loss)));
+        _notes.AddRange(AccountPlan.Sentences(plan.Losses, "grant what is needed after the switch; for tools see 'mysqlha user add'"));
     }
 }

@@ -146,6 +146,9 @@ public static class Rights
     internal static string Procedures(string user, string schema) =>
         $"GRANT EXECUTE, CREATE TEMPORARY TABLES ON {Sql.Name(schema)}.* TO {user}";
 
+    /// <summary>The privileges that can be granted on a schema.</summary>
+    public static string[] OnData { get; } = Data.Split(", ");
+
     /// <summary>The global privileges that an account of an application may have.</summary>
     public static string[] OfApplications { get; } =
         $"{Data}, CREATE USER, PROCESS, REPLICATION CLIENT, FLUSH_PRIVILEGES, FLUSH_TABLES, SHOW_ROUTINE, XA_RECOVER_ADMIN".Split(", ");

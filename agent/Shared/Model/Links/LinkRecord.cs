@@ -94,5 +94,11 @@ public sealed record LinkRecord(LinkSource Source)
     /// <summary>A checksum of each account that was copied.</summary>
     public ImmutableSortedDictionary<string, string> Accounts { get => field ?? ImmutableSortedDictionary<string, string>.Empty; init; }
 
+    /// <summary>A checksum of each right that the operator knows to stay behind; null: an older agent wrote the record.</summary>
+    public ImmutableArray<string>? NamedLosses { get; init; }
+
+    /// <summary>Checksums of each copied account as the cluster had it at the last switch; null: unknown.</summary>
+    public ImmutableSortedDictionary<string, string>? Handed { get; init; }
+
     public bool KeepsClusterReadOnly() => Phase is not (LinkPhase.Leading or LinkPhase.Ended);
 }

@@ -22,8 +22,8 @@ public sealed class GeneratedRightsTests(MysqldTemplate template) : IClassFixtur
 
     private async Task MoveAsync(string mysqld, bool isLiteral)
     {
-        var first = Scale.Number("RIGHTS_SEED") ?? Scale.Seed % 20_000 * 10_000;
-        var count = Scale.Number("RIGHTS_SEEDS") ?? Scale.Of(nightly: 100, soak: 2000);
+        var first = Scale.Seed % 20_000 * 10_000;
+        var count = Scale.Number("TEST_RIGHTS") ?? Scale.Of(nightly: 100, soak: 2000);
         foreach (var seeds in Enumerable.Range(first, count).Chunk(SeedsOfOneLink))
         {
             await using var source = new OldServer { BindAddress = template.NodeOptions(167).Host };

@@ -27,6 +27,8 @@ internal sealed class LinkedServer(TestNode node, OldServer source) : ILinkNode,
     /// <summary>Every request for long work has to be repeated, as with thousands of tables.</summary>
     private LinkRunner Runner => field ??= new LinkRunner(this) { AnswerAfter = TimeSpan.FromMilliseconds(1) };
 
+    public LinkRecord Record => _link!;
+
     public bool LeaseRuns() => true;
 
     public void ReportEvent(Reason happened)
@@ -49,6 +51,13 @@ internal sealed class LinkedServer(TestNode node, OldServer source) : ILinkNode,
 
         _link = result.Link is null ? _link : LinkPolicy.After(step, result.Link);
         return result;
+    }
+
+    /// <summary>What the core does when a switch has failed.</summary>
+    public Task UndoAsync()
+    {
+        _link = LinkPolicy.Undone(Record);
+        return StepAsync(LinkStep.UnlockSource);
     }
 
     public async Task<LinkFindings> StartAsync()

@@ -1,3 +1,5 @@
+using MySqlHa.Connections;
+using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.GeneratedRights;
 using MySqlHa.Tests.Fixtures.Links;
@@ -35,11 +37,43 @@ internal sealed class RightsMove(OldServer source, TestNode cluster, LinkedServe
         Assert.Null(await link.FollowAsync());
         await SwitchAsync();
         _verdict.Compare("the cluster", expected, await OnCluster.RunAsync(seeds));
+        await GoBackAsync(seeds);
         _verdict.AssertNoFault();
+    }
+
+    /// <summary>These servers have no follower to replicate from, so only the accounts go back. The cluster judges the logins.</summary>
+    private async Task GoBackAsync(List<DrawnAccounts> seeds)
+    {
+        await cluster.AgentDoesAsync(string.Join("; ", seeds.SelectMany(seed => seed.DrawChanges()).Append(
+            "REVOKE INSERT ON shop.t FROM knowncol; GRANT DELETE ON other.* TO knownwide; CREATE USER added; DROP ROLE knownrole;"
+            + " RENAME USER knownwide TO knownwide@'127.%'")));
+        await using var both = new LinkSessions(link, link.Record.Source, link.OnSource, TestNode.Within(600));
+        var accounts = new AccountHandover();
+        var refused = await Assert.ThrowsAsync<RefusedException>(() => accounts.ToSourceAsync(both, link.Record));
+        Assert.Contains("in the cluster: 'knowncol'@'%' (INSERT on shop.t);", refused.Message, StringComparison.Ordinal);
+
+        await cluster.AgentDoesAsync("ALTER USER knowncol ACCOUNT LOCK");
+        var (unlocked, notes) = await accounts.ToSourceAsync(both, link.Record);
+        Assert.Contains(notes, note => note.StartsWith("these accounts exist only in the cluster: 'added'@'%'", StringComparison.Ordinal));
+        Assert.Contains("on the source 'knownwide'@'127.%' lacks: DELETE on other; grant that there", notes);
+        await accounts.RequireUnchangedAsync(both.Cluster, isCluster: true);
+        await Writers.UnlockSourceAsync(both, new SourceLocks([.. unlocked], []));
+        var logins = await (OnCluster with { Only = _ => false }).RunAsync(seeds);
+        _verdict.Compare("the way back", logins, await (OnSource with { Only = _ => false }).RunAsync(seeds));
+        Assert.False(await OnSource.AllowsAsync(new Login("knowntwo", "new"), "TABLE other.t"));
+
+        await cluster.AgentDoesAsync("ALTER USER knowntwo ACCOUNT LOCK");
+        _ = await Assert.ThrowsAsync<RefusedException>(() => accounts.RequireUnchangedAsync(both.Cluster, isCluster: true));
     }
 
     private async Task SwitchAsync()
     {
+        await source.DoAsync("CREATE USER late", "GRANT RELOAD, PROCESS ON *.* TO late");
+        Assert.StartsWith("in the cluster 'late'@'%' will lack: RELOAD; that is new", await PrepareAsync(), StringComparison.Ordinal);
+        Assert.Null(await PrepareAsync());
+        await source.DoAsync("REVOKE PROCESS ON *.* FROM late");
+        Assert.Contains("a right has just changed", (await link.StepAsync(LinkStep.DrainSource)).Answer!.Reason.Text, StringComparison.Ordinal);
+        await link.UndoAsync();
         Assert.Null(await PrepareAsync());
         await Eventually.HoldsAsync("the source is drained", async () => (await link.StepAsync(LinkStep.DrainSource)).Link is not null);
     }

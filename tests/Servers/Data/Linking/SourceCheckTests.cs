@@ -18,7 +18,7 @@ public sealed class SourceCheckTests(MysqldTemplate template) : IClassFixture<My
     ];
 
     [Fact]
-    public async Task Each_obstacle_is_named_alone_and_is_gone_after_its_remedy()
+    public async Task Each_obstacle_is_named_alone_and_is_gone_after_its_remedy_and_then_drawn_rights_move()
     {
         await using var source = new OldServer { BindAddress = template.NodeOptions(159).Host };
         await source.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: false);
@@ -35,6 +35,7 @@ public sealed class SourceCheckTests(MysqldTemplate template) : IClassFixture<My
             await source.DoAsync(remedy);
         }
 
-        Assert.Empty((await link.StartAsync()).Obstacles);
+        // This begins with a check that finds no obstacle.
+        await new RightsMove(source, cluster, link).RunAsync(Enumerable.Range(0, 6), isLiteral: false);
     }
 }
