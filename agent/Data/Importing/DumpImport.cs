@@ -50,7 +50,7 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
     {
         using var session = new LeaderSession(find, cancellation);
         var server = await ServerContents.ReadAsync(session);
-        var plan = new Plan(server.Inventory, schema) { KeepsZeroKeys = KeepsZeroKeys };
+        var plan = new Plan(server.Inventory, schema) { KeepsZeroKeys = KeepsZeroKeys, IsTrial = true };
         session.Patience = Patience;
 
         // Another import may drop its trial schema at any time.

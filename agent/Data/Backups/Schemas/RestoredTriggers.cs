@@ -61,7 +61,7 @@ internal sealed class RestoredTriggers(SchemaOrder order)
     }
 
     /// <summary>Returns warnings, and the SQL that moves each table with triggers back. MySQL cannot move a trigger.</summary>
-    public IEnumerable<string> Notes()
+    public IEnumerable<string> Notes(RestoredDefiners definers)
     {
         foreach (var name in order.Tables.IsEmpty ? _reaching : [])
         {
@@ -87,14 +87,15 @@ internal sealed class RestoredTriggers(SchemaOrder order)
                 $"USE {Sql.Name(order.Schema)};",
                 .. restored.Select(t => $"DROP TRIGGER {from}.{Sql.Name(t.Name)};"),
                 $"RENAME TABLE {from}.{name} TO {name};",
-                .. table.Select(t => Creation(t.Definition)),
+                .. table.Select(t => Creation(t.Definition, definers.For(t.Definition))),
                 "SET NAMES utf8mb4, sql_mode = DEFAULT, time_zone = DEFAULT;",
             ]);
         }
     }
 
-    private static string Creation(Definition trigger) =>
-        $"{trigger.Session};\nDELIMITER ;;\n{trigger.WithoutDefiner().Create}\n;;\nDELIMITER ;";
+    private static string Creation(Definition trigger, CodeDefiner? definer) =>
+        string.Concat(definer?.Statements.Prepend("SET NAMES utf8mb4").Select(statement => $"{statement};\n") ?? [])
+        + $"{trigger.Session};\nDELIMITER ;;\n{trigger.WithDefiner(definer?.Account).Create}\n;;\nDELIMITER ;";
 
     private sealed record Trigger(Definition Definition, string Table, bool IsRestored)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Data.Common;
+using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -81,11 +82,12 @@ public sealed class SchemaRestore(
             var originals = await StopWords.AddToAsync(backup, await backup.DefinitionsAsync(objects));
             var triggers = new RestoredTriggers(order);
             await triggers.FindAsync(backup);
-            await leader.CreateAllAsync(originals.ConvertAll(Detach));
+            var definers = new RestoredDefiners(leader, (await leader.RowAsync(CodeDefiner.IsPossible)).Flag("possible"), Notes);
+            await leader.CreateAllAsync(await definers.NameAsync(originals.Select(Detach)));
             var tables = originals.FindAll(original => original.What.Kind == "table");
             different = await CopyRowsAsync(backup, leader, tables);
-            await leader.CreateAllAsync(triggers.Restored.Select(Detach));
-            Notes.AddRange(triggers.Notes());
+            await leader.CreateAllAsync(await definers.NameAsync(triggers.Restored.Select(Detach)));
+            Notes.AddRange(triggers.Notes(definers));
         }
         catch (RefusedException e)
         {
@@ -138,7 +140,7 @@ public sealed class SchemaRestore(
         var moved = original with { What = original.What with { Schema = order.As } };
         if (moved.What.AsTable() is not { } name)
         {
-            return moved.WithoutDefiner();
+            return moved;
         }
 
         var table = new ShownTable(original.Create);

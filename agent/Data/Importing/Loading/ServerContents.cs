@@ -23,6 +23,7 @@ internal sealed record ServerContents(int Limit, int Version, Inventory Inventor
         var inventory = new Inventory(server.Text(2) != "0")
         {
             DefaultCharacters = $"COLLATE {server.Text(3)}", DefaultMode = server.Text(4),
+            MakesDefiners = (await session.AskAsync(CodeDefiner.IsPossible)).Text(0) == "1",
         };
         var schemas = await UsersAsync(
             session, "SELECT DEFAULT_COLLATION_NAME, SCHEMA_NAME FROM information_schema.SCHEMATA");
@@ -39,6 +40,11 @@ internal sealed record ServerContents(int Limit, int Version, Inventory Inventor
                 var name = new TableName(row[1], row[2]);
                 _ = inventory.Add(new KnownObject(row[0], name) { IsOld = true, Owner = owner });
             }
+        }
+
+        foreach (var row in await UsersAsync(session, "SELECT DEFINER, EVENT_SCHEMA, EVENT_NAME FROM information_schema.EVENTS"))
+        {
+            inventory.EventDefiners[Inventory.KeyOfEvent(new TableName(row[1], row[2]))] = AccountStatements.Definer(row[0]);
         }
 
         var parts = server.Text(1).Split('.', '-').Take(3);

@@ -1,4 +1,5 @@
 using System.Text;
+using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.SqlText;
@@ -49,13 +50,13 @@ internal sealed class DumpedEvents(Findings warnings)
         foreach (var (name, (place, settings)) in _held)
         {
             var due = await session.AskAsync(
-                "SELECT 1 FROM information_schema.EVENTS"
+                "SELECT DEFINER FROM information_schema.EVENTS"
                 + $" WHERE EVENT_SCHEMA = {LeaderSession.Literal(name.Schema)} AND EVENT_NAME = {LeaderSession.Literal(name.Name)}"
                 + " AND COALESCE(CONVERT_TZ(COALESCE(EXECUTE_AT, ENDS), TIME_ZONE, @@session.time_zone) >= LAST_ALTERED, TRUE)");
             if (due.Rows.Count > 0)
             {
                 // The event gets the character sets of the session that alters it.
-                var sql = $"ALTER EVENT {Sql.Name(name)} ENABLE";
+                var sql = $"ALTER DEFINER = {AccountStatements.Definer(due.Text(0))} EVENT {Sql.Name(name)} ENABLE";
                 var with = Ascii.IsValid(sql) || settings.IsUtf8 ? settings : settings with { CharacterSet = "utf8mb4" };
                 var step = new Step(place, StepKind.Definition, Encoding.UTF8.GetBytes(sql), with with { Schema = null });
                 await new StepRun(step, plan).RunAsync(session);

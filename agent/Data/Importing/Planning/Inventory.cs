@@ -77,6 +77,12 @@ public sealed class Inventory(bool ignoresCase)
 
     public string DefaultMode { get; init; } = "";
 
+    /// <summary>Whether the importing account can create definers.</summary>
+    public bool MakesDefiners { get; init; }
+
+    /// <summary>The quoted definer of each event, by <see cref="KeyOfEvent"/>.</summary>
+    public Dictionary<TableName, string> EventDefiners { get; } = [];
+
     /// <summary>The table of each named constraint of the dump.</summary>
     public Dictionary<(string Schema, string Kind, string Name), TableName> Constraints { get; } = [];
 
@@ -87,6 +93,8 @@ public sealed class Inventory(bool ignoresCase)
     public bool KnowsRows { get; set; } = true;
 
     public IEnumerable<KnownObject> All => _objects.Values;
+
+    public static TableName KeyOfEvent(TableName name) => name with { Name = name.Name.ToUpperInvariant() };
 
     public IEnumerable<KnownObject> In(string schema) =>
         All.Where(o => Schemas.Comparer.Equals(o.Name.Schema, schema));

@@ -41,6 +41,7 @@ internal sealed class ObjectPlanner(
             (_, "DATABASE" or "SCHEMA") => Schema(t, at),
             ("ALTER", "TABLE") => !t.Has("RENAME") && !t.Has("EXCHANGE") && Alter(t, at),
             (_, "INDEX") => Alter(t, t.Find("ON") + 1),
+            ("ALTER", "VIEW" or "EVENT") => AlterCode(t, t[kind], at),
             ("ALTER", _) => false,
             (_, "TABLE" or "VIEW" or "PROCEDURE" or "FUNCTION" or "TRIGGER" or "EVENT") =>
                 t[0] == "DROP" ? Drop(t, t[kind], at) : Create(t, t[kind], at),
@@ -94,18 +95,14 @@ internal sealed class ObjectPlanner(
     }
 
     /// <summary>Finds the word that says what is created, and removes a definer before it.</summary>
-    private int KindAt(Tokens t)
+    private static int KindAt(Tokens t)
     {
-        var at = t.Skip(1, "OR", "REPLACE", "UNIQUE", "FULLTEXT", "SPATIAL");
-        at += t[at] == "ALGORITHM" ? 3 : 0; // ALGORITHM = MERGE
+        var at = Definers.PlaceIn(t);
         if (t[at] == "DEFINER")
         {
             var lengthWithHost = t.Raw(at + 3) == "@" ? 5 : 4; // DEFINER = user @ host, where the last two can be one token
             var end = t[at + 3] == "@" ? at + lengthWithHost : t.Skip(at + 3, "(", ")");
             t.Remove(at, end);
-            plan.Adapted.Add(
-                t.PlaceOf(at),
-                $"the importing account becomes the definer in place of {Quoted.Of(t.Name(at + 2))}");
             at = end;
         }
 
@@ -314,7 +311,18 @@ internal sealed class ObjectPlanner(
         plan.Events.Adapt(t, with);
         HiddenState.OfCode(t, created, Settings.Mode ?? _inventory.DefaultMode, plan.Warnings);
         var functions = kind == "VIEW" ? ViewNeeds.Check(t, created, plan) : [];
+        NameDefiner(t, kind, name);
         steps.Add(Definition(t, with) with { Table = owner, Functions = functions });
+    }
+
+    private void NameDefiner(Tokens t, string kind, TableName name) =>
+        steps.AddRange(plan.Definers.Name(t, kind, name, Settings.Schema).Select(sql => Own(t.Place, sql)));
+
+    /// <summary>Its other effects are not known.</summary>
+    private bool AlterCode(Tokens t, string kind, int at)
+    {
+        NameDefiner(t, kind, NameAt(t, ref at));
+        return false;
     }
 
     private bool Alter(Tokens t, int at)

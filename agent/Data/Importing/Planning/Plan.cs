@@ -11,6 +11,9 @@ public sealed class Plan(Inventory inventory, string? target)
     /// <summary>The user wants a key of 0 to stay 0 wherever the dump sets no sql_mode.</summary>
     public bool KeepsZeroKeys { get; init; }
 
+    /// <summary>Its steps are only tried.</summary>
+    public bool IsTrial { get; init; }
+
     public Findings Obstacles { get; } = new();
 
     public Findings Adapted { get; } = new();
@@ -18,6 +21,8 @@ public sealed class Plan(Inventory inventory, string? target)
     public Findings Warnings { get; } = new();
 
     internal DumpedEvents Events => field ??= new DumpedEvents(Warnings);
+
+    internal Definers Definers => field ??= new Definers(this);
 
     /// <summary>Changes of what the cluster had before.</summary>
     public Findings Overwrites { get; } = new();

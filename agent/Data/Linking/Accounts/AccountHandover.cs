@@ -11,7 +11,8 @@ internal sealed class AccountHandover
     private string? _mark;
 
     /// <summary>Before a switch. A loss that nothing has named yet refuses it once.</summary>
-    public async Task<(LinkRecord Link, List<SourceAccount> Accounts)> ToClusterAsync(LinkSessions both, LinkRecord link, ServerProfile source)
+    public async Task<(LinkRecord Link, List<SourceAccount> Accounts)> ToClusterAsync(
+        LinkSessions both, LinkRecord link, ServerProfile source)
     {
         _mark = await SourceAccount.MarkAsync(both.Source, withLocks: false);
         var accounts = await SourceAccount.ReadAllAsync(both.Source);

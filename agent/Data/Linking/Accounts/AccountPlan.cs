@@ -18,7 +18,7 @@ internal sealed record PlannedAccount(SourceAccount Source)
     public List<string> Losses { get; } = [];
 }
 
-/// <summary>Decides the rights of the source's accounts in the cluster: never more than they had, or than an application may have.</summary>
+/// <summary>The rights of the source's accounts in the cluster: never more than they had, or than an application may have.</summary>
 internal sealed class AccountPlan
 {
     private readonly HashSet<string> _copied;
@@ -100,7 +100,8 @@ internal sealed class AccountPlan
                 SELECT ROUTINE_NAME, CONCAT(ROUTINE_TYPE, ' ') AS kind, NULL AS part FROM information_schema.ROUTINES
                   {Among("ROUTINE", right => right.Kind != "")}
                 """));
-            found.AddRange(answers.SelectMany(rows => rows).Select(row => new Right("", inSchema.Key, row.First, row.Text("kind"), row["part"])));
+            found.AddRange(answers.SelectMany(rows => rows).Select(
+                row => new Right("", inSchema.Key, row.First, row.Text("kind"), row["part"])));
         }
 
         return found;
@@ -131,14 +132,16 @@ internal sealed class AccountPlan
         var onObjects = account.Grants.Where(grant => grant.On.Object is not null).Select(grant => grant.All);
         foreach (var rights in _onSchemas.Kept(account).GroupBy(right => right.Schema).Concat(onObjects))
         {
-            var isKept = rights.OrderBy(right => right.Listed, StringComparer.Ordinal).ToLookup(right => IsAllowed(right) && CanGrant(right));
+            var isKept = rights.OrderBy(right => right.Listed, StringComparer.Ordinal)
+                .ToLookup(right => IsAllowed(right) && CanGrant(right));
             lost.AddRange(isKept[false]);
             AddOnObject(planned, Grant.Of([.. isKept[true]]));
         }
 
         planned.Losses.AddRange(Right.Describe(lost));
         planned.Losses.AddRange(_onSchemas.Patterns(account).Select(pattern => $"rights on new schemas that match {pattern}"));
-        planned.Losses.AddRange(account.Lines.Exists(line => line.StartsWith("GRANT PROXY ON ", StringComparison.Ordinal)) ? ["PROXY"] : []);
+        var isProxy = account.Lines.Exists(line => line.StartsWith("GRANT PROXY ON ", StringComparison.Ordinal));
+        planned.Losses.AddRange(isProxy ? ["PROXY"] : []);
         AddRoles(planned);
         return planned;
     }
@@ -162,10 +165,11 @@ internal sealed class AccountPlan
             planned.Statements.AddRange(Rights.Restrictions(planned.Source.Name, kept.Privileges));
         }
 
-        // The source may have its own restrictions there.
+        // The source may have its own restrictions in the schemas of the system.
         var revoked = planned.Source.Grants.Where(one => one.Revokes).SelectMany(one => one.Rights).ToList();
         var inMysql = kept.Privileges.Intersect(Rights.OnData).Select(privilege => new Right(privilege, "mysql"));
-        var readers = revoked.Where(right => !UserSchemas.Include(right.Schema!) && IsAllowed(right) && kept.Privileges.Contains(right.Privilege));
+        var readers = revoked.Where(
+            right => !UserSchemas.Include(right.Schema!) && IsAllowed(right) && kept.Privileges.Contains(right.Privilege));
         planned.Statements.AddRange(readers.Select(right => (Grant.Of([right])! with { Revokes = true }).ToSql(planned.Source.Name)));
         return [.. grant.Rights.Except(kept.Rights), .. inMysql.Except(revoked)];
     }
@@ -199,7 +203,8 @@ internal sealed class AccountPlan
         planned.Losses.AddRange(isCopied[false].Select(role => $"the role {role.Name}"));
         planned.Statements.AddRange(
             planned.Roles.Select(role => $"GRANT {role.Name} TO {account.Name}{(role.IsGrantable ? " WITH ADMIN OPTION" : "")}"));
-        var defaults = planned.Roles.Select(role => role.Name).Where(role => _source.ActivatesAllRoles || account.DefaultRoles.Contains(role));
+        var defaults = planned.Roles.Select(role => role.Name)
+            .Where(role => _source.ActivatesAllRoles || account.DefaultRoles.Contains(role));
         if (string.Join(", ", defaults) is { Length: > 0 } listed)
         {
             planned.Statements.Add($"SET DEFAULT ROLE {listed} TO {account.Name}");

@@ -57,17 +57,16 @@ internal sealed class AccountReturn(LinkSessions both, LinkRecord link, Dictiona
             source = await SourceAccount.ReadAllAsync(both.Source);
         }
 
-        var roles = source.SelectMany(account => account.Roles).Select(role => role.Name).ToHashSet();
         var dropped = source.FindAll(account => link.Accounts.ContainsKey(account.Name) && !cluster.ContainsKey(account.Name));
-        var droppedRoles = dropped.Select(account => account.Name).Where(roles.Contains).ToList();
+        RequireNoSuccessor(source, dropped);
         var plan = await AccountPlan.ReadAsync(both, await ServerProfile.ReadAsync(both.Source), source);
         var shared = plan.Accounts.FindAll(planned => cluster.ContainsKey(planned.Source.Name));
         var changed = shared.FindAll(planned => planned.Source.Name != _own && !WasHanded(planned.Source.Name, RightsSum));
-        RequireNoRevoke(changed, droppedRoles);
+        RequireNoRevoke(changed, dropped.ConvertAll(account => account.Name));
 
         foreach (var account in dropped)
         {
-            await AlterAsync(account, roles.Contains(account.Name) ? $"DROP USER {account.Name}" : $"ALTER USER {account.Name} ACCOUNT LOCK");
+            await AlterAsync(account, $"DROP USER {account.Name}");
         }
 
         foreach (var account in shared.Select(planned => planned.Source))
@@ -85,7 +84,8 @@ internal sealed class AccountReturn(LinkSessions both, LinkRecord link, Dictiona
     private async Task<bool> RenameAsync(List<SourceAccount> source)
     {
         var names = source.Select(account => account.Name).ToHashSet();
-        var added = cluster.Values.Where(account => !names.Contains(account.Name) && account.Name != _own).ToLookup(account => account.Hash);
+        var added = cluster.Values.Where(account => !names.Contains(account.Name) && account.Name != _own)
+            .ToLookup(account => account.Hash);
         var gone = source.Where(account => link.Accounts.ContainsKey(account.Name) && !cluster.ContainsKey(account.Name));
         var hasRenamed = false;
         foreach (var same in gone.Where(account => account.Hash.Length > 0).GroupBy(account => account.Hash))
@@ -100,17 +100,29 @@ internal sealed class AccountReturn(LinkSessions both, LinkRecord link, Dictiona
         return hasRenamed;
     }
 
+    /// <summary>Its clients would be left without any account.</summary>
+    private void RequireNoSuccessor(List<SourceAccount> source, List<SourceAccount> dropped)
+    {
+        var added = cluster.Values.ExceptBy(source.Select(account => account.Name), account => account.Name).ToLookup(one => one.User);
+        if (dropped.SelectMany(gone => added[gone.User].Select(now => $"{gone} TO {now}")).ToList() is [_, ..] pairs)
+        {
+            throw LinkSessions.Refused(
+                $"the cluster has replaced accounts by others of the same user; on the source, run RENAME USER {NewNames.List(pairs)}");
+        }
+    }
+
     /// <summary>An account that stays locked does no harm, unless it is a role.</summary>
-    private void RequireNoRevoke(List<PlannedAccount> changed, List<string> droppedRoles)
+    private void RequireNoRevoke(List<PlannedAccount> changed, List<string> dropped)
     {
         var roles = cluster.Values.SelectMany(account => account.Roles).Select(role => role.Name).ToHashSet();
         var found = new List<string>();
         foreach (var planned in changed)
         {
             var now = cluster[planned.Source.Name];
-            var lostRoles = planned.Roles.Select(role => role.Name).Except(now.Roles.Select(role => role.Name)).Except(droppedRoles);
+            var lostRoles = planned.Roles.Select(role => role.Name).Except(now.Roles.Select(role => role.Name)).Except(dropped);
             var revoked = Right.Describe(Beyond(planned.Grants, now.Grants)).Concat(lostRoles.Select(role => $"the role {role}")).ToList();
-            found.AddRange(revoked.Count > 0 && (!now.IsLocked || roles.Contains(now.Name)) ? [$"{now.Name} ({NewNames.List(revoked)})"] : []);
+            var isInUse = !now.IsLocked || roles.Contains(now.Name);
+            found.AddRange(revoked.Count > 0 && isInUse ? [$"{now.Name} ({NewNames.List(revoked)})"] : []);
         }
 
         if (found.Count > 0)
@@ -165,14 +177,13 @@ internal sealed class AccountReturn(LinkSessions both, LinkRecord link, Dictiona
         var added = cluster.Keys.Except(source.Select(account => account.Name)).Except([_own]);
         SourceCheck.Add(notes, added, "these accounts exist only in the cluster", "create those that you need on the source");
         SourceCheck.Add(
-            notes, dropped.Select(account => account.Name),
-            "these were dropped in the cluster, so on the source accounts stay locked and roles are gone", "drop the accounts there too");
+            notes, dropped.Select(account => account.Name), "these accounts are dropped on the source", "the cluster no longer had them");
         foreach (var planned in changed)
         {
             var now = cluster[planned.Source.Name];
             var roles = now.Roles.Except(planned.Roles).Select(role => $"the role {role.Name}");
-            SourceCheck.Add(
-                notes, Right.Describe(Beyond(now.Grants, planned.Grants)).Concat(roles), $"on the source {now.Name} lacks", "grant that there");
+            var gained = Right.Describe(Beyond(now.Grants, planned.Grants)).Concat(roles);
+            SourceCheck.Add(notes, gained, $"on the source {now.Name} lacks", "grant that there");
         }
 
         return notes;

@@ -69,7 +69,8 @@ internal sealed partial class SchemaRights
     public IEnumerable<string> Patterns(SourceAccount account) =>
         RowsOf(account).Select(row => row.Schema!).Where(pattern => _hasPatterns && Parts(pattern).Contains("%"));
 
-    private static IEnumerable<Grant> RowsOf(SourceAccount account) => account.Grants.Where(grant => grant is { IsOnSchema: true, Revokes: false });
+    private static IEnumerable<Grant> RowsOf(SourceAccount account) =>
+        account.Grants.Where(grant => grant is { IsOnSchema: true, Revokes: false });
 
     private static HashSet<string> Sum(IEnumerable<Grant> rows) => [.. rows.SelectMany(row => row.All).Select(right => right.Privilege)];
 

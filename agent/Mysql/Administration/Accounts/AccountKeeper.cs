@@ -31,6 +31,7 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
     private MysqlSession _session = new(access);
     private bool _allowsComparisons;
     private bool _allowsInspecting;
+    private bool _hasReducedAdopted;
     private string _problem = "";
 
     /// <summary>Checks the accounts once and corrects them. Returns notices for operators.</summary>
@@ -214,6 +215,13 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
                 _allowsInspecting = true;
                 await ToolAccounts.AllowInspectingAsync(connection, application.User, always: false);
             }
+        }
+
+        if (acknowledged && !order.OwnsRoot && !_hasReducedAdopted)
+        {
+            var notes = await AdoptedRights.CatchUpAsync(connection, order.Accounts);
+            notices = notices.AddRange(notes.Select(note => new Reason("adopt-note", $"{note}. Remedy: {AdoptedRights.Remedy}")));
+            _hasReducedAdopted = true;
         }
 
         const string Doubtful = $"{AccountStatements.PatternGrants}; {AccountStatements.LimitedToAddresses}";

@@ -97,7 +97,7 @@ public static class AccountStatements
 
     internal static string Drop(string account) => $"DROP USER IF EXISTS {account}";
 
-    private const string Mine =
+    internal const string Mine =
         "GRANTEE = CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@', QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))";
 
     /// <summary>
@@ -117,6 +117,13 @@ public static class AccountStatements
 
     public static string Account(string user, string host) =>
         $"{Sql.Quoted(user)}@{Sql.Quoted(host)}";
+
+    /// <param name="definer">As information_schema shows it.</param>
+    public static string Definer(string definer)
+    {
+        var at = definer.LastIndexOf('@');
+        return $"{Sql.Name(definer[..at])}@{Sql.Name(definer[(at + 1)..])}";
+    }
 
     internal static string Account(Row row) => Account(row.Text("user"), row.Text("host"));
 

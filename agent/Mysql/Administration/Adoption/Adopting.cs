@@ -55,7 +55,7 @@ public static class Adopting
             throw new RefusedException(RefusalReason.Unfit, string.Join("; ", problems));
         }
 
-        foreach (var note in await AdoptionNotes.CollectAsync(connection, ownOptions: false))
+        foreach (var note in await AdoptionNotes.CollectAsync(connection, application.User, ownOptions: false))
         {
             warn(note);
         }
@@ -72,6 +72,8 @@ public static class Adopting
         {
             await connection.ExecuteAsync(shield);
         }
+
+        await AdoptedRights.ReduceAsync(connection, application.User);
 
         // The data may come from a replica, whose log says that its events are enabled.
         var events = await connection.QueryAsync(Events.All);

@@ -51,7 +51,7 @@ public sealed record AdoptionCheck(ImmutableArray<string> Problems, ImmutableArr
         }
 
         var problems = await Adopting.ProblemsAsync(connection, clientUser, int.MaxValue);
-        var notes = await AdoptionNotes.CollectAsync(connection, ownOptions: true);
+        var notes = await AdoptionNotes.CollectAsync(connection, clientUser, ownOptions: true);
         var settings = await SettingsAsync(connection, isOwned);
         return new([.. problems], [.. notes, .. settings]);
     }

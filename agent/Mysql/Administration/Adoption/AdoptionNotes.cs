@@ -90,7 +90,7 @@ public static class AdoptionNotes
 
     /// <summary>Changes nothing.</summary>
     /// <param name="ownOptions">The server runs with its owner's options; false: with the cluster's.</param>
-    internal static async Task<ImmutableArray<string>> CollectAsync(DbConnection connection, bool ownOptions)
+    internal static async Task<ImmutableArray<string>> CollectAsync(DbConnection connection, string clientUser, bool ownOptions)
     {
         var notes = ImmutableArray.CreateBuilder<string>();
         foreach (var (query, remedy) in All(ownOptions))
@@ -99,6 +99,7 @@ public static class AdoptionNotes
             notes.AddRange(found.Select(row => $"{row.Text("note")}. Remedy: {remedy}"));
         }
 
+        notes.AddRange((await AdoptedRights.NotesAsync(connection, clientUser)).Select(note => $"{note}. Remedy: {AdoptedRights.Remedy}"));
         foreach (var code in await OtherEngines.FindAsync(connection))
         {
             notes.Add($"the {code} will fail: the cluster refuses its engine. Remedy: {OtherEngines.Remedy}");

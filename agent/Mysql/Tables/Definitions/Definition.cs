@@ -64,7 +64,7 @@ public sealed record Definition(
     /// <summary>A hash of the statement, without what differs between an object and its exact copy.</summary>
     public string Fingerprint()
     {
-        var t = WithoutDefiner().ToTokens();
+        var t = WithDefiner(null).ToTokens();
         var start = What.Kind == "event" ? t.Find("DO") : 0;
         var words = What.Kind == "table" ? new ShownTable(Create).Words()
             : Enumerable.Range(start, t.Count - start).Select(t.Raw).Where(word => word != ";");
@@ -72,13 +72,14 @@ public sealed record Definition(
             SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', words))));
     }
 
-    /// <summary>The account that creates the object becomes its definer.</summary>
-    public Definition WithoutDefiner()
+    /// <param name="account">Quoted, and in ASCII; null: the one that creates the object.</param>
+    public Definition WithDefiner(string? account)
     {
         const int Length = 5; // DEFINER = user @ host
         var t = ToTokens();
         var at = t.Find("DEFINER");
         t.Remove(at, at + Length);
+        t.Replace(at, account is null ? "" : $"DEFINER={account}");
         return this with { Create = t.ToString() };
     }
 

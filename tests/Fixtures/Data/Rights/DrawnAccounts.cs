@@ -19,6 +19,7 @@ internal sealed class DrawnAccounts
 
     private static readonly string[] OnTables = ["SELECT", "INSERT", "UPDATE", "DELETE"];
     private static readonly string[] OnSchemas = [.. OnTables, "EXECUTE"];
+    private static readonly string[] OnServer = ["USAGE", "PROCESS", "RELOAD", "XA_RECOVER_ADMIN"];
     private static readonly string[] Columns = ["a", "b", "gone", "renamed"];
 
     private readonly Random _random;
@@ -159,7 +160,7 @@ internal sealed class DrawnAccounts
             Statements.AddRange(revoked.Select(schema => $"REVOKE {Any(global)} ON {schema}.* FROM {name}"));
         }
 
-        Statements.AddRange(OneIn(8) ? [$"GRANT {Any(["USAGE", "PROCESS", "RELOAD", "XA_RECOVER_ADMIN"])} ON *.* TO {name}{Option()}"] : []);
+        Statements.AddRange(OneIn(8) ? [$"GRANT {Any(OnServer)} ON *.* TO {name}{Option()}"] : []);
         for (var left = _random.Next(1, 6); left > 0; left--)
         {
             var schema = Any(Schemas);

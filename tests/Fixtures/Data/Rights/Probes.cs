@@ -36,7 +36,8 @@ internal sealed record Probes(string Host, int Port, Func<Probe, bool>? Only = n
     /// <summary>A wrong password or host, a locked account, an expired password.</summary>
     private static readonly int[] NoLogin = [1045, 1130, 3118, 1862];
 
-    private static readonly int[] Denied = [1044, 1045, 1142, 1143, 1227, 1370, 1449];
+    /// <summary>1401 is the answer to XA RECOVER.</summary>
+    private static readonly int[] Denied = [1044, 1045, 1142, 1143, 1227, 1370, 1401, 1410, 1449];
 
     private static readonly Probe[] Common =
     [
@@ -88,6 +89,10 @@ internal sealed record Probes(string Host, int Port, Func<Probe, bool>? Only = n
         {
             // MySQL checks the right before it looks for the table.
             return e.Error.Number == UnknownTable;
+        }
+        catch (RefusedException e)
+        {
+            throw new InvalidOperationException($"{sql}: error {e.Error.Number}", e);
         }
     }
 

@@ -12,14 +12,16 @@ internal sealed class RightsVerdict
     /// <summary>What the product has said about rights, one sentence each.</summary>
     public List<string> Named { get; } = [];
 
+    /// <summary>Returns the number of faults.</summary>
     /// <param name="hidesAddress">The server sees a node's address, so an account for other addresses may be out of reach.</param>
-    public void Compare(string where, IEnumerable<Allowed> judge, HashSet<Allowed> product, bool hidesAddress = false)
+    public int Compare(string where, IEnumerable<Allowed> judge, HashSet<Allowed> product, bool hidesAddress = false)
     {
         var expected = judge.ToHashSet();
         var more = product.Except(expected).Where(one => IsFirst(one, expected));
         var lost = expected.Except(product).Where(one => IsFirst(one, product) && !IsNamed(one, hidesAddress));
         Add($"{where} allows", more);
         Add($"{where} has lost, without a word,", lost);
+        return more.Count() + lost.Count();
     }
 
     public void AssertNoFault() => Xunit.Assert.True(_faults.Count == 0, string.Join('\n', _faults));

@@ -158,8 +158,8 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
     }
 
     /// <summary>
-    /// Existing administrators remain, and the application cannot act as them. The agent gets its missing privileges at mysqld's next
-    /// start.
+    /// Existing administrators remain, and the application cannot act as them until they are reduced. The agent gets its missing
+    /// privileges at mysqld's next start.
     /// </summary>
     [Fact]
     public async Task Data_adopted_by_an_earlier_release_keeps_its_root_account()
@@ -185,8 +185,11 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
             _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync(statement));
         }
 
+        Assert.Equal(["adopt-note", "adopt-note"], await ReconcileAsync(leader, ownsRoot: false));
+        Assert.Empty(await ReconcileAsync(leader, ownsRoot: false));
         await using var root = MysqlDriver.Local(options.Socket, "root", "r");
         await MysqlDriver.OpenAsync(root).WaitAsync(TestNode.Within(40));
+        await AdoptedAccounts.AssertCannotWritePastReplicationAsync(root);
         await root.ExecuteAsync("CREATE USER owners IDENTIFIED BY 'o'");
     }
 

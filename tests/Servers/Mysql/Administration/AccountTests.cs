@@ -45,6 +45,7 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
         await using var same = MysqlDriver.Remote(follower.Options.Host, follower.Options.Port, "ann", "ann's");
         await MysqlDriver.OpenAsync(same).WaitAsync(TestNode.Within(40));
         Assert.Equal(1, (await same.QueryAsync("SELECT COUNT(*) AS n FROM shop.orders"))[0].Number("n"));
+        await An_account_that_was_adopted_with_SUPER_is_reduced_on_both_servers(leader, follower);
     }
 
     /// <summary>Simulates a cluster that an earlier version created months ago, with the settings of a hardening guide.</summary>
@@ -131,5 +132,32 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
             var statement = $"GRANT {privilege} ON *.* TO 'app'@'%'";
             _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync(statement));
         }
+    }
+
+    private static async Task An_account_that_was_adopted_with_SUPER_is_reduced_on_both_servers(TestNode leader, TestNode follower)
+    {
+        await leader.AgentDoesAsync(
+            "CREATE USER old IDENTIFIED BY 'old', feed; GRANT REPLICATION SLAVE, RELOAD, SELECT ON *.* TO feed;"
+            + " GRANT UPDATE ON mysql.user TO feed;"
+            + " GRANT SELECT, INSERT, UPDATE, DELETE, CREATE USER, RELOAD, ROLE_ADMIN, SYSTEM_USER ON *.* TO old WITH GRANT OPTION;"
+            + " UPDATE mysql.user SET Super_priv = 'Y' WHERE User = 'old';"
+            + " INSERT mysql.global_grants VALUES ('old', '%', 'SESSION_VARIABLES_ADMIN', 'N'); FLUSH PRIVILEGES");
+
+        var notices = (await leader.Server.FixAccountsAsync(TestNode.Order("") with { OwnsRoot = false }, TestNode.Within(40))).OrThrow();
+
+        Assert.Equal(
+            "the account 'feed'@'%' loses RELOAD, rights in the schema mysql|"
+                + "the account 'old'@'%' loses SUPER, RELOAD, rights in the schema mysql, SESSION_VARIABLES_ADMIN, SYSTEM_USER",
+            string.Join('|', notices.Where(notice => notice.Code == "adopt-note").Select(notice => notice.Text.Split(". Remedy")[0])));
+        await using var old = MysqlDriver.Remote(leader.Options.Host, leader.Options.Port, "old", "old");
+        await MysqlDriver.OpenAsync(old).WaitAsync(TestNode.Within(40));
+        await AdoptedAccounts.AssertCannotWritePastReplicationAsync(old);
+        await old.ExecuteAsync("INSERT INTO shop.orders VALUES (2); CREATE USER made; FLUSH TABLES");
+        var written = (await leader.StatusAsync()).Executed;
+        _ = await follower.UntilAsync("all is applied", s => s.Executed.Contains(written));
+        const string Held = "GROUP_CONCAT(GRANTEE, PRIVILEGE_TYPE ORDER BY GRANTEE, PRIVILEGE_TYPE) FROM information_schema.USER_PRIVILEGES"
+            + " WHERE GRANTEE REGEXP 'old|feed' AND PRIVILEGE_TYPE REGEXP 'SUPER|RELOAD|SLAVE|SYSTEM|SESSION'";
+        await using var agent = await follower.AgentAsync();
+        Assert.Equal("'feed'@'%'REPLICATION SLAVE", (await agent.RowAsync($"SELECT {Held}")).First);
     }
 }

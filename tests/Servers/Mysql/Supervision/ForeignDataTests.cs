@@ -3,6 +3,7 @@ using MySqlHa.Connections;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.ServerHarness;
+using MySqlHa.Tests.Servers.Administration;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -118,17 +119,20 @@ public sealed class ForeignDataTests : IAsyncLifetime
             var status = Assert.IsType<ProbeOutcome.Answered>(await server.ProbeAsync(TestNode.Within(40))).Status;
             Assert.True(status is { SuperReadOnly: true, OfflineMode: true });
             Assert.True(status.Purged.Count >= 2 && status.Executed.Contains(status.Purged), $"{status.Executed}, purged {status.Purged}");
+            _ = (await server.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(40))).OrThrow();
+            _ = (await server.OpenToClientsAsync(() => true, TestNode.Within(40))).OrThrow();
             foreach (var (user, password) in ((string, string)[])[("root", ""), ("admin", "secret")])
             {
                 await using var connection = MysqlDriver.Local(Options.Socket, user, password);
                 await MysqlDriver.OpenAsync(connection);
+                await AdoptedAccounts.AssertCannotWritePastReplicationAsync(connection);
                 Assert.Equal("1", (await connection.RowAsync("SELECT COUNT(*) AS n FROM shop.orders"))["n"]);
             }
 
             // The application must not be able to act as an account that can read the mysql schema.
-            await using var root = MysqlDriver.Local(Options.Socket, "root", "");
-            await MysqlDriver.OpenAsync(root);
-            var shielded = await root.QueryAsync("SELECT User AS user FROM mysql.global_grants WHERE PRIV = 'SYSTEM_USER'");
+            await using var agent = MysqlDriver.Local(Options.Socket, Accounts.Agent.User, Accounts.Agent.Password);
+            await MysqlDriver.OpenAsync(agent);
+            var shielded = await agent.QueryAsync("SELECT User AS user FROM mysql.global_grants WHERE PRIV = 'SYSTEM_USER'");
             Assert.Contains(shielded, r => r.Text("user") == "reader");
         }
         finally
@@ -164,7 +168,8 @@ public sealed class ForeignDataTests : IAsyncLifetime
                 "the rights of 'fine'@'%' on 'shop__ne' reach no schema: here names of schemas in GRANT are taken literally",
                 "the event shop_one.purge cannot run: its definer gone@% does not exist",
             ],
-            _notes.Select(n => n.Split(". Remedy: ")[0]));
+            _notes.SkipLast(1).Select(n => n.Split(". Remedy: ")[0]));
+        Assert.StartsWith("the account 'root'@'localhost' loses SUPER, RELOAD, ", _notes[^1], StringComparison.Ordinal);
         Assert.Equal(["innodb_read_io_threads", "max_connections"], PersistedSettings.In(Data).Keys);
         Assert.Empty(PersistedSettings.In(_home));
     }

@@ -10,30 +10,46 @@ public sealed class GrantTests
     private static readonly string[] Pieces = ["`", " ON *.* TO ", "'", ".", "*", "\n", "é", ", ", " WITH GRANT OPTION", "x", "\\", "%"];
 
     [Theory]
-    [InlineData("GRANT RELOAD, SUPER, PROCESS ON *.* TO `a`@`%` WITH GRANT OPTION", "GRANT PROCESS ON *.* TO u WITH GRANT OPTION")]
-    [InlineData("GRANT SELECT ON *.* TO `a`@`%`",
-        "GRANT SELECT ON *.* TO u|REVOKE SELECT ON mysql.* FROM u|REVOKE SELECT ON mysqlha.* FROM u")]
-    [InlineData("GRANT CONNECTION_ADMIN,SYSTEM_USER ON *.* TO `a`@`%`", "")]
-    [InlineData("GRANT UPDATE ON `mysql`.`user` TO `a`@`%`", "")]
-    [InlineData("GRANT DROP ON `my%`.* TO `a`@`%`", "GRANT DROP ON `my_shop`.* TO u|GRANT DROP ON `my-shop`.* TO u")]
-    [InlineData(@"GRANT DROP ON `my\_shop`.* TO `a`@`%`", "GRANT DROP ON `my_shop`.* TO u")]
-    [InlineData("GRANT DROP ON `not_yet`.* TO `a`@`%`", "GRANT DROP ON `not_yet`.* TO u")]
-    [InlineData("GRANT EXECUTE ON FUNCTION `my_shop`.`f` TO `a`@`%`", "GRANT EXECUTE ON FUNCTION `my_shop`.`f` TO u")]
-    [InlineData("REVOKE SELECT ON `pay`.* FROM `a`@`%`", "REVOKE SELECT ON `pay`.* FROM u")]
-    public void A_grant_is_cut_down_to_an_applications_rights(string line, string expected) =>
-        Assert.Equal(expected, string.Join('|', Grant.Read(line)!.For("u", ["mysql", "mysqlha", "my_shop", "my-shop"])));
+    [InlineData("GRANT RELOAD, CREATE USER ON *.* TO `a`@`%` WITH GRANT OPTION", "RELOAD, CREATE USER, GRANT OPTION")]
+    [InlineData("GRANT CONNECTION_ADMIN,SYSTEM_USER ON *.* TO `a`@`%` WITH GRANT OPTION", "CONNECTION_ADMIN, SYSTEM_USER")]
+    [InlineData("GRANT USAGE ON `s`.* TO `a`@`%` WITH GRANT OPTION", "GRANT OPTION on s")]
+    [InlineData("GRANT SELECT (id, Mail), INSERT ON `s`.`t` TO `a`@`%`", "INSERT/SELECT (`Mail`)/SELECT (`id`) on s.t")]
+    [InlineData("GRANT EXECUTE ON FUNCTION `s`.`f` TO `a`@`%`", "EXECUTE on s.f")]
+    [InlineData("REVOKE SELECT, DROP ON `pay`.* FROM `a`@`%`", "DROP/SELECT on pay")]
+    public void A_line_is_read_as_single_rights(string line, string expected) =>
+        Assert.Equal(expected, string.Join(", ", Right.Describe(Grant.Read(line)!.All)));
+
+    /// <summary>Each grant is a privilege and a pattern.</summary>
+    [Theory]
+    [InlineData("DROP my%", "DROP on my-shop, DROP on my_shop, DROP on mysql", "")]
+    [InlineData(@"DROP my\_shop", "DROP on my_shop", "")]
+    [InlineData("DROP not_yet", "DROP on not_yet", "")]
+    [InlineData(@"DROP my_s%,SELECT my\_shop", "DROP on my-shop, SELECT on my_shop", "")]
+    [InlineData("DROP my%p,SELECT my_shop", "", "DROP/SELECT on my-shop, DROP/SELECT on my_shop")]
+    public void Only_the_first_matching_pattern_counts(string grants, string kept, string lost)
+    {
+        var lines = grants.Split(',').Select(grant => grant.Split(' ')).Select(words => $"GRANT {words[0]} ON `{words[1]}`.* TO `a`@`%`");
+        var account = new SourceAccount("a", "%", "", IsLocked: false, "", [.. lines]);
+        var rights = new SchemaRights([account], ["my-shop", "my_shop", "mysql"], [], hasPatterns: true);
+        Assert.Equal(kept, string.Join(", ", Right.Describe(rights.Kept(account))));
+        Assert.Equal(lost, string.Join(", ", Right.Describe(rights.Lost(account))));
+    }
 
     [Fact]
     public void No_name_changes_the_meaning_of_a_grant()
     {
         var random = new Random(1);
-        string Name() => Sql.Name(string.Concat(random.GetItems(Pieces, random.Next(1, 6))));
+        string Text() => string.Concat(random.GetItems(Pieces, random.Next(1, 6)));
+        string Name() => Sql.Name(Text());
         for (var run = 0; run < 2000; run++)
         {
-            var grant = $"GRANT SELECT ({Name()}, {Name()}), DELETE ON {Name()}.{Name()}";
-            var user = $"{Name()}@{Name()}";
-            Assert.Equal([$"{grant} TO u"], Grant.Read($"{grant} TO {user}")!.For("u", []));
-            Assert.Null(Grant.Read($"GRANT {Name()}@{Name()} TO {user}"));
+            var (first, second, table, user) = (Name(), Name(), $"{Name()}.{Name()}", $"{Name()}@{Name()}");
+            var grant = Grant.Read($"GRANT SELECT ({first}, {second}), DELETE ON {table} TO {user}")!;
+            Assert.Equal($"GRANT SELECT ({first}), SELECT ({second}), DELETE ON {table} TO u", grant.ToSql("u"));
+            var (role, host) = (Text(), Text());
+            var roles = $"GRANT {Sql.Name(role)}@{Sql.Name(host)},`r`@`%` TO {user}";
+            Assert.Null(Grant.Read(roles));
+            Assert.Equal([$"{Sql.Quoted(role)}@{Sql.Quoted(host)}", "'r'@'%'"], Grant.Roles(roles));
             Assert.Null(Grant.Read($"GRANT PROXY ON {Name()}@{Name()} TO {user}"));
         }
     }

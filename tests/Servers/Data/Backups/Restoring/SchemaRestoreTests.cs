@@ -47,6 +47,9 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         Assert.Equal(before, await ReadAsync(server, Rows("shöp_restored")));
         Assert.Equal(["3"], await ReadAsync(server, "SELECT `shöp_restored`.tax(19) AS v"));
         Assert.Equal(["2"], await ReadAsync(server, "SELECT COUNT(*) AS v FROM `shöp_restored`.seen"));
+        const string definersSchemas =
+            "SELECT Db AS v FROM information_schema.ROUTINES JOIN mysql.db ON DEFINER = CONCAT(User, '@', Host) WHERE ROUTINE_NAME = 'tax'";
+        Assert.Equal(["shöp_restored"], await ReadAsync(server, definersSchemas));
         const string triggers = "SELECT TRIGGER_NAME AS v FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = 'shöp_restored'";
         Assert.Equal(["trimmed"], await ReadAsync(server, triggers));
         const string characters =
