@@ -41,8 +41,11 @@ internal static class AccountCopy
             throw LinkSessions.Refused(string.Join("; ", obstacles));
         }
 
-        var wanted = plan.Accounts.ConvertAll(planned => Wanted(both, planned, plugins));
-        var changed = wanted.FindAll(account => before.GetValueOrDefault(account.Name) != account.Sum);
+        // A GRANT takes the rights of a wider host for the account's own, and fails if they contradict its partial revokes.
+        var narrowFirst = plan.Accounts.OrderByDescending(planned => SchemaRights.Rank(planned.Source.Host));
+        var wanted = narrowFirst.Select(planned => Wanted(both, planned, plugins)).ToList();
+        var users = wanted.Where(account => before.GetValueOrDefault(account.Name) != account.Sum).Select(one => one.User).ToHashSet();
+        var changed = wanted.FindAll(account => users.Contains(account.User));
         var roles = plan.Accounts.SelectMany(account => account.Roles).Select(role => role.Name).ToHashSet();
         if (changed.Exists(account => roles.Contains(account.Name)))
         {
@@ -81,7 +84,8 @@ internal static class AccountCopy
         List<string> create = plugins.Contains(account.Plugin)
             ? [account.Create, .. needsMore ? account.SetPasswords() : []]
             : [$"CREATE ROLE {account.Name}"];
-        return new WantedAccount(account.Name, create, planned.Statements, Sum(both, planned.Statements.Concat(create)));
+        create.AddRange(planned.First);
+        return new WantedAccount(account.User, account.Name, create, planned.Statements, Sum(both, planned.Statements.Concat(create)));
     }
 
     /// <summary>Returns the accounts that have not got all their rights.</summary>
@@ -93,6 +97,7 @@ internal static class AccountCopy
             _ = await cluster.RunAsync($"DROP USER IF EXISTS {name}");
         }
 
+        // MySQL refuses a partial revoke while any account of that user has the right on the schema. So they are all replaced together.
         foreach (var statement in changed.SelectMany(account => account.Create))
         {
             _ = await cluster.RunAsync(statement);
@@ -110,5 +115,5 @@ internal static class AccountCopy
         return incomplete;
     }
 
-    private sealed record WantedAccount(string Name, List<string> Create, List<string> Grants, string Sum);
+    private sealed record WantedAccount(string User, string Name, List<string> Create, List<string> Grants, string Sum);
 }

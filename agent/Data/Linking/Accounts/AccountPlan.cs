@@ -12,7 +12,10 @@ internal sealed record PlannedAccount(SourceAccount Source)
 
     public List<(string Name, bool IsGrantable)> Roles { get; } = [];
 
-    /// <summary>They give the new account its grants and roles.</summary>
+    /// <summary>They give the new account its global rights, and limit them.</summary>
+    public List<string> First { get; } = [];
+
+    /// <summary>They give it its other rights, and its roles.</summary>
     public List<string> Statements { get; } = [];
 
     public List<string> Losses { get; } = [];
@@ -112,7 +115,8 @@ internal sealed class AccountPlan
 
     private static bool IsAllowed(Right right) => right.Schema is null
         ? right.Privilege == Right.GrantOption || Rights.OfApplications.Contains(right.Privilege)
-        : UserSchemas.Include(right.Schema) || right is { Schema: "performance_schema" or "sys", Privilege: "SELECT" or "EXECUTE" };
+        : UserSchemas.Include(right.Schema)
+            || (right.Schema, right.Privilege) is ("performance_schema", "SELECT") or ("sys", "SELECT" or "EXECUTE");
 
     private PlannedAccount For(SourceAccount account)
     {
@@ -123,7 +127,6 @@ internal sealed class AccountPlan
             lost.AddRange(AddGlobal(planned, grant));
         }
 
-        // These come before the rights on schemas, which they would remove.
         foreach (var revoke in account.Grants.Where(grant => grant.Revokes && UserSchemas.Include(grant.Schema!)))
         {
             Add(planned, revoke);
@@ -152,7 +155,7 @@ internal sealed class AccountPlan
     private static void Add(PlannedAccount planned, Grant grant)
     {
         planned.Grants.Add(grant);
-        planned.Statements.Add(grant.ToSql(planned.Source.Name));
+        (grant.Schema is null || grant.Revokes ? planned.First : planned.Statements).Add(grant.ToSql(planned.Source.Name));
     }
 
     /// <summary>Returns what is lost.</summary>
@@ -162,7 +165,7 @@ internal sealed class AccountPlan
         if (kept.Rights.Count > 0 || grant.All.Contains(grant.On))
         {
             Add(planned, kept);
-            planned.Statements.AddRange(Rights.Restrictions(planned.Source.Name, kept.Privileges));
+            planned.First.AddRange(Rights.Restrictions(planned.Source.Name, kept.Privileges));
         }
 
         // The source may have its own restrictions in the schemas of the system.
@@ -170,7 +173,7 @@ internal sealed class AccountPlan
         var inMysql = kept.Privileges.Intersect(Rights.OnData).Select(privilege => new Right(privilege, "mysql"));
         var readers = revoked.Where(
             right => !UserSchemas.Include(right.Schema!) && IsAllowed(right) && kept.Privileges.Contains(right.Privilege));
-        planned.Statements.AddRange(readers.Select(right => (Grant.Of([right])! with { Revokes = true }).ToSql(planned.Source.Name)));
+        planned.First.AddRange(readers.Select(right => (Grant.Of([right])! with { Revokes = true }).ToSql(planned.Source.Name)));
         return [.. grant.Rights.Except(kept.Rights), .. inMysql.Except(revoked)];
     }
 

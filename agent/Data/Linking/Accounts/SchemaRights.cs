@@ -7,7 +7,8 @@ namespace MySqlHa.Linking;
 /// <list type="bullet">
 /// <item>Without an active role, one row of mysql.db counts: the first that matches by host and schema, also if it belongs to another
 /// account of that name, or to none. Rows whose first wildcard is at the same place have no fixed order.</item>
-/// <item>With one, the rows of the account and its roles add up, but a name without any wildcard hides all patterns.</item>
+/// <item>With one, the rows of the account and its roles count that have the same text: the name without any wildcard, or else the first
+/// pattern in the alphabet. Early versions add all patterns up.</item>
 /// </list>
 /// A right is kept only if the account has it in every session. The others are named.
 /// </summary>
@@ -48,7 +49,7 @@ internal sealed partial class SchemaRights
             HideBehindAnonymous(account, anonymous);
         }
 
-        accounts.ForEach(HideBehindNames);
+        accounts.ForEach(HideBehindRoles);
         foreach (var sameName in namesakes)
         {
             // An account without a row would get that of another host.
@@ -69,6 +70,13 @@ internal sealed partial class SchemaRights
     public IEnumerable<string> Patterns(SourceAccount account) =>
         RowsOf(account).Select(row => row.Schema!).Where(pattern => _hasPatterns && Parts(pattern).Contains("%"));
 
+    /// <summary>As MySQL sorts hosts and schemas: the later the first wildcard, the earlier the row.</summary>
+    public static int Rank(string pattern)
+    {
+        var wildcard = PatternPart().Matches(pattern).FirstOrDefault(part => part.Value is "%" or "_");
+        return pattern is "" or "%" ? pattern.Length : wildcard is null ? RankOfLiteral : wildcard.Index + 2;
+    }
+
     private static IEnumerable<Grant> RowsOf(SourceAccount account) =>
         account.Grants.Where(grant => grant is { IsOnSchema: true, Revokes: false });
 
@@ -76,12 +84,9 @@ internal sealed partial class SchemaRights
 
     private static bool IsPlainName(Grant row) => !row.Schema!.AsSpan().ContainsAny('%', '_');
 
-    /// <summary>As MySQL sorts hosts and schemas: the later the first wildcard, the earlier the row.</summary>
-    private static int Rank(string pattern)
-    {
-        var wildcard = PatternPart().Matches(pattern).FirstOrDefault(part => part.Value is "%" or "_");
-        return pattern is "" or "%" ? pattern.Length : wildcard is null ? RankOfLiteral : wildcard.Index + 2;
-    }
+    private static string OrderWithRoles(Grant row) => IsPlainName(row) ? "" : row.Schema!;
+
+    private static Grant FirstWithRoles(IEnumerable<Grant> rows) => rows.MinBy(OrderWithRoles, StringComparer.Ordinal)!;
 
     private static bool HaveNoOrder(string host, string other) =>
         Rank(host) is > 1 and < RankOfLiteral and var rank && rank == Rank(other) && host[..(rank - 2)] == other[..(rank - 2)];
@@ -92,17 +97,22 @@ internal sealed partial class SchemaRights
     private Share ShareOf(SourceAccount account, IGrouping<string, Grant> rows, List<SourceAccount> rivals, bool isRole)
     {
         var withRoles = Sum(rows.Any(IsPlainName) ? rows.Where(IsPlainName) : rows);
+        var certainWithRoles = Sum([FirstWithRoles(rows)]);
         if (isRole && account.IsLocked)
         {
-            return new Share(withRoles, [.. withRoles]);
+            return new Share(certainWithRoles, withRoles);
         }
 
         var best = rows.Max(row => Rank(row.Schema!));
         var first = rows.Concat(rivals.SelectMany(rival => _rows[rival.Name][rows.Key])).Where(row => Rank(row.Schema!) >= best).ToList();
         var possible = Sum(first);
         var kept = possible.Where(privilege => first.TrueForAll(row => Sum([row]).Contains(privilege))).ToHashSet();
-        var mayAddUp = isRole || account.IsLocked || account.Roles.Count > 0;
-        possible.UnionWith(mayAddUp ? withRoles : []);
+        if (isRole || account.Roles.Count > 0)
+        {
+            kept.IntersectWith(certainWithRoles);
+            possible.UnionWith(withRoles);
+        }
+
         return new Share(kept, possible);
     }
 
@@ -120,7 +130,7 @@ internal sealed partial class SchemaRights
         }
     }
 
-    private void HideBehindNames(SourceAccount account)
+    private void HideBehindRoles(SourceAccount account)
     {
         List<string> together = [account.Name];
         for (var at = 0; at < together.Count; at++)
@@ -128,11 +138,15 @@ internal sealed partial class SchemaRights
             together.AddRange([.. _accounts[together[at]].Roles.Select(role => role.Name).Where(_accounts.ContainsKey).Except(together)]);
         }
 
-        foreach (var row in together.SelectMany(name => RowsOf(_accounts[name])).Where(IsPlainName))
+        var firsts = together.SelectMany(name => _rows[name].Select(rows => (Name: name, Schema: rows.Key, Row: FirstWithRoles(rows))));
+        foreach (var rivals in firsts.GroupBy(first => first.Schema))
         {
-            foreach (var name in together.Where(name => !_rows[name][row.Schema!].Any(IsPlainName)))
+            foreach (var (hidden, before) in rivals.SelectMany(one => rivals.Select(other => (one, other.Row))))
             {
-                Limit(name, row.Schema!, Sum([row]));
+                if (string.CompareOrdinal(OrderWithRoles(before), OrderWithRoles(hidden.Row)) < 0)
+                {
+                    Limit(hidden.Name, hidden.Schema, Sum([before]));
+                }
             }
         }
     }

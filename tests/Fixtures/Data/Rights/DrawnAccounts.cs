@@ -25,6 +25,9 @@ internal sealed class DrawnAccounts
     private readonly Random _random;
     private readonly List<(string User, string Name)> _accounts = [];
 
+    /// <summary>MySQL confuses partial revokes with the rights that another account of that name has on the schema.</summary>
+    private readonly List<string> _afterRevokes = [];
+
     /// <param name="isLiteral">The server has partial_revokes, and so no patterns.</param>
     public DrawnAccounts(int seed, bool isLiteral)
         : this($"g{seed}x", seed)
@@ -47,6 +50,7 @@ internal sealed class DrawnAccounts
             }
         }
 
+        Statements.AddRange(_afterRevokes);
         Code = ($"other.{Prefix}f", Any(Schemas));
         Statements.Add($"CREATE DEFINER = {Any(_accounts).Name} FUNCTION {Code.Value.Name}() RETURNS INT READS SQL DATA"
             + $" RETURN (SELECT COUNT(a) FROM {Code.Value.Reads}.t)");
@@ -152,11 +156,12 @@ internal sealed class DrawnAccounts
 
     private void DrawRights(string name, bool isLiteral)
     {
+        var revoked = new List<string>();
         if (OneIn(isLiteral ? 2 : 6))
         {
             var global = Some(OnSchemas);
             Statements.Add($"GRANT {string.Join(", ", global)} ON *.* TO {name}{Option()}");
-            var revoked = Schemas.Where(_ => isLiteral && OneIn(3));
+            revoked.AddRange(Schemas.Where(_ => isLiteral && OneIn(3)));
             Statements.AddRange(revoked.Select(schema => $"REVOKE {Any(global)} ON {schema}.* FROM {name}"));
         }
 
@@ -164,14 +169,14 @@ internal sealed class DrawnAccounts
         for (var left = _random.Next(1, 6); left > 0; left--)
         {
             var schema = Any(Schemas);
-            var what = _random.Next(9) switch
+            var what = _random.Next(revoked.Contains(schema) && name.Contains("@'1", StringComparison.Ordinal) ? 4 : 9) switch
             {
                 0 => $"{string.Join(", ", Some(OnTables))} ON {schema}.{Any(["t", "t", "was"])}",
                 1 or 2 => $"{Any(["SELECT", "UPDATE"])} ({string.Join(", ", Some(Columns))}), {Any(["INSERT", "DELETE"])} ON {schema}.t",
                 3 => $"EXECUTE ON PROCEDURE {schema}.p",
                 _ => $"{(OneIn(4) ? "ALL" : string.Join(", ", Some(OnSchemas)))} ON `{(isLiteral ? schema : Any(Patterns))}`.*",
             };
-            Statements.Add($"GRANT {what} TO {name}{Option()}");
+            _afterRevokes.Add($"GRANT {what} TO {name}{Option()}");
         }
     }
 

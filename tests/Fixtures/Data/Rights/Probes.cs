@@ -33,8 +33,8 @@ internal sealed record Probes(string Host, int Port, Func<Probe, bool>? Only = n
     private const int UnknownTable = 1146;
     private static readonly string[] Addresses = ["127.9.0.1", "127.9.1.1", "127.0.0.99"];
 
-    /// <summary>A wrong password or host, a locked account, an expired password.</summary>
-    private static readonly int[] NoLogin = [1045, 1130, 3118, 1862];
+    /// <summary>A wrong password or host, a locked account, an expired password. For an unknown user, MySQL feigns any plugin.</summary>
+    private static readonly int[] NoLogin = [1045, 1130, 3118, 1862, 1820, 1524, 1251];
 
     /// <summary>1401 is the answer to XA RECOVER.</summary>
     private static readonly int[] Denied = [1044, 1045, 1142, 1143, 1227, 1370, 1401, 1410, 1449];
@@ -138,6 +138,7 @@ internal sealed record Probes(string Host, int Port, Func<Probe, bool>? Only = n
                 Capabilities.OfProxy | Capabilities.MultiResults, Utf8, Encoding.UTF8.GetBytes(login.User), [], [], [], []);
             _ = await session.LoginAsync(
                 request, new Credential(Encoding.UTF8.GetBytes(login.Password)), Authorities.Verifying("", _ => true));
+            _ = await session.QueryAsync(Encoding.UTF8.GetBytes(Probe.Login.Sql));
             return session;
         }
         catch (RefusedException e) when (NoLogin.Contains(e.Error.Number))
