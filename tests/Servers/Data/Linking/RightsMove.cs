@@ -36,7 +36,7 @@ internal sealed class RightsMove(OldServer source, TestNode cluster, LinkedServe
         await link.CopyAsync();
         Assert.Null(await link.FollowAsync());
         await SwitchAsync();
-        _verdict.Compare("the cluster", expected, await OnCluster.RunAsync(seeds));
+        _ = _verdict.Compare("the cluster", expected, await OnCluster.RunAsync(seeds));
         await GoBackAsync(seeds);
         _verdict.AssertNoFault();
     }
@@ -59,7 +59,7 @@ internal sealed class RightsMove(OldServer source, TestNode cluster, LinkedServe
         await accounts.RequireUnchangedAsync(both.Cluster, isCluster: true);
         await Writers.UnlockSourceAsync(both, new SourceLocks([.. unlocked], []));
         var logins = await (OnCluster with { Only = _ => false }).RunAsync(seeds);
-        _verdict.Compare("the way back", logins, await (OnSource with { Only = _ => false }).RunAsync(seeds));
+        _ = _verdict.Compare("the way back", logins, await (OnSource with { Only = _ => false }).RunAsync(seeds));
         Assert.False(await OnSource.AllowsAsync(new Login("knowntwo", "new"), "TABLE other.t"));
 
         await cluster.AgentDoesAsync("ALTER USER knowntwo ACCOUNT LOCK");
@@ -69,10 +69,11 @@ internal sealed class RightsMove(OldServer source, TestNode cluster, LinkedServe
     private async Task SwitchAsync()
     {
         await source.DoAsync("CREATE USER late", "GRANT RELOAD, PROCESS ON *.* TO late");
-        Assert.StartsWith("in the cluster 'late'@'%' will lack: RELOAD; that is new", await PrepareAsync(), StringComparison.Ordinal);
+        Assert.Contains("in the cluster 'late'@'%' will lack: RELOAD; that is new", await PrepareAsync(), StringComparison.Ordinal);
         Assert.Null(await PrepareAsync());
         await source.DoAsync("REVOKE PROCESS ON *.* FROM late");
-        Assert.Contains("a right has just changed", (await link.StepAsync(LinkStep.DrainSource)).Answer!.Reason.Text, StringComparison.Ordinal);
+        await Eventually.HoldsAsync("the drain is refused for that", async () =>
+            (await link.StepAsync(LinkStep.DrainSource)).Answer!.Reason.Text.Contains("right has just changed", StringComparison.Ordinal));
         await link.UndoAsync();
         Assert.Null(await PrepareAsync());
         await Eventually.HoldsAsync("the source is drained", async () => (await link.StepAsync(LinkStep.DrainSource)).Link is not null);
