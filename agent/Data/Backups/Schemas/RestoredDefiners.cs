@@ -28,7 +28,10 @@ internal sealed class RestoredDefiners(TableReader leader, bool isPossible, List
         var definer = For(code);
         if (definer is not null && _created.Add(definer.Account))
         {
-            _ = await leader.RunAsync(string.Join("; ", definer.Statements));
+            foreach (var statement in definer.Statements)
+            {
+                _ = await leader.TryAsync(statement, CodeDefiner.IsInUse);
+            }
         }
 
         notes.AddRange(definer?.Warning($"{code.What}") is { } warning ? [$"warning: {warning}"] : []);

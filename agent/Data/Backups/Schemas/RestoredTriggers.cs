@@ -14,6 +14,8 @@ internal sealed class RestoredTriggers(SchemaOrder order)
     private readonly List<Trigger> _all = [];
     private List<string> _reaching = [];
 
+    public IEnumerable<Definition> All => _all.Select(t => t.Definition);
+
     public IEnumerable<Definition> Restored =>
         _all.Where(t => t.IsRestored).Select(t => t.Definition);
 
@@ -94,8 +96,7 @@ internal sealed class RestoredTriggers(SchemaOrder order)
     }
 
     private static string Creation(Definition trigger, CodeDefiner? definer) =>
-        string.Concat(definer?.Statements.Prepend("SET NAMES utf8mb4").Select(statement => $"{statement};\n") ?? [])
-        + $"{trigger.Session};\nDELIMITER ;;\n{trigger.WithDefiner(definer?.Account).Create}\n;;\nDELIMITER ;";
+        $"{trigger.Session};\nDELIMITER ;;\n{trigger.WithDefiner(definer?.Account).Create}\n;;\nDELIMITER ;";
 
     private sealed record Trigger(Definition Definition, string Table, bool IsRestored)
     {

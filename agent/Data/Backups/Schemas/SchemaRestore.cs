@@ -87,6 +87,9 @@ public sealed class SchemaRestore(
             var tables = originals.FindAll(original => original.What.Kind == "table");
             different = await CopyRowsAsync(backup, leader, tables);
             await leader.CreateAllAsync(await definers.NameAsync(triggers.Restored.Select(Detach)));
+
+            // The SQL that moves a table back names these.
+            _ = await definers.NameAsync(triggers.All);
             Notes.AddRange(triggers.Notes(definers));
         }
         catch (RefusedException e)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Packets;
@@ -50,7 +51,14 @@ internal sealed partial class StepRun(Step step, Plan plan)
             }
             else
             {
-                await DefineAsync(session);
+                try
+                {
+                    await DefineAsync(session);
+                }
+                catch (RefusedException e) when (step.Tokens is null && e.Error.Number == CodeDefiner.IsInUse)
+                {
+                    // An earlier import has created this definer.
+                }
             }
 
             return true;

@@ -12,6 +12,9 @@ namespace MySqlHa.Administration;
 /// </summary>
 public sealed class CodeDefiner
 {
+    /// <summary>MySQL's answer to the first of <see cref="Statements"/> if the account is a definer already. It is no failure.</summary>
+    public const int IsInUse = 4006;
+
     private const int NameBytes = 10;
     private const int LongestSchema = 64;
 

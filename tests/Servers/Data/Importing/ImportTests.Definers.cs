@@ -21,7 +21,7 @@ public sealed partial class ImportTests
             CREATE PROCEDURE p() PREPARE s FROM @any; INSERT t VALUES (7);
             """,
             schema: null);
-        _ = await server.ImportAsync(ExitCodes.Ok, "ALTER EVENT moved COMMENT 'later';", "near", yes: true);
+        _ = await server.ImportAsync(ExitCodes.Ok, "ALTER EVENT moved COMMENT 'later'; ALTER VIEW v AS TABLE far.log;", "near", yes: true);
 
         Assert.Matches("the procedure .near.p. may need rights outside of near; if so, run GRANT … TO `code_", said);
         Assert.Equal("7 1", await server.ReadAsync("CONCAT(n, ' ', near.f()) FROM near.v"));
