@@ -95,7 +95,7 @@ internal sealed class ObjectPlanner(
     }
 
     /// <summary>Finds the word that says what is created, and removes a definer before it.</summary>
-    private static int KindAt(Tokens t)
+    private int KindAt(Tokens t)
     {
         var at = Definers.PlaceIn(t);
         if (t[at] == "DEFINER")
@@ -103,6 +103,7 @@ internal sealed class ObjectPlanner(
             var lengthWithHost = t.Raw(at + 3) == "@" ? 5 : 4; // DEFINER = user @ host, where the last two can be one token
             var end = t[at + 3] == "@" ? at + lengthWithHost : t.Skip(at + 3, "(", ")");
             t.Remove(at, end);
+            plan.Adapted.Add(t.PlaceOf(at), $"the definer {Quoted.Of(t.Name(at + 2))} is replaced");
             at = end;
         }
 
