@@ -31,18 +31,24 @@ public sealed class ClientAccess
     /// <summary>The CA certificate of the nodes' APIs and MySQL servers, as PEM; null: no ring key is available.</summary>
     public string? Authority => _key?.AuthorityPem;
 
+    /// <summary>The certificates of <c>--ca</c>, as PEM; empty: none.</summary>
+    public string NamedAuthorities => _authorities is null ? "" : _authorities.ExportCertificatePems() + "\n";
+
     /// <summary>Whether the certificate of the last server was rejected.</summary>
     public bool CertificateRejected { get; private set; }
 
     /// <summary>
     /// Uses TLS if the server can be verified, or if a token would be sent over a network. Otherwise, and with --plain, uses plain HTTP.
     /// </summary>
-    public Uri UrlOf(PeerAddress address, string path)
-    {
-        var loopback = IPAddress.TryParse(address.Host, out var ip) && IPAddress.IsLoopback(ip);
-        var tls = !_plain && (_key is not null || _authorities is not null || (Token is not null && !loopback));
-        return new Uri($"{(tls ? "https" : "http")}://{address}/{path}");
-    }
+    public Uri UrlOf(PeerAddress address, string path) => new($"{(UsesTls(address) ? "https" : "http")}://{address}/{path}");
+
+    /// <summary>Whether nobody on the network can forge an answer from this address.</summary>
+    public bool IsAuthentic(PeerAddress address) => UsesTls(address) || IsLoopback(address);
+
+    private static bool IsLoopback(PeerAddress address) => IPAddress.TryParse(address.Host, out var ip) && IPAddress.IsLoopback(ip);
+
+    private bool UsesTls(PeerAddress address) =>
+        !_plain && (_key is not null || _authorities is not null || (Token is not null && !IsLoopback(address)));
 
     /// <summary>
     /// The server name to request in the TLS handshake, so that the node shows the certificate that the ring key can verify; null: the name

@@ -1,9 +1,11 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Security;
 using System.Text;
 using System.Text.Json;
 using MySqlHa.Model;
 using MySqlHa.Configuration;
+using MySqlHa.Transport;
 
 namespace MySqlHa.ApiClient;
 
@@ -13,9 +15,6 @@ namespace MySqlHa.ApiClient;
 /// </summary>
 public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAccess access, int connectSeconds = 5) : IDisposable
 {
-    /// <summary>See <see cref="ClientAccess.Authority"/>.</summary>
-    public string? Authority => access.Authority;
-
     public IReadOnlyList<PeerAddress> Addresses => addresses;
 
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(3);
@@ -45,6 +44,36 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
         var members = view.Members.Select(m => new PeerAddress(m.Address.Host, m.Address.HttpPort));
         return new([.. addresses.Union(members)], access, connectSeconds) { Clock = Clock };
     }
+
+    /// <summary>
+    /// Returns the authorities of the cluster's servers, as PEM: those of the ring key, or else those that a verified node names. Throws
+    /// <see cref="ClientException"/> if there is neither.
+    /// </summary>
+    public async Task<string> AuthorityAsync(CancellationToken cancellation)
+    {
+        if (access.Authority is { } ofKey)
+        {
+            return ofKey;
+        }
+
+        foreach (var address in addresses.Where(access.IsAuthentic))
+        {
+            var (connect, _) = await TryReadAsync(
+                address, "v1/connect", body => JsonSerializer.Deserialize(body, ViewJson.Default.ConnectView)!, cancellation);
+            if (connect?.Authority is { Length: > 0 } named)
+            {
+                return named;
+            }
+        }
+
+        return access.NamedAuthorities is { Length: > 0 } given ? given : throw new ClientException(
+            ExitCodes.Usage,
+            "the cluster's CA is not known, so no server is verified: run this as root on a node, or pass --ca FILE or --ring-key FILE");
+    }
+
+    /// <summary>Returns what verifies these members' servers. What the view says of them counts only if nobody could forge it.</summary>
+    public async Task<RemoteCertificateValidationCallback> TrustAsync(IReadOnlyList<MemberView> members, CancellationToken cancellation) =>
+        MemberTrust.Of(await AuthorityAsync(cancellation), addresses.All(access.IsAuthentic) ? members : []);
 
     public void Dispose() => _http.Dispose();
 

@@ -27,7 +27,7 @@ public sealed class LinkSessions(
     public TableReader Cluster { get; } = new(node.Agent, cancellation) { LimitsScans = false };
 
     public static ServerAccess AccessTo(LinkSource source, MysqlAccount account) =>
-        ServerAccess.At(source.Host, source.Port, account) with { Authority = source.Authority };
+        ServerAccess.At(source.Host, source.Port, account, source.Authority is { } pem ? SourceTrust.Of(source.Host, pem) : null);
 
     public static string Filter(string channel) => "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE ="
         + $" ({string.Join(", ", OwnTables.Select(Sql.Quoted))}) FOR CHANNEL {Sql.Quoted(channel)}";

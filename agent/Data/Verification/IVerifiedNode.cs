@@ -26,13 +26,16 @@ public interface IVerifiedNode
 
     ServerAccess Agent { get; }
 
-    /// <summary>The account with which the leader's tables are read.</summary>
+    /// <summary>The account that may read all tables.</summary>
     MysqlAccount Cloning { get; }
 
     /// <summary>Cancelled when the running mysqld ends, or a clone begins to replace its data.</summary>
     CancellationToken Life { get; }
 
     MemberView? Self => View is { } view ? view.Member(view.Self) : null;
+
+    /// <summary>For reading another member's tables. It verifies that server.</summary>
+    ServerAccess AccessTo(NodeAddress member);
 
     /// <summary>Sends a request of this agent, like one of an operator.</summary>
     Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation);

@@ -38,9 +38,6 @@ public sealed class LeaderLink(IVerifiedNode node)
         }
     }
 
-    public ServerAccess AccessTo(NodeAddress leader) =>
-        ServerAccess.At(leader.Host, leader.MysqlPort, node.Cloning);
-
     /// <param name="work">Gets a check that throws if the leader has changed or a repair has begun; a result counts only after it.</param>
     public async Task CompareAsync(
         MemberView leader,
@@ -60,7 +57,7 @@ public sealed class LeaderLink(IVerifiedNode node)
         _ = await WhileAsync(IsValid, async valid =>
         {
             await using var comparer =
-                new LiveComparer(AccessTo(leader.Address), node.Agent, valid);
+                new LiveComparer(node.AccessTo(leader.Address), node.Agent, valid);
             await work(comparer, RequireValid, valid);
             return default(Nothing);
         }, cancellation);

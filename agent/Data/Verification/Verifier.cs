@@ -163,7 +163,7 @@ public sealed class Verifier
     {
         // This node's rows may be the right ones, so each is archived before it is overwritten.
         var replaced = new ReplacedRows(_node.ArchiveDirectory);
-        var repair = new TableRepair(_link.AccessTo(leader), _node.Agent, replaced.SaveAsync, valid)
+        var repair = new TableRepair(_node.AccessTo(leader), _node.Agent, replaced.SaveAsync, valid)
         {
             Rebuild = stopWords is null ? null : local => _stopWords.RebuildAsync(local, stopWords, valid),
         };

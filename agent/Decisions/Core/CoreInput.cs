@@ -104,7 +104,13 @@ public sealed record BackupsNoted(string Problem, string Gap = "", BackupsStatus
 public sealed record RingKeysNoted(ImmutableArray<string> Fingerprints, string Problem) : CoreInput;
 
 /// <summary>The certificate that this node's mysqld shows to clients: see <see cref="MemberView.Certificate"/>.</summary>
-public sealed record CertificateNoted(string Of, DateTimeOffset? Expires = null) : CoreInput;
+public sealed record CertificateNoted(string Of, DateTimeOffset? Expires = null) : CoreInput
+{
+    public ServerIdentity Identity { get; init; } = ServerIdentity.Unknown;
+
+    /// <summary>Why followers cannot verify it; empty: they can.</summary>
+    public string Problem { get; init; } = "";
+}
 
 /// <summary>A check has found something wrong with this node's data.</summary>
 public sealed record DefectFound(DataDefect Defect) : CoreInput;

@@ -1,7 +1,7 @@
 using System.Data.Common;
+using System.Net.Security;
 using System.Net.Sockets;
 using MySqlConnector;
-using MySqlHa.Model;
 
 namespace MySqlHa.Connections;
 
@@ -22,20 +22,20 @@ public static class MysqlDriver
     }
 
     /// <summary>A connection (not yet open) over TCP, always encrypted.</summary>
-    /// <param name="authority">PEM that verifies the server, and its name unless that is an address; null: it is not verified.</param>
-    public static DbConnection Remote(string host, int port, string user, string password, string? authority = null)
+    /// <param name="trust">Verifies the server; null: it is not verified.</param>
+    public static DbConnection Remote(
+        string host, int port, string user, string password, RemoteCertificateValidationCallback? trust = null)
     {
         var text = Common(user, password);
         text.Server = host;
         text.Port = (uint)port;
         text.Keepalive = 10; // seconds; otherwise a query to a lost host waits for hours
         text.SslMode = MySqlSslMode.Required;
-        var isTrusted = authority is null ? null : SourceTrust.Of(host, authority);
-        return new MySqlConnection(text.ConnectionString) { RemoteCertificateValidationCallback = isTrusted };
+        return new MySqlConnection(text.ConnectionString) { RemoteCertificateValidationCallback = trust };
     }
 
     internal static DbConnection To(ServerAccess access) => access.Remote is var (host, port)
-        ? Remote(host, port, access.User, access.Password, access.Authority)
+        ? Remote(host, port, access.User, access.Password, access.Trust)
         : Local(access.Socket, access.User, access.Password);
 
     /// <summary>Gives a connection that is not open another destination.</summary>

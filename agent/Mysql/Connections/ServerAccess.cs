@@ -1,3 +1,5 @@
+using System.Net.Security;
+
 namespace MySqlHa.Connections;
 
 /// <summary>How to connect to a server: to the local one over its Unix socket, or to another one over TCP.</summary>
@@ -9,14 +11,14 @@ public sealed record ServerAccess(string Socket, string User, string Password)
     /// <summary>The address of another server; null: the socket is used.</summary>
     public (string Host, int Port)? Remote { get; init; }
 
-    /// <summary>The certificates that verify the other server, as PEM; null: it is not verified.</summary>
-    public string? Authority { get; init; }
+    /// <summary>Verifies the other server; null: it is not verified.</summary>
+    public RemoteCertificateValidationCallback? Trust { get; init; }
 
     /// <summary>Returns the loopback port of the administrative interface, which max_connections does not limit; null: none.</summary>
     public Func<int?> AdminPort { get; init; } = () => null;
 
-    public static ServerAccess At(string host, int port, MysqlAccount account) =>
-        new("", account.User, account.Password) { Remote = (host, port) };
+    public static ServerAccess At(string host, int port, MysqlAccount account, RemoteCertificateValidationCallback? trust = null) =>
+        new("", account.User, account.Password) { Remote = (host, port), Trust = trust };
 
     public override string ToString() => $"{User} at {Remote?.Host ?? Socket}";
 }

@@ -114,7 +114,8 @@ public static class Statements
         """
         SELECT c.HOST AS host, c.PORT AS port, c.USER AS user, c.NETWORK_INTERFACE AS bind, c.AUTO_POSITION AS auto_position,
           c.SSL_ALLOWED AS tls, c.CONNECTION_RETRY_INTERVAL AS retry, s.SERVICE_STATE AS receiver, a.SERVICE_STATE AS applier,
-          s.LAST_ERROR_NUMBER AS error_number, s.LAST_ERROR_MESSAGE AS error_text, i.User_password AS password
+          s.LAST_ERROR_NUMBER AS error_number, s.LAST_ERROR_MESSAGE AS error_text, i.User_password AS password,
+          c.SSL_CA_FILE AS authority, c.SSL_VERIFY_SERVER_CERTIFICATE AS verifies_address
           FROM performance_schema.replication_connection_configuration c
           JOIN performance_schema.replication_connection_status s USING (CHANNEL_NAME)
           JOIN performance_schema.replication_applier_status a USING (CHANNEL_NAME)
@@ -191,6 +192,7 @@ public static class Statements
         CHANGE REPLICATION SOURCE TO SOURCE_HOST = {Sql.Quoted(order.Host)}, SOURCE_PORT = {order.Port},
           SOURCE_USER = {Sql.Quoted(order.User)}, SOURCE_PASSWORD = '',
           SOURCE_BIND = {Sql.Quoted(order.BindAddress)}, SOURCE_SSL = 1, GET_SOURCE_PUBLIC_KEY = 1,
+          SOURCE_SSL_CA = {Sql.Quoted(order.Check.AuthorityFile)}, SOURCE_SSL_VERIFY_SERVER_CERT = {(order.Check.VerifiesAddress ? 1 : 0)},
           SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1000000000, SOURCE_HEARTBEAT_PERIOD = 0.5
         """);
 
@@ -326,6 +328,8 @@ public static class Statements
 
     internal static string AllowDonor(string host, int port) =>
         string.Create(CultureInfo.InvariantCulture, $"SET GLOBAL clone_valid_donor_list = {Sql.Quoted($"{host}:{port}")}");
+
+    internal static string VerifyDonor(PeerCheck check) => $"SET GLOBAL clone_ssl_ca = {Sql.Quoted(check.AuthorityFile)}";
 
     /// <summary>For operations that only the agent may do, such as CLONE and changes of accounts. read_only stays on.</summary>
     internal const string OpenToAgentIfLocked = $"SET GLOBAL super_read_only = IF(IS_USED_LOCK('{LockName}') = CONNECTION_ID(), 0, 1)";

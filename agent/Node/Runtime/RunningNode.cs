@@ -86,6 +86,8 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
     public Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> LackingStopWords =>
         cancellation => StopWordChecks.LackingAsync(this, cancellation);
 
+    public ServerAccess AccessTo(NodeAddress member) => setup.Peers.AccessTo(member, Cloning);
+
     public bool LeaseRuns() => loop.LeaseRuns();
 
     public Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation) =>

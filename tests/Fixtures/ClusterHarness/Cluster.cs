@@ -61,4 +61,14 @@ public abstract class Cluster<TNode>
 
     /// <summary>What a failure shows of the cluster.</summary>
     private protected virtual Task<string> DescribeAsync() => Task.FromResult(LogTails());
+
+    /// <summary>Waits until all nodes but one receive from a source that they have verified.</summary>
+    internal Task UntilFollowersVerifyAsync() => UntilAsync("the followers verify their source", async () =>
+    {
+        const string Verifying = "SELECT 'yes' FROM performance_schema.replication_connection_configuration"
+            + " JOIN performance_schema.replication_connection_status USING (CHANNEL_NAME)"
+            + " WHERE CHANNEL_NAME = '' AND SERVICE_STATE = 'ON' AND SSL_CA_FILE LIKE '%/members.pem'";
+        var answers = await Task.WhenAll(Nodes.Select(node => node.ReadAsync(Verifying)));
+        return answers.Count(rows => rows.Count == 1) == Nodes.Count - 1;
+    }, seconds: 60);
 }

@@ -178,7 +178,7 @@ internal static class DsnCommand
             .Select(m => m.Name).ToList();
         if (path is not null)
         {
-            Write(path, client.Authority, others);
+            Write(path, await client.AuthorityAsync(cancellation), others);
         }
 
         // A script takes a single string as it is, so that names a CA file only if this command has written it.

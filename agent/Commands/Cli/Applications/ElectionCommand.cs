@@ -131,10 +131,11 @@ internal static class ElectionCommand
 
         var leader = ViewText.RequiredLeader(view);
         var account = ElectionAccount.Of(parse, leader, file);
+        var trust = await cluster.TrustAsync([leader], cancellation);
         try
         {
             await using var session = await ElectionSession.OpenAsync(
-                leader.Address.Host, leader.Address.MysqlPort, account.User, account.Password);
+                leader.Address.Host, leader.Address.MysqlPort, account.User, account.Password, trust);
             return await run(parse, session);
         }
         catch (ElectionException e)

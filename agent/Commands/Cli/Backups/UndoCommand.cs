@@ -84,7 +84,7 @@ internal static class UndoCommand
         await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
         await using var connection = MysqlDriver.Remote(
-            leader.Address.Host, leader.Address.MysqlPort, account.User, account.Password);
+            leader.Address.Host, leader.Address.MysqlPort, account.User, account.Password, await client.TrustAsync([leader], cancellation));
         await MysqlDriver.OpenAsync(connection);
         await run.ReverseAsync(source.Vault, connection);
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
+using System.Net.Security;
 using System.Net.Sockets;
 using MySqlHa.Connections;
 
@@ -12,7 +13,8 @@ namespace MySqlHa.Cli;
 /// or a second without an answer, it tries the next node. No id is ever sent twice.
 /// </summary>
 public class DrillClients(
-    IReadOnlyList<(string Host, int Port)> nodes, string user, string password) : IAsyncDisposable
+    IReadOnlyList<(string Host, int Port)> nodes, string user, string password, RemoteCertificateValidationCallback? trust = null)
+    : IAsyncDisposable
 {
     public const string Schema = "mysqlha_drill";
 
@@ -209,7 +211,7 @@ public class DrillClients(
     private protected async Task<DbConnection> ConnectAsync(
         (string Host, int Port) node, TimeSpan timeout)
     {
-        var connection = MysqlDriver.Remote(node.Host, node.Port, user, password);
+        var connection = MysqlDriver.Remote(node.Host, node.Port, user, password, trust);
         var opening = MysqlDriver.OpenAsync(connection);
         try
         {

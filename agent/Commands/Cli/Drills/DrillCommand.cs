@@ -95,6 +95,7 @@ internal static class DrillCommand
         var leader = ViewText.RequiredLeader(view);
         int? sessions = parse.GetValue(Sessions) ? DsnCommand.SessionsPort(view) : null;
         var account = ElectionAccount.Of(parse, User, leader, ElectionAccount.Application);
+        var trust = await cluster.TrustAsync(view.Members, cancellation);
         var dryRun = DrillRun.Request(kind, view, dryRun: true);
         var check = await cluster.AskAsync(dryRun, cancellation);
         if (check.Outcome != OperatorOutcome.Done)
@@ -114,8 +115,8 @@ internal static class DrillCommand
             .Select(DrillRun.EndpointOf)
             .ToList();
         await using var clients = sessions is { } port
-            ? new SessionDrillClients(ends, port, account.User, account.Password)
-            : new DrillClients(ends, account.User, account.Password);
+            ? new SessionDrillClients(ends, port, account.User, account.Password, trust: trust)
+            : new DrillClients(ends, account.User, account.Password, trust);
         try
         {
             await clients.PrepareAsync(DrillRun.EndpointOf(leader));

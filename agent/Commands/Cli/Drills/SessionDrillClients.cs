@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Globalization;
+using System.Net.Security;
 using MySqlHa.Connections;
 
 namespace MySqlHa.Cli;
@@ -16,8 +17,9 @@ public sealed class SessionDrillClients(
     int port,
     string user,
     string password,
-    int count = 64)
-    : DrillClients(nodes, user, password)
+    int count = 64,
+    RemoteCertificateValidationCallback? trust = null)
+    : DrillClients(nodes, user, password, trust)
 {
     // Twice the time for which a proxy waits for a leader by default.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -111,6 +111,7 @@ internal static class ImportCommand
         PrimaryOnly.Require(view, "import");
         var leader = ViewText.RequiredLeader(view);
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
+        _ = await client.AuthorityAsync(cancellation); // without one, the search for a leader would go on in vain
         using var members = client.WithMembers(view);
         try
         {
@@ -146,9 +147,11 @@ internal static class ImportCommand
         {
             try
             {
-                var now = ViewText.Leader(await members.ViewAsync(token))?.Address;
+                var now = ViewText.Leader(await members.ViewAsync(token));
                 var login = new MysqlAccount(account.User, account.Password);
-                return now is { } at ? ServerAccess.At(at.Host, at.MysqlPort, login) : null;
+                return now is { Address: var at }
+                    ? ServerAccess.At(at.Host, at.MysqlPort, login, await members.TrustAsync([now], token))
+                    : null;
             }
             catch (ClientException)
             {

@@ -238,7 +238,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
                     RevocationMode = X509RevocationMode.NoCheck,
                     DisableCertificateDownloads = true,
                 },
-                RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null, // as MysqlDriver.Remote
+                RemoteCertificateValidationCallback = access.Trust ?? ((_, shown, _, _) => shown is not null),
             });
         _ = await OwnAsync(
             "SET NAMES utf8mb4, autocommit = ON, completion_type = 0, sql_notes = OFF,"

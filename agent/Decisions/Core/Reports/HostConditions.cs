@@ -17,6 +17,7 @@ internal sealed class HostConditions(NodeContext node)
     private string _guard = "";
     private string _api = "";
     private string _sessionProxy = "";
+    private string _certificate = "";
     private BackupsNoted _backups = new("");
     private SuitabilityNoted _suitability = new("", null);
     private RingKeysNoted _ringKeys = new([], "");
@@ -52,6 +53,8 @@ internal sealed class HostConditions(NodeContext node)
     /// <summary>The certificate that this node's mysqld shows to clients; see <see cref="MemberView.Certificate"/>.</summary>
     public string Certificate { get; private set; } = "";
 
+    public ServerIdentity Identity { get; private set; } = ServerIdentity.Unknown;
+
     public BackupsStatus? Backups => _backups.Status;
 
     public ImmutableArray<string> RingKeys => _ringKeys.Fingerprints;
@@ -69,7 +72,7 @@ internal sealed class HostConditions(NodeContext node)
         [
             new("disk-full", _disk), new("disk-low", node.Binlogs.IsShort && _disk.Length == 0 ? node.Binlogs.Problem : ""),
             new("unguarded", _guard), new("unsuitable", _suitability.Problem), new("api-access", _api), new("session-proxy", _sessionProxy),
-            new("backups", _backups.Problem), new("backup-gap", _backups.Gap),
+            new("backups", _backups.Problem), new("backup-gap", _backups.Gap), new("unverifiable", _certificate),
             new("cannot-reboot", Machine is { Window: not null, CanReboot: false } ? WindowInVain : ""),
         ];
         return problems.Where(p => p.Text.Length > 0);
@@ -186,9 +189,11 @@ internal sealed class HostConditions(NodeContext node)
     private void Noted(CertificateNoted noted)
     {
         CertificateExpires = noted.Expires;
-        if (noted.Of != Certificate)
+        _certificate = noted.Problem;
+        if (noted.Of != Certificate || noted.Identity != Identity)
         {
             Certificate = noted.Of;
+            Identity = noted.Identity;
             node.Reporter.ReportSoon();
         }
     }

@@ -115,6 +115,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
             Tags = [.. info.Tags.Words()],
             RingKeys = report?.RingKeys ?? [],
             Certificate = known?.Certificate ?? "",
+            Identity = known?.Identity,
             Maintenance = node.State.Maintenance.TryGetValue(info.Id, out var maintenance)
                 ? new MaintenanceView(
                     ClusterViewBuilder.Time(maintenance.Since), ClusterViewBuilder.Time(maintenance.Until),

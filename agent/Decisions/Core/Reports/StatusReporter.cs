@@ -149,6 +149,7 @@ internal sealed class StatusReporter(NodeContext node)
             Usage = host.Usage,
             Job = host.Job,
             CertificateExpires = host.CertificateExpires,
+            Identity = host.Identity,
             Notes = host.Notes,
             BinlogPort = node.Options.BinlogPort,
             Machine = host.Machine,

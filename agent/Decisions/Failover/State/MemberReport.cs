@@ -220,6 +220,9 @@ public sealed record MemberReport
     /// <summary>See <see cref="MemberView.CertificateExpires"/>.</summary>
     public DateTimeOffset? CertificateExpires { get; init; }
 
+    /// <summary>See <see cref="MemberView.Identity"/>.</summary>
+    public ServerIdentity? Identity { get; init; }
+
     public ServerNotes? Notes { get; init; }
 
     /// <summary>The port at the node's address to which others forward readers of the binary log; null: it has none.</summary>

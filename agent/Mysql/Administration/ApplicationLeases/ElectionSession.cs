@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using System.Net.Security;
 using System.Net.Sockets;
 using MySqlHa.Connections;
 
@@ -30,9 +31,10 @@ public sealed class ElectionSession : IAsyncDisposable
         _user = user;
     }
 
-    public static async Task<ElectionSession> OpenAsync(string host, int port, string user, string password)
+    public static async Task<ElectionSession> OpenAsync(
+        string host, int port, string user, string password, RemoteCertificateValidationCallback? trust = null)
     {
-        var session = new ElectionSession(MysqlDriver.Remote(host, port, user, password), user);
+        var session = new ElectionSession(MysqlDriver.Remote(host, port, user, password, trust), user);
         try
         {
             // On the thread pool, because a driver's asynchronous call may block.

@@ -104,7 +104,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         Outcomes.RunAsync(_clone, async connection =>
         {
             var allowDonor = Statements.AllowDonor(order.DonorHost, order.DonorPort);
-            await connection.ExecuteAsync($"{Statements.LimitLockWait}; {allowDonor}");
+            await connection.ExecuteAsync($"{Statements.LimitLockWait}; {allowDonor}; {Statements.VerifyDonor(order.Check)}");
             await connection.ExecuteAsync(Statements.Clone(order));
             return default(Nothing);
         }, cancellation);

@@ -281,7 +281,8 @@ internal static class Receiving
         && channel.Text("password").Length == 0 // earlier agents stored it
         && channel.Text("bind") == order.BindAddress
         && channel.Flag("auto_position")
-        && channel.Flag("tls");
+        && channel.Flag("tls")
+        && PeerCheck.Of(channel) == order.Check;
 
     private static async Task<Following> FinishAsync(DbConnection connection, FollowOrder order, bool keptRelayLog, bool startedReceiver)
     {

@@ -11,6 +11,8 @@ namespace MySqlHa.Replication;
 public sealed record FollowOrder(
     string Host, int Port, string User, string Password, string BindAddress, bool Acknowledge, bool OpenToReaders)
 {
+    public PeerCheck Check { get; init; } = PeerCheck.None;
+
     /// <summary>Called right before the receiver starts: whether the promise and the epoch still allow it.</summary>
     public Func<bool> StillAllowed { get; init; } = () => true;
 
@@ -82,6 +84,8 @@ public sealed record Demoted(GtidSet Final, TimeSpan Took)
 /// <summary>The donor of a clone. This server's own data is deleted.</summary>
 public sealed record CloneOrder(string DonorHost, int DonorPort, string User, string Password)
 {
+    public PeerCheck Check { get; init; } = PeerCheck.None;
+
     /// <summary>How long the clone may make no progress in bytes; longer in stages without a byte count.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(5);
 

@@ -1,7 +1,7 @@
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// A follower's receiver parses the system's whole bundle of certificate authorities each time it connects, and verifies nothing by it.
+/// A receiver without a CA file parses the system's whole bundle of authorities each time it connects, and verifies nothing by it.
 /// After a failover the first commit waits for that. OpenSSL finds the same authorities in its hashed directory, when it needs one.
 /// </summary>
 internal static class AuthorityBundle

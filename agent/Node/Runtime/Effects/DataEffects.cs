@@ -293,6 +293,7 @@ internal sealed class DataEffects(
         var pace = new ClonePace(reseed.Donor.Id, loop.View?.Member(reseed.Donor.Id)?.SyncMilliseconds);
         var order = new CloneOrder(address, port, account.User, account.Password)
         {
+            Check = setup.Peers.CheckOf(reseed.Donor.Id),
             Pace = (limit, speed) => pace.Next(loop.View, limit, speed),
         };
         var outcome = await server.CloneAsync(order, progress, host.AgentEnded);

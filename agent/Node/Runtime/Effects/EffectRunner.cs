@@ -39,7 +39,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         _options = options;
         _loop = loop;
         _logger = logger;
-        _setup = new MysqldSetup(options, self, local, certificate, why => EffectLog.CertificateNotKept(logger, why));
+        _setup = new MysqldSetup(options, self, local, certificate, why => EffectLog.CertificateNotKept(logger, why), () => loop.View);
         var look = new ServerProbe(options, _setup.Options.Socket, loop, () => Verifier?.IsRepairing == true);
         _host = new MysqldHost(options, _setup, look, loop, logger);
         _ownership = new DataOwnership(options, self);

@@ -146,6 +146,7 @@ internal sealed class ServerEffects(
         var order = new FollowOrder(
             leader.Host, leader.MysqlPort, account.User, account.Password, options.Listen, follow.SemiSync, OpenToReaders: true)
         {
+            Check = setup.Peers.CheckOf(follow.Leader.Id),
             ConnectTimeout = Lease / 4,
             AfterFinalSet = follow.ReportedFinalSet,
             RowsOnly = !loop.BeganWithData(),

@@ -16,7 +16,8 @@ namespace MySqlHa.Runtime;
 /// and the certificate.
 /// </summary>
 internal sealed class MysqldSetup(
-    AgentOptions options, NodeId self, Func<LocalRecord> local, CertificateKeeper certificate, Action<string> onNoCertificate)
+    AgentOptions options, NodeId self, Func<LocalRecord> local, CertificateKeeper certificate, Action<string> onNoCertificate,
+    Func<ClusterView?>? view = null)
 {
     private const string CommitDelay = "binlog_group_commit_sync_delay";
     private const string TrustsCreators = "log_bin_trust_function_creators";
@@ -47,6 +48,8 @@ internal sealed class MysqldSetup(
     public SettingsTaken? Taken { get; set; }
 
     public ClusterAccountNames Accounts => new(Convert.FromBase64String(local().ClusterSecret), options.ClientUser, local().Login);
+
+    public KnownPeers Peers { get; } = new(certificate, view ?? (() => null), TimeProvider.System);
 
     public ServerAccess Agent =>
         new(Options.Socket, Accounts.Agent.User, Accounts.Agent.Password) { AdminPort = () => AdminPort.Of(Options) };

@@ -49,7 +49,7 @@ internal sealed class CacheUpkeep(AgentOptions options, MysqldSetup setup, Mysql
         if (Leader is { Address: var leader })
         {
             _warming = _warming?.Life == life ? _warming : (life, new CacheWarmer(setup.Agent, options.WarmPercent / 100.0, life));
-            var access = ServerAccess.At(leader.Host, leader.MysqlPort, setup.Accounts.Cloning);
+            var access = setup.Peers.AccessTo(leader, setup.Accounts.Cloning);
             UntilWarming = TimeSpan.FromSeconds(await _warming!.Value.Warmer.RoundAsync(access, () => Leader is not null) / 10_000);
         }
     });

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using MySqlHa.Configuration;
 using MySqlHa.Linux;
+using MySqlHa.Model;
 using MySqlHa.Supervision;
 using MySqlHa.Transport;
 
@@ -43,6 +44,11 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
         Owners = read is null ? null : new(owners!, read.GetCertHashString(HashAlgorithmName.SHA256));
         _isClusters = owners is null;
     }
+
+    /// <summary>What verifies the certificate that mysqld has loaded.</summary>
+    public ServerIdentity Identity() => Owners is { } owners
+        ? MemberTrust.OfOwner(owners.Pem, options.Listen)
+        : MemberTrust.OfCluster(_present!.Pem, Keys, options.Listen);
 
     /// <summary>Sets the present ring keys.</summary>
     public void Use(RingKeys keys) => Volatile.Write(ref _keys, keys);

@@ -20,6 +20,7 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
     private RunningMysqld? _on;
     private (DateTimeOffset Until, string Text, string Why) _refused;
     private IReadOnlyList<string> _ownersFiles = [];
+    private CertificateNoted? _noted;
 
     public async Task<string> CheckAsync()
     {
@@ -31,6 +32,7 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
 
         if (host.Running is not { } running || host.Server is null || (running == _on && text == _shown))
         {
+            Note(_noted);
             return certificate.Problem;
         }
 
@@ -40,8 +42,11 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
             _shown = text;
             _on = running;
             _ownersFiles = loaded.Files;
-            loop.PostOrWait(new CertificateNoted(loaded.IsClusters ? MemberView.OfCluster : MemberView.OfOwner, loaded.Expires));
             certificate.Loaded(loaded.IsClusters ? null : OwnersText());
+            Note(new CertificateNoted(loaded.IsClusters ? MemberView.OfCluster : MemberView.OfOwner, loaded.Expires)
+            {
+                Identity = certificate.Identity(),
+            });
         }
         else if (outcome is Outcome<LoadedCertificate>.Failed or Outcome<LoadedCertificate>.Refused)
         {
@@ -51,6 +56,22 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
         }
 
         return certificate.Problem;
+    }
+
+    private static string ProblemOf(ServerIdentity identity) =>
+        identity.Sha256.Length == 0 || identity.SatisfiesMysqld(DateTimeOffset.UtcNow) ? ""
+        : identity.Authority.Length == 0
+            ? "followers cannot verify this server's own certificate: add its root to the file ssl_ca, and allow it for servers"
+            : "followers cannot verify this server's own certificate, which is not valid at this time: renew it";
+
+    private void Note(CertificateNoted? noted)
+    {
+        noted = noted is null ? null : noted with { Problem = ProblemOf(noted.Identity) };
+        if (noted is not null && noted != _noted)
+        {
+            _noted = noted;
+            loop.PostOrWait(noted);
+        }
     }
 
     private string OwnersText() => string.Join(

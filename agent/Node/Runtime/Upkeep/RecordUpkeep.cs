@@ -73,7 +73,7 @@ internal sealed class RecordUpkeep(IBackupNode node, DeferredLoop loop)
             return;
         }
 
-        var access = id == view.Self ? node.Agent : ServerAccess.At(leader.Host, leader.MysqlPort, node.Cloning);
+        var access = id == view.Self ? node.Agent : node.AccessTo(leader);
         var name = NameOf(await MeasureAsync(access, cancellation), null)
             ?? throw new InvalidOperationException("this machine does not know the leader's time zone; install the package tzdata");
         loop.PostOrWait(new LeaderZoneMeasured(new ClusterZone(view.Epoch, name)));

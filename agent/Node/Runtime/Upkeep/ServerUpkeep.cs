@@ -55,6 +55,7 @@ internal sealed class ServerUpkeep(
                 Failed("the statistics of statements"), cancellation),
             RepeatAsync(() => cache.UntilSaving, cache.SaveAsync, Failed("the list of cached pages"), cancellation),
             RepeatAsync(() => cache.UntilWarming, cache.WarmAsync, Failed("the leader's working set"), cancellation),
+            RepeatAsync(Every, new ReceiverUpkeep(setup, host, loop).CheckAsync, Failed("the members' certificates"), cancellation),
             FlushesAsync(cancellation),
             CertificateAsync(shown, cancellation));
     }

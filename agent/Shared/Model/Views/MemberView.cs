@@ -81,6 +81,10 @@ public sealed record MemberView
     /// <summary>The certificate that its mysqld shows to clients: <c>cluster</c> or <c>own</c>. Empty: mysqld has not run yet.</summary>
     public string Certificate { get => field ?? ""; init; }
 
+    /// <summary>What verifies its mysqld; null: it has not reported, or its agent is of 0.6.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ServerIdentity? Identity { get; init; }
+
     /// <summary><see cref="Certificate"/>: issued by the cluster's CA.</summary>
     public const string OfCluster = "cluster";
 

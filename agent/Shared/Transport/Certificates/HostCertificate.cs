@@ -11,7 +11,7 @@ namespace MySqlHa.Transport;
 /// </summary>
 internal static class HostCertificate
 {
-    private const string ServerUse = "1.3.6.1.5.5.7.3.1";
+    public const string ServerUse = "1.3.6.1.5.5.7.3.1";
 
     /// <param name="hosts">Names and IP addresses. Anything else is left out.</param>
     public static X509Certificate2 Mint(RingKey key, string subject, IEnumerable<string> hosts, DateTimeOffset from, DateTimeOffset until)

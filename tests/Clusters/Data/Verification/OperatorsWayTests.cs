@@ -95,6 +95,11 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
         Write();
         await cluster.UntilAsync("the renewed one is served", f, view => view.Members[f - 1].CertificateExpires == expires);
 
+        // Others replicate from it, and compare their rows with it.
+        _ = await CommandAsync("switchover", Node(f).Host);
+        await cluster.UntilFollowersVerifyAsync();
+        _ = await CommandAsync("compare");
+
         void Write()
         {
             using var key = RSA.Create(2048);

@@ -98,6 +98,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
         }
 
         await AllRunAsync(Today);
+        await UntilFollowersVerifyAsync();
         await CheckRowsAsync(writers);
     }
 

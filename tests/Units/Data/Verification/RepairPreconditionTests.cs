@@ -35,6 +35,8 @@ public sealed class RepairPreconditionTests
 
         public double CheckShare => 0;
 
+        public ServerAccess AccessTo(NodeAddress member) => ServerAccess.At(member.Host, member.MysqlPort, Cloning);
+
         public bool HasFixedCheckShare => true;
 
         public ClusterView? View => view;

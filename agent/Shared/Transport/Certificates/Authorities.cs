@@ -3,10 +3,10 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace MySqlHa.Sessions;
+namespace MySqlHa.Transport;
 
 /// <summary>The cluster's certificate authorities. Thread-safe.</summary>
-internal sealed class Authorities(string pem)
+public sealed class Authorities(string pem)
 {
     // Each login would build the chain again.
     private readonly ConcurrentDictionary<string, bool> _issued = new();
@@ -46,7 +46,7 @@ internal sealed class Authorities(string pem)
     }
 
     /// <summary>As between nodes, a wrong clock does not make a certificate invalid.</summary>
-    private static X509ChainPolicy Policy() => new()
+    internal static X509ChainPolicy Policy() => new()
     {
         TrustMode = X509ChainTrustMode.CustomRootTrust,
         RevocationMode = X509RevocationMode.NoCheck,
