@@ -120,7 +120,7 @@ config:
   # A restore stops at XA transactions that are prepared at that moment, and names them. End them with commit, rollback, or a list.
   # mysql-ha-stack:restorePreparedXa: rollback
   # Copies and follows a running MySQL server, once, if the cluster has no tables. Also run `pulumi config set --secret linkPassword`,
-  # and `pulumi config set linkCa < bundle.pem` to verify the server.
+  # and `pulumi config set linkCa < bundle.pem` to verify the server (or set it to `unverified`).
   # mysql-ha-stack:linkFrom: admin@shop.example.com:3306
   # Tags of individual nodes (docs/operation/switchover.md), like {node3: {nofailover: true, priority: 50}}.
   mysql-ha-stack:tags: {}

@@ -64,6 +64,7 @@ internal sealed class ClusterAddress
             SetDefault("Connection Timeout", "5");
             SetDefault("Connection Lifetime", "300");
             Check(settings);
+            SetDefault("SSL Mode", nameof(MySqlSslMode.VerifyFull));
             return settings;
 
             void SetDefault(string option, string value)
@@ -86,6 +87,10 @@ internal sealed class ClusterAddress
         if (settings.Server.Trim(',', ' ').Length == 0)
         {
             Refuse("ConnectionString has no Server; list the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13'");
+        }
+        else if (settings.SslCa.Length == 0 && !settings.ContainsKey("SSL Mode"))
+        {
+            Refuse("ConnectionString has no SSL CA to verify the servers; add the file of 'mysqlha dsn --write-ca FILE', or an SSL Mode");
         }
 
         if (settings.ConnectionTimeout < ShortestConnectionTimeout)

@@ -10,7 +10,7 @@ public sealed class MySqlHaOptions
     /// </summary>
     /// <remarks>
     /// These options have other defaults than in MySqlConnector: <c>Port=6450</c>, <c>Load Balance=FailOver</c>,
-    /// <c>Connection Timeout=5</c> and <c>Connection Lifetime=300</c>.
+    /// <c>Connection Timeout=5</c>, <c>Connection Lifetime=300</c> and <c>SSL Mode=VerifyFull</c>. It needs <c>SSL CA</c> or a mode.
     /// </remarks>
     public string ConnectionString { get; set; } = "";
 

@@ -278,7 +278,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("linkPassword")]
     public Input<string>? LinkPassword { get; set; }
 
-    /// <summary>The certificates that verify that server, as PEM. By default it is not verified.</summary>
+    /// <summary>The certificates that verify that server, as PEM, or the word unverified.</summary>
     [Input("linkCa")]
     public Input<string>? LinkCa { get; set; }
 

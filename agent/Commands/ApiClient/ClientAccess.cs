@@ -31,8 +31,8 @@ public sealed class ClientAccess
     /// <summary>The CA certificate of the nodes' APIs and MySQL servers, as PEM; null: no ring key is available.</summary>
     public string? Authority => _key?.AuthorityPem;
 
-    /// <summary>The certificates of <c>--ca</c>, as PEM; empty: none.</summary>
-    public string NamedAuthorities => _authorities is null ? "" : _authorities.ExportCertificatePems() + "\n";
+    /// <summary>The certificates of <c>--ca</c>, as PEM; null: none.</summary>
+    public string? NamedAuthorities => _authorities is null ? null : _authorities.ExportCertificatePems() + "\n";
 
     /// <summary>Whether the certificate of the last server was rejected.</summary>
     public bool CertificateRejected { get; private set; }

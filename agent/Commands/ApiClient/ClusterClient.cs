@@ -49,26 +49,25 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
     /// Returns the authorities of the cluster's servers, as PEM: those of the ring key, or else those that a verified node names. Throws
     /// <see cref="ClientException"/> if there is neither.
     /// </summary>
-    public async Task<string> AuthorityAsync(CancellationToken cancellation)
-    {
-        if (access.Authority is { } ofKey)
-        {
-            return ofKey;
-        }
+    public async Task<string> AuthorityAsync(CancellationToken cancellation) =>
+        access.Authority ?? (await ConnectViewAsync(cancellation))?.Authority ?? access.NamedAuthorities ?? throw new ClientException(
+            ExitCodes.Usage,
+            "the cluster's CA is not known, so no server is verified: run this as root on a node, or pass --ca FILE or --ring-key FILE");
 
+    /// <summary>Null: no node tells it by a way that nobody could forge.</summary>
+    public async Task<ConnectView?> ConnectViewAsync(CancellationToken cancellation)
+    {
         foreach (var address in addresses.Where(access.IsAuthentic))
         {
             var (connect, _) = await TryReadAsync(
                 address, "v1/connect", body => JsonSerializer.Deserialize(body, ViewJson.Default.ConnectView)!, cancellation);
-            if (connect?.Authority is { Length: > 0 } named)
+            if (connect is { Authority.Length: > 0 })
             {
-                return named;
+                return connect;
             }
         }
 
-        return access.NamedAuthorities is { Length: > 0 } given ? given : throw new ClientException(
-            ExitCodes.Usage,
-            "the cluster's CA is not known, so no server is verified: run this as root on a node, or pass --ca FILE or --ring-key FILE");
+        return null;
     }
 
     /// <summary>Returns what verifies these members' servers. What the view says of them counts only if nobody could forge it.</summary>

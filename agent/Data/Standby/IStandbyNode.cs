@@ -9,6 +9,9 @@ namespace MySqlHa.Standby;
 /// <summary>What the steps for standbys need from the agent.</summary>
 public interface IStandbyNode : IBackupNode
 {
+    /// <summary>What verifies this cluster's servers, as PEM.</summary>
+    string Authority { get; }
+
     /// <summary>How long a client's session may keep the primary's transactions from being applied.</summary>
     TimeSpan ReaderPatience { get; }
 

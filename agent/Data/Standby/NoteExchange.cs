@@ -22,7 +22,7 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
     private Dictionary<string, DateTimeOffset> _expectedSince = [];
     private Task _running = Task.CompletedTask;
     private long _begun;
-    private (SharedLogin? Login, string Key, string Settings, string StopWords)? _posted;
+    private (SharedLogin? Login, string Key, string Settings, string StopWords, string Authority)? _posted;
     private long _sharedVersion;
     private long _postedAt;
     private string? _failure;
@@ -43,7 +43,8 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
     {
         var primary = record.Turn.Primary;
         BeginIfDue(cancellation => Task.WhenAll(
-            PostAsync(new ClusterNote(record.Root, DateTimeOffset.UtcNow, status), cancellation), ReadAsync(primary, cancellation)));
+            PostAsync(new ClusterNote(record.Root, DateTimeOffset.UtcNow, status) { Authority = node.Authority }, cancellation),
+            ReadAsync(primary, cancellation)));
     }
 
     /// <summary>On a primary.</summary>
@@ -65,7 +66,12 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
                 standbys.Select(id => ReadAsync(id, cancellation)).Append(ShareAsync(record, cancellation))));
         }
 
-        return new StandbyProgress { Standbys = [.. standbys.Select(StatusOf)], Problem = Problem };
+        return new StandbyProgress
+        {
+            Standbys = [.. standbys.Select(StatusOf)],
+            OtherAuthority = AuthorityOfStandbys(record),
+            Problem = Problem,
+        };
     }
 
     /// <summary>Before a promotion, which may follow a rotation or a new setting closely. It waits for a second at most.</summary>
@@ -80,6 +86,9 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
         });
         return _running.EndsWithinAsync(TimeSpan.FromSeconds(1), leads);
     }
+
+    private string? AuthorityOfStandbys(StandbyRecord record) =>
+        string.Concat(record.Turn.Standbys.Select(id => _notes.GetValueOrDefault(id)?.Authority)) is { Length: > 0 } pem ? pem : null;
 
     private StandbyStatus StatusOf(string standby)
     {
@@ -109,11 +118,13 @@ internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, Canc
         var login = isKnown ? new SharedLogin(account.User, password.Salt, account.Password) : null;
         var shared = OwnSettings.Of(node);
         var words = await node.StopWords.ListAsync(cancellation);
-        var content = (login, backups.VaultOf(Self).Key, OwnSettings.TextOf(shared), $"{words.IsSettled}{string.Concat(words.Tables)}");
+        var authority = node.Authority + AuthorityOfStandbys(record);
+        var content = (
+            login, backups.VaultOf(Self).Key, OwnSettings.TextOf(shared), $"{words.IsSettled}{string.Concat(words.Tables)}", authority);
         if (_posted != content || Stopwatch.GetElapsedTime(_postedAt) > NoteBoard.Renewal)
         {
             var note = new ClusterNote(record.Root, DateTimeOffset.UtcNow, Login: login);
-            await PostAsync(note with { Settings = shared, StopWords = words }, cancellation);
+            await PostAsync(note with { Settings = shared, StopWords = words, Authority = authority }, cancellation);
             _posted = content;
             _postedAt = Stopwatch.GetTimestamp();
         }

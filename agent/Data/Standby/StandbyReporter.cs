@@ -58,7 +58,7 @@ internal sealed class StandbyReporter(IStandbyNode node, NoteExchange notes, Can
         {
             Login = login is null || otherUser is not null ? null : node.Seal(login.Salt, login.Password),
             Inherited = IfNew(plan?.Inherited, record.Inherited),
-            Progress = new StandbyProgress { Standbys = [status], Problem = otherUser },
+            Progress = new StandbyProgress { Standbys = [status], OtherAuthority = note?.Authority, Problem = otherUser },
         };
     }
 

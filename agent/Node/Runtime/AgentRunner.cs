@@ -197,7 +197,10 @@ public static class AgentRunner
             var apiOptions = ApiOptionsOf(options, keys, certificate, loop) with
             {
                 Trends = range => history.Last(range, DateTimeOffset.UtcNow),
-                Connect = () => new ConnectView(options.ClientUser, certificate.Keys.AuthorityPem),
+                Connect = () => new ConnectView(options.ClientUser, certificate.Keys.AuthorityPem)
+                {
+                    CaFile = effects.Upkeep.ClientAuthority.Pem(),
+                },
             };
             await using var api = await ApiServer.StartAsync(apiOptions, new NodeClusterPort(loop, options.Timing), logger, stopping);
             loop.Api = api;

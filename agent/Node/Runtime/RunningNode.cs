@@ -50,6 +50,8 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public MysqlAccount WayBack => setup.Accounts.WayBack;
 
+    public string Authority => setup.Peers.Authority;
+
     public string ClientUser => options.ClientUser;
 
     public CancellationToken Life => host.DataLife;

@@ -18,9 +18,9 @@ internal static class Commands
 
     /// <summary>
     /// Connects directly if clients have access, and prompts for the password. Otherwise runs on the leader's machine, with the password
-    /// file there.
+    /// file there. The CA file is the output caCertificate.
     /// </summary>
     public static string Mysql(Settings settings, CensusNode leader) => settings.HasClients
-        ? $"mysql --host={leader.Address} --user={settings.ClientUser} --password --ssl-mode=REQUIRED"
+        ? $"mysql --host={leader.Address} --user={settings.ClientUser} --password --ssl-mode=VERIFY_IDENTITY --ssl-ca=mysqlha-ca.pem"
         : $"{Ssh(settings, leader.Address)} -t sudo mysql --defaults-extra-file={Paths.Data}/client.cnf --host={leader.PrivateIp}";
 }

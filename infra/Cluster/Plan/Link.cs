@@ -12,6 +12,7 @@ internal sealed partial record Link(string From, string Password, string Ca)
     private const string FromKey = "linkFrom";
     private const string PasswordKey = "linkPassword";
     private const string CaKey = "linkCa";
+    private const string Unverified = "unverified";
     private const int LongestCa = 12_000;
 
     public static IReadOnlyList<string> Keys { get; } = [FromKey, PasswordKey, CaKey];
@@ -58,11 +59,21 @@ internal sealed partial record Link(string From, string Password, string Ca)
     private static string ReadCa(ValueReader read)
     {
         var ca = read.Raw(CaKey);
-        if (ca?.Length > LongestCa)
+        if (ca == Unverified)
+        {
+            return "";
+        }
+
+        if (ca is null)
+        {
+            read.Refuse(
+                CaKey, "is missing", $"run `pulumi config set {CaKey} < FILE` with the server's authorities, or set it to {Unverified}");
+        }
+        else if (ca.Length > LongestCa)
         {
             read.Refuse(CaKey, $"has {ca.Length} characters", $"use at most {LongestCa}, for RDS the bundle of one region");
         }
-        else if (ca?.Contains("-----BEGIN CERTIFICATE-----", StringComparison.Ordinal) == false)
+        else if (!ca.Contains("-----BEGIN CERTIFICATE-----", StringComparison.Ordinal))
         {
             read.Refuse(CaKey, "has no certificate", $"run `pulumi config set {CaKey} < FILE` with a PEM file");
         }

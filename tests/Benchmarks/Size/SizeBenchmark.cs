@@ -76,8 +76,10 @@ public sealed class SizeBenchmark : IAsyncDisposable
         await _cluster.DoAsync("DROP SCHEMA first");
 
         var source = $"admin@{_plain.BindAddress}";
-        await TimeAsync("link check", _cluster, "link", "check", source, "--password-file", _plain.PasswordFile);
-        await TimeAsync("link's first copy", _cluster, "link", "start", source, "--password-file", _plain.PasswordFile, "--wait");
+        await TimeAsync("link check", _cluster, "link", "check", source, "--source-unverified", "--password-file", _plain.PasswordFile);
+        await TimeAsync(
+            "link's first copy", _cluster, "link", "start", source, "--source-unverified",
+            "--password-file", _plain.PasswordFile, "--wait");
         await _figures.TimeAsync(
             "link's comparison", _cluster, () => _cluster.UntilViewAsync("all is equal", view => view.Link?.EqualAt is not null, Day));
         await TimeAsync("link switch", _cluster, ["link", "switch", "--no-way-back", .. OldServer.AcceptedDifferences]);

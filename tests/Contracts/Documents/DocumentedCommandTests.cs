@@ -112,7 +112,10 @@ public sealed partial class DocumentedCommandTests
         try
         {
             // Some keys require one of these to be set too.
-            var link = new Dictionary<string, string> { ["linkFrom"] = "admin@shop", ["linkPassword"] = "a", [key] = value };
+            var link = new Dictionary<string, string>
+            {
+                ["linkFrom"] = "admin@shop", ["linkPassword"] = "a", ["linkCa"] = "unverified", [key] = value,
+            };
             var isOfStandby = key.StartsWith("standby", StringComparison.Ordinal);
             var values = key.StartsWith("link", StringComparison.Ordinal) ? link : new Dictionary<string, string>
             {

@@ -47,7 +47,7 @@ internal sealed class ForeignServer : IAsyncDisposable
     {
         var (logins, refusals) = (Logins, Refusals);
         await connect();
-        await Eventually.TrueAsync("a client has seen the certificate", () => Logins > logins || Refusals > refusals);
+        await Eventually.HoldsAsync("a client has seen the certificate", () => Logins > logins || Refusals > refusals);
         return Logins > logins;
     }
 

@@ -12,7 +12,10 @@ public sealed class LinkStepTests
     public async Task The_step_runs_until_it_has_succeeded_once()
     {
         var stack = await LivingStack.CreateAsync();
-        var keys = new Dictionary<string, string?> { ["linkFrom"] = "admin@shop.example.com", ["linkPassword"] = "wrong" };
+        var keys = new Dictionary<string, string?>
+        {
+            ["linkFrom"] = "admin@shop.example.com", ["linkPassword"] = "wrong", ["linkCa"] = "unverified",
+        };
         var obstacle = new Fault(operation => operation.Name == "link");
         Assert.False(await stack.CheckedUpAsync(keys, obstacle), stack.Log);
         Assert.False(await stack.CheckedUpAsync(keys, obstacle), stack.Log);

@@ -18,7 +18,8 @@ internal static class Rows
     private static readonly (string Key, string? Value)[] Restore =
         [("restoreFrom", "s3://shop-backups/mysql"), ("restoreKey", "MYSQLHA-BACKUP-KEY-1 a a")];
 
-    private static readonly (string Key, string? Value)[] Link = [("linkFrom", "admin@shop.example.com"), ("linkPassword", "a")];
+    private static readonly (string Key, string? Value)[] Link =
+        [("linkFrom", "admin@shop.example.com"), ("linkPassword", "a"), ("linkCa", "unverified")];
 
     private static readonly (string Key, string? Value)[] Standby =
         [("standbyOf", "s3://shop-backups/mysql"), ("standbyKey", "MYSQLHA-BACKUP-KEY-1 a a")];
@@ -96,7 +97,7 @@ internal static class Rows
         One("backup", "larger scratch volumes", """{"scratchGb": 80}""", ("backup", Scratch)) with { OneWay = true },
         One("backup", "smaller scratch volumes", """{"scratchGb": 20}""", ("backup", Scratch)),
         One("backup", "no scratch volumes any more", """{"scratchGb": 0}""", ("backup", Scratch)),
-        Many("linkFrom", "none any more", [("linkFrom", null), ("linkPassword", null)], Link),
+        Many("linkFrom", "none any more", [("linkFrom", null), ("linkPassword", null), ("linkCa", null)], Link),
         One("linkPassword", "another", "b", Link),
         One("linkCa", "a first one", "-----BEGIN CERTIFICATE-----", Link),
         One("maintenanceWindow", "a first one", "sun:03:00-sun:04:00"),

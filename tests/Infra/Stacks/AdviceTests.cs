@@ -48,6 +48,11 @@ public sealed class AdviceTests
     public void A_stack_with_the_data_of_another_server_counts_as_production(string key, string source, string secret)
     {
         var values = new Dictionary<string, string> { [key] = source, [secret] = StandbySource.KeyStart };
+        if (key == "linkFrom")
+        {
+            values["linkCa"] = "unverified";
+        }
+
         var warning = Assert.Single(Warnings("second", values));
         Assert.StartsWith($"the stack second gets its data by {key}, and is not ready", warning, StringComparison.Ordinal);
         Assert.All(Ready.Keys.Append("protectData"), lack => Assert.Contains($"set {lack}", warning, StringComparison.Ordinal));

@@ -12,7 +12,8 @@ public sealed class LinkTests
     private const string Password = "it's $(a) \"secret\" \\";
     private const string Ca = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----";
 
-    private static readonly (string Key, string Value)[] Config = [("linkFrom", "admin@shop.example.com"), ("linkPassword", Password)];
+    private static readonly (string Key, string Value)[] Config =
+        [("linkFrom", "admin@shop.example.com"), ("linkPassword", Password), ("linkCa", "unverified")];
 
     [Theory]
     [InlineData("linkFrom", "shop.example.com:3306", "linkFrom 'shop.example.com:3306': use USER@HOST")]
@@ -22,6 +23,7 @@ public sealed class LinkTests
     [InlineData("linkFrom", null, "linkPassword is given without linkFrom")]
     [InlineData("linkPassword", null, "linkPassword is missing")]
     [InlineData("linkPassword", "a\nb", "linkPassword has a line break")]
+    [InlineData("linkCa", null, "linkCa is missing")]
     [InlineData("linkCa", "bundle.pem", "linkCa has no certificate")]
     [InlineData("restoreFrom", "s3://shop-backups", "linkFrom is given with restoreFrom")]
     public void A_wrong_value_is_refused(string key, string? value, string expected)
@@ -44,7 +46,7 @@ public sealed class LinkTests
         {
             var text = string.Concat(random.GetItems(parts, random.Next(1, 5)));
             var read = new ValueReader(
-                new Dictionary<string, string> { ["linkFrom"] = text, ["linkPassword"] = "x" }, new HashSet<string>());
+                new Dictionary<string, string> { ["linkFrom"] = text, ["linkPassword"] = "x", ["linkCa"] = Ca }, new HashSet<string>());
             if (Link.Read(read) is { } link && read.Problems.Count == 0)
             {
                 accepted++;
@@ -75,7 +77,7 @@ public sealed class LinkTests
     [InlineData(3, "return 0", 1, "the state of the link is unknown")]
     public async Task The_step_starts_a_link_only_on_an_empty_cluster_without_one(int status, string start, int code, string expected)
     {
-        var plan = Good.Plan([.. Config, ("linkCa", Ca)]);
+        var plan = Good.Plan([.. Config[..^1], ("linkCa", Ca)]);
         var ran = await RunAsync(
             Steps.Link(plan, plan.Settings.Link!),
             $"AGENT=agent; agent() {{ case $2 in status) return {status};; start) {start};; esac; }}");

@@ -178,7 +178,7 @@ internal static class FileTargets
         ("PUT", "/v1/voters", """{"count":5}"""),
         ("POST", "/v1/drill", """{"dryRun":true}"""),
         ("POST", "/v1/standby", """{"action":"promote","acceptDataLoss":true,"force":false,"cluster":null}"""),
-        ("POST", "/v1/link", """{"action":"check","from":"admin@db.example.com:3306","password":"x","force":false}"""),
+        ("POST", "/v1/link", """{"action":"check","from":"admin@db.example.com:3306","password":"x","sourceUnverified":true}"""),
         ("PATCH", "/v1/config", """{"set":{"max_connections":"500"},"unset":["back_log"],"ifVersion":3,"dryRun":true}"""),
         ("POST", "/v1/members/{member}/restart", """{"seenEpoch":7,"interruptWrites":false}"""),
         ("POST", "/v1/restart", """{"all":true,"dryRun":true}"""),

@@ -150,6 +150,10 @@ internal static class RingRotateCommand
         }
 
         RingCommand.PrintKeys(parse, after ?? now);
+        output.WriteLine(step == RotationStep.Finish
+            ? "clients and client.cnf's copies need a CA file with the new key from now on;"
+                + " when all nodes are done, give them one without the old key: 'mysqlha dsn --write-ca FILE'"
+            : "before step finish, give all clients and client.cnf's copies a CA file with both keys: 'mysqlha dsn --write-ca FILE'");
         output.WriteLine(RingRotation.Next(after ?? now, next) is { Length: > 0 } todo
             ? $"next, when all nodes have done this step: --step {todo}"
             : "nothing is left to do on this node");

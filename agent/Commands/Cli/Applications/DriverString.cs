@@ -7,20 +7,26 @@ namespace MySqlHa.Cli;
 /// <param name="Name">In lower case, as on the command line.</param>
 internal sealed record DriverString(string Name, Func<DriverString.Wanted, string> Of)
 {
+    public const string NodeNote = "mysql2 verifies the CA, but the server's name only if you replace the address by a host name";
+    public const string JavaNote = "import each certificate of the CA file into the key store: keytool -importcert -alias NAME -file …";
+
     public static IReadOnlyList<DriverString> All { get; } =
     [
         new("mysqlconnector", MysqlConnector),
-        new("jdbc", Jdbc),
-        new("go", Go),
+        new("jdbc", Jdbc) { Note = JavaNote },
+        new("go", Go) { Note = "your program has to pass the CA file to mysql.RegisterTLSConfig(\"mysqlha\", …)" },
         new("python", Python),
         new("php", Php),
         new("pdo", Pdo),
         new("pymysql", PyMysql),
         new("mysqlclient", MysqlClient),
         new("ruby", Ruby),
-        new("node", Node),
+        new("node", Node) { Note = NodeNote },
         new("mysql", Mysql),
     ];
+
+    /// <summary>What it cannot verify, or what else it needs for that; null: nothing.</summary>
+    public string? Note { get; init; }
 
     public static string NodeTls(Wanted wanted) => wanted.Authority is { } ca
         ? $"ssl: {{ ca: require(\"fs\").readFileSync(\"{ca}\"), verifyIdentity: true }}"
@@ -112,8 +118,8 @@ internal sealed record DriverString(string Name, Func<DriverString.Wanted, strin
     // https://mysqlclient.readthedocs.io/user_guide.html: one address. Django: ssl in OPTIONS.
     private static string MysqlClient(Wanted w)
     {
-        var tls = w.Authority is { } ca ? $"\"ca\": \"{ca}\"" : "\"ssl\": True";
-        return $"MySQLdb.connect({Named(w, "=", "user")}, ssl={{{tls}}})";
+        var tls = w.Authority is { } ca ? $"ssl={{\"ca\": \"{ca}\"}}, ssl_mode=\"VERIFY_IDENTITY\"" : "ssl={\"ssl\": True}";
+        return $"MySQLdb.connect({Named(w, "=", "user")}, {tls})";
     }
 
     // https://github.com/brianmario/mysql2#connection-options: one address

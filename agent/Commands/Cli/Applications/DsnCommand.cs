@@ -13,14 +13,10 @@ namespace MySqlHa.Cli;
 internal static class DsnCommand
 {
     private const string UsualFile = "mysqlha-ca.pem";
-    private const int LongestKeyFile = 1 << 20;
 
     /// <summary>An agent reports its certificate a lease after its start, and a second after that of mysqld.</summary>
     private static readonly TimeSpan CertificatePatience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.25);
-
-    private static readonly string[] KeyMarks =
-        ["MYSQLHA-RING-KEY-", "MYSQLHA-BACKUP-KEY-", "PRIVATE KEY-----"];
 
     private static readonly DriverString[] Forms = [.. DriverString.All, .. FrameworkSettings.All];
 
@@ -70,6 +66,11 @@ internal static class DsnCommand
         HelpName = "FILE",
     };
 
+    private static readonly Option<bool> Unverified = new("--unverified")
+    {
+        Description = "Print strings that only encrypt, and send the password to whoever answers",
+    };
+
     static DsnCommand() => Driver.MayTakeOneOf(
         [.. Forms.Select(d => d.Name), .. SchemaChangeTool.All.Select(t => t.Name)]);
 
@@ -81,7 +82,7 @@ internal static class DsnCommand
             + "in a node's data directory or from './sandbox status --json'.";
         var command = new Command("dsn", Description)
         {
-            Sessions, ReadWrite, ReadOnly, Binlog, Driver, User, Schema, WriteAuthority, ClientOptions.Json,
+            Sessions, ReadWrite, ReadOnly, Binlog, Driver, User, Schema, WriteAuthority, Unverified, ClientOptions.Json,
         };
         command.Validators.Add(Validate);
         return command.Client(RunAsync);
@@ -99,6 +100,11 @@ internal static class DsnCommand
         if (new[] { Sessions, ReadWrite, ReadOnly, Binlog }.Where(result.GetValue).ToList() is { Count: > 1 } ports)
         {
             result.AddError($"{string.Join(" and ", ports.Select(port => port.Name))} each choose a port: pass only one of them");
+        }
+
+        if (result.GetValue(Unverified) && result.GetResult(WriteAuthority) is not null)
+        {
+            result.AddError($"{Unverified.Name} needs no CA file: leave it or {WriteAuthority.Name} out");
         }
 
         foreach (var option in new[] { User, Schema })
@@ -173,17 +179,18 @@ internal static class DsnCommand
         var tool = SchemaChangeTool.All.SingleOrDefault(t => t.Name == only);
         var forms = tool is null ? Forms : [FormOf(tool, parse, view)];
         var port = ChosenPort(parse, view, proxy);
-        var others = view.Members
-            .Where(m => hosts.Contains(m.Address.Host) && m.Certificate != MemberView.OfCluster)
-            .Select(m => m.Name).ToList();
-        if (path is not null)
+        var verifies = !parse.GetValue(Unverified);
+        if (verifies)
         {
-            Write(path, await client.AuthorityAsync(cancellation), others);
+            DsnAuthority.RequireVerifiable(view, serving, leadsToSource: port == proxy.ReadWrite.Port || port == proxy.ReadOnly.Port);
         }
 
-        // A script takes a single string as it is, so that names a CA file only if this command has written it.
-        var usualAuthority = only is null && others.Count == 0 ? UsualFile : null;
-        var authority = path is null ? usualAuthority : PathInStrings(path);
+        if (path is not null)
+        {
+            await DsnAuthority.WriteAsync(path, client, view, parse.InvocationConfiguration.Error, cancellation);
+        }
+
+        var authority = !verifies ? null : path is null ? UsualFile : PathInStrings(path);
         var user = parse.GetValue(User)!;
         var wanted = new DriverString.Wanted(hosts, port, user, parse.GetValue(Schema)!, authority);
         var output = parse.InvocationConfiguration.Output;
@@ -197,6 +204,8 @@ internal static class DsnCommand
                 ["port"] = port,
                 ["ca"] = authority,
                 ["strings"] = new JsonObject(strings),
+                ["notes"] = new JsonObject(forms.Where(form => verifies && form.Note is not null && (only is null || form.Name == only))
+                    .Select(form => KeyValuePair.Create(form.Name, (JsonNode?)form.Note))),
             });
             return ExitCodes.Ok;
         }
@@ -204,6 +213,7 @@ internal static class DsnCommand
         if (only is not null)
         {
             output.WriteLine(forms.Single(d => d.Name == only).Of(wanted));
+            PrintAdvice(parse, wanted, forms.Where(d => d.Name == only));
             return ExitCodes.Ok;
         }
 
@@ -214,7 +224,9 @@ internal static class DsnCommand
         }
 
         table.WriteTo(output);
-        PrintAdvice(parse, wanted, others);
+        PrintAdvice(parse, wanted, DriverString.All);
+        var further = FrameworkSettings.All.Select(framework => framework.Name).Concat(SchemaChangeTool.All.Select(t => t.Name));
+        parse.InvocationConfiguration.Error.WriteLine($"{Driver.Name} also takes: {string.Join(", ", further)}");
         return ExitCodes.Ok;
     }
 
@@ -225,32 +237,24 @@ internal static class DsnCommand
         return full.Contains(' ', StringComparison.Ordinal) ? path : full;
     }
 
-    private static void PrintAdvice(ParseResult parse, DriverString.Wanted wanted, List<string> others)
+    /// <summary>Standard output has only the strings, because scripts take it as it is.</summary>
+    private static void PrintAdvice(ParseResult parse, DriverString.Wanted wanted, IEnumerable<DriverString> printed)
     {
         var error = parse.InvocationConfiguration.Error;
         var dsn = CommandTree.PathOf(parse.CommandResult.Command);
         if (wanted.Authority is not { } authority)
         {
-            error.WriteLine(
-                "These strings encrypt, but do not verify the servers: "
-                + $"{DescribeUnverifiable(others)}");
-        }
-        else if (parse.GetValue(WriteAuthority) is null)
-        {
-            error.WriteLine(
-                $"These strings verify the servers with {UsualFile}: "
-                + $"'{dsn} {WriteAuthority.Name} {UsualFile}' writes it");
-        }
-        else
-        {
-            error.WriteLine(
-                $"These strings verify the servers with {authority}: "
-                + "copy this file to the clients");
+            error.WriteLine("These strings encrypt, but do not verify the servers: whoever answers at their address gets the password");
+            return;
         }
 
-        var frameworks = FrameworkSettings.All.Select(framework => framework.Name);
-        var further = frameworks.Concat(SchemaChangeTool.All.Select(tool => tool.Name));
-        error.WriteLine($"{Driver.Name} also takes: {string.Join(", ", further)}");
+        error.WriteLine(parse.GetValue(WriteAuthority) is null
+            ? $"The CA file that verifies the servers is {UsualFile}: '{dsn} {WriteAuthority.Name} {UsualFile}' writes it"
+            : $"The CA file that verifies the servers is {authority}: copy it to the clients");
+        foreach (var form in printed.Where(form => form.Note is not null))
+        {
+            error.WriteLine($"{form.Name}: {form.Note}");
+        }
     }
 
     private static int ChosenPort(ParseResult parse, ClusterView view, ProxyView proxy) =>
@@ -301,61 +305,5 @@ internal static class DsnCommand
         int? binlogPort = IsSingleNode(view) ? null : BinlogPort(view);
         return new DriverString(
             tool.Name, wanted => tool.Of(wanted with { User = user, Schema = schema }, binlogPort));
-    }
-
-    private static void Write(string path, string? authority, List<string> others)
-    {
-        if (others.Count > 0)
-        {
-            throw new ClientException(ExitCodes.Error, $"{WriteAuthority.Name}: {DescribeUnverifiable(others)}");
-        }
-
-        if (authority is null)
-        {
-            throw new ClientException(
-                ExitCodes.Usage,
-                $"{WriteAuthority.Name}: no ring key was found: pass --ring-key FILE, "
-                + "or run 'mysqlha ring ca' on a node");
-        }
-
-        try
-        {
-            RequireNoKeyIn(path);
-            File.WriteAllText(path, authority);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new ClientException(
-                ExitCodes.Error,
-                $"{WriteAuthority.Name}: '{path}' cannot be written: {FileTrouble.Of(e)}");
-        }
-    }
-
-    /// <summary>The file may exist, usually with an earlier certificate. But a key cannot be made again.</summary>
-    private static void RequireNoKeyIn(string path)
-    {
-        // Pipes and devices have no length, and reading them could block.
-        var file = new FileInfo(path);
-        var target = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true);
-        if (target is not FileInfo { Exists: true, Length: > 0 and <= LongestKeyFile })
-        {
-            return;
-        }
-
-        var text = File.ReadAllText(path);
-        if (KeyMarks.Any(mark => text.Contains(mark, StringComparison.Ordinal)))
-        {
-            throw new ClientException(
-                ExitCodes.Refused,
-                $"{WriteAuthority.Name}: '{path}' holds a secret key, and is not overwritten; "
-                + "name another file");
-        }
-    }
-
-    private static string DescribeUnverifiable(List<string> members)
-    {
-        var verb = members.Count == 1 ? "does" : "do";
-        return $"{string.Join(", ", members)} {verb} not present the cluster's certificate:"
-            + " the server uses your own certificate, or has not run yet";
     }
 }

@@ -7,9 +7,14 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal static class FrameworkSettings
 {
+    private const string CannotVerify = "it cannot verify the servers: connect it to the socket of a local 'mysqlha proxy', which does";
+
     public static IReadOnlyList<DriverString> All { get; } =
     [
-        Url("url", "mysql", "ssl-mode=REQUIRED", "ssl-mode=VERIFY_IDENTITY&ssl-ca="),
+        Url("url", "mysql", "ssl-mode=REQUIRED", "ssl-mode=VERIFY_IDENTITY&ssl-ca=") with
+        {
+            Note = "mysql2, Sequelize, Knex and mycli ignore ssl-mode, and then do not verify: name your library as --driver",
+        },
         Url("sqlalchemy", "mysql+pymysql", "ssl_check_hostname=false", "ssl_ca="),
         Url("rails", "mysql2", "ssl_mode=required", "ssl_mode=verify_identity&sslca="),
         Url("prisma", "mysql", "sslaccept=accept_invalid_certs", "sslaccept=strict&sslcert="),
@@ -18,7 +23,7 @@ internal static class FrameworkSettings
             DATABASES = {"default": {
                 "ENGINE": "django.db.backends.mysql", "HOST": "{{{w.Hosts[0]}}}", "PORT": {{{w.Port}}},
                 "USER": "{{{w.User}}}", "PASSWORD": "PASSWORD", "NAME": "{{{w.Schema}}}",
-                "OPTIONS": {"ssl": { {{{(w.Authority is { } ca ? $"\"ca\": \"{ca}\"" : "\"ssl\": True")}}} }},
+                "OPTIONS": { {{{DjangoTls(w)}}} },
             }}
             """),
         new("laravel", w => $"""
@@ -28,24 +33,24 @@ internal static class FrameworkSettings
                 'options' => [PDO::MYSQL_ATTR_SSL_CA => '{w.Authority}', PDO::MYSQL_ATTR_SSL_VERIFY_SERVER_CERT => {Verifies(w)}],
             ],
             """),
-        new("spring", Spring),
-        new("knex", Knex),
-        new("sequelize", Sequelize),
-        new("typeorm", TypeOrm),
+        new("spring", Spring) { Note = DriverString.JavaNote },
+        new("knex", Knex) { Note = DriverString.NodeNote },
+        new("sequelize", Sequelize) { Note = DriverString.NodeNote },
+        new("typeorm", TypeOrm) { Note = DriverString.NodeNote },
         new("wordpress", w => $"""
             define('DB_HOST', '{Host(w)}:{w.Port}');
             define('DB_USER', '{w.User}');
             define('DB_PASSWORD', 'PASSWORD');
             define('DB_NAME', '{w.Schema}');
             define('MYSQL_CLIENT_FLAGS', MYSQLI_CLIENT_SSL); // encrypts, but does not verify the server
-            """),
+            """) { Note = CannotVerify },
         new("mediawiki", w => $"""
             $wgDBserver = '{Host(w)}:{w.Port}';
             $wgDBuser = '{w.User}';
             $wgDBpassword = 'PASSWORD';
             $wgDBname = '{w.Schema}';
             $wgDBssl = true; // encrypts, but does not verify the server. The installer's option is --dbssl
-            """),
+            """) { Note = CannotVerify },
         new("gitea", w => $"""
             [database]
             DB_TYPE = mysql
@@ -63,12 +68,18 @@ internal static class FrameworkSettings
             user={w.User}
             password=PASSWORD
             {(w.Authority is { } ca ? $"ssl-ca={ca}\nloose-ssl-mode=VERIFY_IDENTITY" : "loose-ssl-mode=REQUIRED")}
+            [client-mariadb]
+            ssl-verify-server-cert={(w.Authority is null ? 0 : 1)}
             [mysqldump]
             loose-set-gtid-purged=OFF
             """),
     ];
 
     private static string Host(Wanted wanted) => DriverString.Bracketed(wanted.Hosts[0]);
+
+    private static string DjangoTls(Wanted wanted) => wanted.Authority is { } ca
+        ? $"\"ssl\": {{\"ca\": \"{ca}\"}}, \"ssl_mode\": \"VERIFY_IDENTITY\""
+        : "\"ssl\": {\"ssl\": True}";
 
     private static string Verifies(Wanted wanted) => wanted.Authority is null ? "false" : "true";
 

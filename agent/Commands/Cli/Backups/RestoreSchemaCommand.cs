@@ -109,7 +109,8 @@ internal static class RestoreSchemaCommand
         var leader = ViewText.RequiredLeader(view);
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
         var login = new MysqlAccount(account.User, account.Password);
-        var cluster = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, login, await client.TrustAsync([leader], cancellation));
+        var trust = await client.TrustAsync([leader], cancellation);
+        var cluster = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, login, trust);
         var progress = new RestoreProgressText(output, TimeProvider.System);
         var restore = new SchemaRestore(order, cluster, progress);
         await restore.RequireFreeAsync(cancellation);

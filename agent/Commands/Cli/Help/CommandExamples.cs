@@ -7,7 +7,7 @@ internal static class CommandExamples
 {
     private const string Gtid = "3f0c9a52-7b1e-11f0-9d44-0242ac110002:1207";
     private const string Bucket = "--backups s3://shop-backups/mysql --key backup.key";
-    private const string Source = "admin@old-db.example.com --password-file password.txt";
+    private const string Source = "admin@old-db.example.com --password-file password.txt --source-ca bundle.pem";
 
     private static readonly Dictionary<string, string[]> OfProgram = new()
     {

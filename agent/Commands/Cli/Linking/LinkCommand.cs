@@ -65,7 +65,7 @@ internal static class LinkCommand
     {
         var up = sandbox.Subcommands.Single(c => c.Name == "up");
         var start = (AsynchronousCommandLineAction)up.Action!;
-        Array.ForEach([From, LinkOptions.PasswordFile, LinkOptions.Ca], up.Options.Add);
+        Array.ForEach<Option>([From, LinkOptions.PasswordFile, LinkOptions.Ca, LinkOptions.Unverified], up.Options.Add);
         up.Validators.Add(result =>
         {
             if (result.GetValue(From) is not null
@@ -133,13 +133,13 @@ internal static class LinkCommand
     {
         var check = new Command("check", "Names what is in the way of a link; only reads")
         {
-            Source, LinkOptions.PasswordFile, LinkOptions.Ca,
+            Source, LinkOptions.PasswordFile, LinkOptions.Ca, LinkOptions.Unverified,
         };
         var start = new Command(
             "start",
             "Makes the empty cluster read-only, copies the source into it, and follows the source")
         {
-            Source, LinkOptions.PasswordFile, LinkOptions.Ca, Again,
+            Source, LinkOptions.PasswordFile, LinkOptions.Ca, LinkOptions.Unverified, Again,
             Confirmation.Yes, ClientOptions.Json, ProgressWait.Timeout,
         };
         var status = new Command(

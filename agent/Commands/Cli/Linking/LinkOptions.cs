@@ -22,6 +22,11 @@ internal static class LinkOptions
         HelpName = "FILE",
     };
 
+    public static readonly Option<bool> Unverified = new("--source-unverified")
+    {
+        Description = "In place of --source-ca: send this password, and those of all applications, to whoever answers at the source",
+    };
+
     /// <summary>Throws <see cref="ClientException"/>.</summary>
     public static LinkRequest Request(ParseResult parse, LinkAction action, string? from)
     {
@@ -36,6 +41,13 @@ internal static class LinkOptions
         var password = Read(parse, PasswordFile, text => text.ReadLine() ?? "")
             ?? throw new ClientException(
                 ExitCodes.Usage, "the source's password is missing; pass --password-file FILE");
+        if (parse.GetValue(Ca) is null != parse.GetValue(Unverified))
+        {
+            throw new ClientException(
+                ExitCodes.Usage,
+                "the source gets your passwords: pass either --source-ca FILE, which verifies it, or --source-unverified");
+        }
+
         return new LinkRequest(0, action, from, password, Read(parse, Ca, Certificates));
     }
 

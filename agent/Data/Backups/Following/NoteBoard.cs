@@ -19,6 +19,10 @@ public sealed record ClusterNote(
     /// <summary>Of a primary; null: its agent is of a release up to 0.6.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StopWordList? StopWords { get; init; }
+
+    /// <summary>What verifies its servers, and a primary's standbys, as PEM; null: its agent is of a release up to 0.6.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Authority { get; init; }
 }
 
 /// <summary>The application's account, for the client.cnf of standbys.</summary>

@@ -199,7 +199,13 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
                     return;
                 }
             }
-            catch (Exception e) when (IsLost(e) || e is OperationCanceledException)
+            catch (AuthenticationException) when (Connections == 0)
+            {
+                Dispose();
+                throw new ImportException(
+                    Leader, "its certificate is not the cluster's; check --ring-key or --ca, and who has its address");
+            }
+            catch (Exception e) when (IsLost(e) || e is OperationCanceledException or AuthenticationException)
             {
                 why = e.Message;
             }

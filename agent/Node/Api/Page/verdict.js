@@ -106,7 +106,7 @@ async function refreshConnect() {
 
 function saveAuthority() {
   const link = make("a");
-  link.href = `data:application/x-pem-file,${encodeURIComponent(connectInfo.authority)}`;
+  link.href = `data:application/x-pem-file,${encodeURIComponent(connectInfo.caFile ?? connectInfo.authority)}`;
   link.download = caFile;
   link.click();
 }

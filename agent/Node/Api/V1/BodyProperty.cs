@@ -43,6 +43,7 @@ internal sealed record BodyProperty(
             "ca",
             text => text.Length <= LinkRequest.LongestCa,
             "certificates as PEM, at most 12,000 characters") with { MayBeSecret = true },
+        Flag("sourceUnverified"),
         Optional("transaction", text => IsLine(text, longest: 300), "the link's stoppedAt"),
         Flag("force"),
         SettingNames("acceptDifferences"),

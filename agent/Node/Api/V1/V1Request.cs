@@ -44,11 +44,17 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
     };
 
     public LinkRequest Link => new(
-        SeenEpoch, Action<LinkAction>(), Text("from"), Text("password"), Text("ca"), Force,
+        SeenEpoch, Action<LinkAction>(), Text("from"), Text("password"), SourceCa, Force,
         Text("transaction"))
     {
         AcceptDifferences = Given("acceptDifferences") is { } names ? [.. names.EnumerateArray().Select(name => name.GetString()!)] : null,
     };
+
+    /// <summary>Throws <see cref="FormatException"/> if a password would go to a source that is unverified by mistake.</summary>
+    private string? SourceCa =>
+        Text("from") is null || Text("ca") is null == (Given("sourceUnverified")?.GetBoolean() == true)
+            ? Text("ca")
+            : throw new FormatException("the source gets your passwords: send either 'ca', which verifies it, or 'sourceUnverified'");
 
     public StandbyRequest Standby => Checked(
         new StandbyRequest(SeenEpoch, Action<StandbyAction>(), AcceptDataLoss, Force, Text("cluster")));

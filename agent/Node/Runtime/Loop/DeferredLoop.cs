@@ -51,6 +51,9 @@ internal sealed class DeferredLoop
     /// <summary>Null: the cluster never was a standby, and never had one.</summary>
     public StandbyRecord? Standby => _core?.State.Standby;
 
+    /// <summary>Null: the cluster never had a link.</summary>
+    public LinkRecord? Link => _core?.State.Link;
+
     public TimeSpan LeaseLeft() => _loop?.LeaseLeft ?? TimeSpan.Zero;
 
     /// <summary>This node may be writable now.</summary>

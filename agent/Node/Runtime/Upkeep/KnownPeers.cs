@@ -19,6 +19,18 @@ internal sealed class KnownPeers(CertificateKeeper certificate, Func<ClusterView
 
     public string AuthorityFile => Path.Combine(Path.GetDirectoryName(certificate.Files.AuthorityFile)!, "members.pem");
 
+    /// <summary>The authorities of all members' servers, as PEM.</summary>
+    public string Authority
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return AuthorityOf(Members());
+            }
+        }
+    }
+
     private string KnownFile => Path.ChangeExtension(AuthorityFile, "json");
 
     /// <summary>For the agent's own connections to a member.</summary>
@@ -86,10 +98,13 @@ internal sealed class KnownPeers(CertificateKeeper certificate, Func<ClusterView
         return members;
     }
 
+    /// <summary>A dead member does not keep a former ring key trusted.</summary>
+    private string AuthorityOf(List<MemberView> members) => Authorities.Joined(members
+        .Where(m => m.Certificate == MemberView.OfOwner || m.Liveness is MemberLiveness.Alive or MemberLiveness.Suspect)
+        .Select(m => m.Identity?.Authority).Prepend(certificate.Keys.AuthorityPem));
+
     private string Write(List<MemberView> members)
     {
-        // A dead member does not keep a former ring key trusted.
-        var others = members.Where(m => m.Certificate == MemberView.OfOwner || m.Liveness != MemberLiveness.Dead);
         try
         {
             _ = Directory.CreateDirectory(
@@ -98,8 +113,7 @@ internal sealed class KnownPeers(CertificateKeeper certificate, Func<ClusterView
             // Right after a start the view has no members, and the file of the last run is the better one.
             if (members.Count > 0 || !File.Exists(AuthorityFile))
             {
-                var authorities = others.Select(m => m.Identity?.Authority).Prepend(certificate.Keys.AuthorityPem).Distinct();
-                CertificateKeeper.Write(AuthorityFile, string.Concat(authorities));
+                CertificateKeeper.Write(AuthorityFile, AuthorityOf(members));
                 CertificateKeeper.Write(KnownFile, JsonSerializer.Serialize(_known!, KnownPeersJson.Default.DictionaryStringKnownPeer));
             }
 

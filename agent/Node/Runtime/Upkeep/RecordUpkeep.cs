@@ -11,7 +11,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>R28: measures the servers' time zones for the core, and keeps the node's <see cref="CarriedSettings"/>.</summary>
-internal sealed class RecordUpkeep(IBackupNode node, DeferredLoop loop)
+internal sealed class RecordUpkeep(RunningNode node, DeferredLoop loop)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);

@@ -24,6 +24,8 @@ internal sealed class ServerUpkeep(
     private bool _anyBusy;
     private ImmutableArray<OpenRead> _reads = [];
 
+    public ClientAuthority ClientAuthority { get; } = new(setup.Peers, () => loop.View, () => loop.Link);
+
     public NotesUpkeep Notes { get; } = new(options.ClientFile, setup, loop);
 
     /// <summary>The server with which this node leads; null: it does not lead.</summary>
@@ -56,6 +58,7 @@ internal sealed class ServerUpkeep(
             RepeatAsync(() => cache.UntilSaving, cache.SaveAsync, Failed("the list of cached pages"), cancellation),
             RepeatAsync(() => cache.UntilWarming, cache.WarmAsync, Failed("the leader's working set"), cancellation),
             RepeatAsync(Every, new ReceiverUpkeep(setup, host, loop).CheckAsync, Failed("the members' certificates"), cancellation),
+            RepeatAsync(Every, WriteAuthorityAsync, Failed(ClientFile.Authority), cancellation),
             FlushesAsync(cancellation),
             CertificateAsync(shown, cancellation));
     }
@@ -69,6 +72,12 @@ internal sealed class ServerUpkeep(
     }
 
     private static Action<ILogger, string> Failed(string what) => (to, why) => NodeLog.CheckFailed(to, what, why);
+
+    private Task<string> WriteAuthorityAsync()
+    {
+        ClientFile.WriteAuthority(options.ClientFile, ClientAuthority.Pem());
+        return Task.FromResult("");
+    }
 
     private TimeSpan NotesEvery() => Notes.IsAwaited ? AwaitedEvery : Every;
 

@@ -49,6 +49,10 @@ public sealed record StandbyProgress
 {
     public ImmutableArray<StandbyStatus> Standbys { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>See <see cref="StandbyView.OtherAuthority"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? OtherAuthority { get; init; }
+
     public string? Problem { get; init; }
 }
 
@@ -65,6 +69,10 @@ public sealed record StandbyView(StandbyPhase Phase, string Primary, bool ReadOn
 
     /// <summary>On a standby: itself. On a primary: its standbys. Empty until the leader has reported.</summary>
     public ImmutableArray<StandbyStatus> Standbys { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>What verifies the servers of the primary or the standbys, as PEM; null: they have not sent it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? OtherAuthority { get; init; }
 
     /// <summary>What this cluster has committed as the primary, and its successor never got; null: it was not replaced.</summary>
     public LostWrites? Lost { get; init; }
@@ -91,6 +99,7 @@ public sealed record StandbyView(StandbyPhase Phase, string Primary, bool ReadOn
             HasData = record.HasData(cluster),
             HasPassword = cluster == record.Root || record.Login is not null,
             Standbys = seen?.Standbys ?? [],
+            OtherAuthority = seen?.OtherAuthority,
             Lost = record.Lost,
             Promotion = record.Turn.Promotion is { } last ? PromotionView.Of(last) : null,
             Problem = ProblemOf(record, seen),

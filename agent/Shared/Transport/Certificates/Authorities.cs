@@ -2,11 +2,12 @@ using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
 
 namespace MySqlHa.Transport;
 
 /// <summary>The cluster's certificate authorities. Thread-safe.</summary>
-public sealed class Authorities(string pem)
+public sealed partial class Authorities(string pem)
 {
     // Each login would build the chain again.
     private readonly ConcurrentDictionary<string, bool> _issued = new();
@@ -20,6 +21,10 @@ public sealed class Authorities(string pem)
         RemoteCertificateValidationCallback = (_, shown, _, _) =>
             shown is X509Certificate2 certificate && isTrusted(certificate),
     };
+
+    /// <summary>Each certificate of these PEM texts once, and nothing else.</summary>
+    public static string Joined(params IEnumerable<string?> texts) =>
+        string.Concat(CertificatePattern().Matches(string.Concat(texts)).Select(match => match.Value + "\n").Distinct());
 
     public bool Issued(X509Certificate2 shown, string subject)
     {
@@ -44,6 +49,9 @@ public sealed class Authorities(string pem)
 
         return isIssued;
     }
+
+    [GeneratedRegex("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")]
+    private static partial Regex CertificatePattern();
 
     /// <summary>As between nodes, a wrong clock does not make a certificate invalid.</summary>
     internal static X509ChainPolicy Policy() => new()

@@ -2,7 +2,7 @@
 here() { "$AGENT" "$@" --address "$ADDRESS" 2>&1; }
 
 main() {
-    local answer code=0 verify=()
+    local answer code=0 verify=(--source-unverified)
     answer=$(trap - ERR; here wait --timeout "$WAIT") || fail "$answer"$'\n'"no link was started: fix this, then run pulumi up again"
     answer=$(trap - ERR; here link status) || code=$?
     case $code in

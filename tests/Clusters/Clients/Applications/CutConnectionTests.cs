@@ -27,7 +27,8 @@ public sealed class CutConnectionTests : IDisposable
         await server.DoAsync(
             "CREATE SCHEMA shop", "CREATE TABLE shop.orders (id BIGINT PRIMARY KEY)", "CREATE USER shop IDENTIFIED BY 'shop'",
             "GRANT ALL ON shop.* TO shop");
-        var connections = $"Server=127.0.0.1;Port={_relay.Port};User ID=shop;Password=shop;Database=shop;Allow User Variables=True";
+        var connections = $"Server=127.0.0.1;Port={_relay.Port};User ID=shop;Password=shop;Database=shop;Allow User Variables=True"
+            + ";SSL Mode=Required";
         await using var app = WebShop.Build(WebShopTests.Arguments(connections));
         await app.StartAsync();
         using var customer = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };

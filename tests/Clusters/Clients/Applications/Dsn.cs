@@ -9,11 +9,12 @@ namespace MySqlHa.Tests.Clusters.Applications;
 /// <summary>Passes the output of <c>mysqlha dsn</c> to programs.</summary>
 internal static class Dsn
 {
-    /// <summary>Sets the variable <c>DSN</c>, with the application's password.</summary>
+    /// <summary>Sets the variable <c>DSN</c>, with the application's password. It verifies only with <c>--write-ca</c>.</summary>
     public static async Task SetDsnAsync(this Terminal terminal, SandboxCluster cluster, string driver, params string[] more)
     {
         var client = cluster.Client!;
         (terminal["MYSQL_PWD"], terminal["ASKED"]) = (client.Password, "SHOW STATUS LIKE 'Ssl_cipher'");
+        more = more.Contains("--write-ca") ? more : [.. more, "--unverified"];
         var (exit, printed, errors) = await MysqlhaProgram.RunAsync(["dsn", "--driver", driver, "--user", client.User, .. more]);
         Assert.True(exit == 0, errors);
         // MySQL's client would prompt for the password; without the option it reads the environment.

@@ -159,7 +159,7 @@ public sealed class SchemaChangeTests(SandboxCluster cluster, ITestOutputHelper 
         terminal.Options($"{Kind}-own.cnf", user, password, ClusterTerminal.Host, ClusterTerminal.ToTheLeader);
         await terminal.ExpectAsync($"SELECT 1 FROM mysql.user WHERE User = '{user}'", "1\n1\n");
         _ = await terminal.SqlAsync($"{Kind}-own.cnf", "ANALYZE TABLE t.probe");
-        string[] authority = verifies ? ["--write-ca", Path.Combine(terminal.Folder, "ca.pem")] : [];
+        string[] authority = verifies ? ["--write-ca", Path.Combine(terminal.Folder, "ca.pem")] : ["--unverified"];
         var (exit, printed, errors) = await MysqlhaProgram.RunAsync(
             ["dsn", "--driver", "pt-online-schema-change", "--user", user, "--database", "t", .. authority]);
         Assert.True(exit == 0, errors);

@@ -1,3 +1,5 @@
+using System.Data.Common;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
@@ -27,9 +29,12 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
         await Old.DoAsync([.. OldShop.Statements(1)]);
         await using var customers = new Customers(perSecond: 30);
         await NewClusterAsync(["--link-from", .. Source]);
+        using var folder = new TemporaryDirectory();
+        await SandboxProgram.RunAsync("dsn", "--write-ca", folder.File("ca.pem"));
         for (var round = 0; round < 6; round++)
         {
             var (status, link) = (await Cluster.HealthyAsync(within: 180), await ReadyAsync());
+            await AssertVerifiesAsync(await File.ReadAllTextAsync(folder.File("ca.pem")));
             var leader = status.Nodes[status.LeaderNumber - 1];
             var victim = LiveProcess.Read(round % 2 == 0 ? leader.MysqldPid : leader.AgentPid)!;
             var changing = LinkAsync(link.ReadOnly ? "switch" : "back");
@@ -51,6 +56,14 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
         _ = await Cluster.HealthyAsync(within: 180);
         await AssertEqualAsync(customers);
     }
+
+    /// <summary>A login is refused only after the client has accepted the server. Before the switch, that is the source.</summary>
+    private static Task AssertVerifiesAsync(string authority) => Eventually.HoldsAsync("a client verifies port 6446", async () =>
+    {
+        var host = SandboxCluster.AddressOf(1);
+        await using var client = MysqlDriver.Remote(host, ClusterNode.LeaderPort, "nobody", "wrong", SourceTrust.Of(host, authority));
+        return MysqlDriver.ErrorNumber(await Assert.ThrowsAnyAsync<DbException>(() => MysqlDriver.OpenAsync(client))) == 1045;
+    });
 
     private static Task WritesGoOnAsync(Customers customers)
     {

@@ -32,12 +32,20 @@ public sealed class StandbyStoryTests
 
         await FollowAsync(pair);
         await FailOverAndProveAsync(pair);
+        using var folder = new TemporaryDirectory();
+        _ = await pair.Primary.RunAsync("dsn", "--write-ca", folder.File("of-primary.pem"));
+        _ = await pair.Standby.RunAsync("dsn", "--write-ca", folder.File("of-standby.pem"));
         await PromoteAsPlannedAsync(pair, precision: 6);
+        await AssertVerifiesAsync(pair.Primary, folder.File("of-primary.pem"));
+        await AssertVerifiesAsync(pair.Standby, folder.File("of-standby.pem"));
         var (between, then) = (DateTimeOffset.UtcNow, (await pair.Primary.ViewAsync()).ClusterId);
         await PromoteAsPlannedAsync(pair, precision: 8);
         await AssertRestoresFromAsync(pair, between, then);
         await LoseAndRejoinAsync(pair);
     }
+
+    private static async Task AssertVerifiesAsync(Region region, string authorityOfOther) => Assert.Equal(
+        ["1"], await MysqlClient.LinesAsync(region.Nodes[0].Host, Early.User, Early.Password, "SELECT 1", 6450, authorityOfOther));
 
     private static Task CreateAsync(Region region, ClientAccount account) =>
         region.DoAsync($"CREATE USER {account.User} IDENTIFIED BY '{account.Password}'; GRANT SELECT ON shop.* TO {account.User}");

@@ -27,7 +27,7 @@ public sealed class ForeignSourceTests(MysqldTemplate template) : IClassFixture<
 
         // The receiver reads the file at each attempt, so a new authority needs no statement.
         await File.WriteAllTextAsync(check.AuthorityFile, foreign.Key.AuthorityPem);
-        await Eventually.TrueAsync("the receiver logs in", () => foreign.Logins > 0);
+        await Eventually.HoldsAsync("the receiver logs in", () => foreign.Logins > 0);
 
         Assert.True(await IsReceiverLeftAsync(check));
         Assert.False(await IsReceiverLeftAsync(PeerCheck.None));

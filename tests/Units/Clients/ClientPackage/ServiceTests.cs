@@ -5,6 +5,9 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using MySqlConnector;
 using MySqlHa.Client;
+using MySqlHa.Tests.Fixtures.ServerHarness;
+using MySqlHa.Tests.Support;
+using MySqlHa.Transport;
 using Xunit;
 using static MySqlHa.Tests.Units.ClientPackage.FakeMysqld;
 
@@ -16,7 +19,7 @@ public sealed class ServiceTests
     [Fact]
     public async Task Default_services_connect_to_the_leader_and_keyed_services_to_a_follower()
     {
-        using var host = Build("Server=10.0.0.11,10.0.0.12;User ID=app", options => options.ReadOnlyPort = 16447);
+        using var host = Build("Server=10.0.0.11,10.0.0.12;User ID=app;SslMode=Required", options => options.ReadOnlyPort = 16447);
         await using var scope = host.Services.CreateAsyncScope();
         var services = scope.ServiceProvider;
         Assert.Same(services.GetRequiredService<MySqlHaDataSource>(), services.GetRequiredService<DbDataSource>());
@@ -24,6 +27,23 @@ public sealed class ServiceTests
         Assert.Equal(6450u, PortOf(services.GetRequiredService<DbConnection>()));
         Assert.Equal(16447u, PortOf(services.GetRequiredKeyedService<MySqlConnection>(MySqlHaDataSource.ReadOnly)));
         Assert.Equal(16447u, PortOf(services.GetRequiredKeyedService<DbConnection>(MySqlHaDataSource.ReadOnly)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_a_server_with_a_certificate_of_the_CA_file_gets_the_password(bool isTrusted)
+    {
+        await using var server = new ForeignServer();
+        using var folder = new TemporaryDirectory();
+        await File.WriteAllTextAsync(folder.File("ca.pem"), (isTrusted ? server.Key : RingKey.Create("cluster")).AuthorityPem);
+        await using var source = new MySqlHaDataSource(new MySqlHaOptions
+        {
+            ConnectionString = $"Server={ForeignServer.Host};Port={server.Port};User ID=app;Password=x;SSL CA={folder.File("ca.pem")}",
+            RetryTimeout = TimeSpan.Zero,
+        });
+        Assert.Equal(isTrusted, await server.GetsLoginAsync(
+            () => Assert.ThrowsAnyAsync<DbException>(async () => await source.OpenConnectionAsync())));
     }
 
     [Fact]
@@ -48,6 +68,9 @@ public sealed class ServiceTests
     [Theory]
     [InlineData(null, "ConnectionString is empty; list the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13;User ID=app;…'.")]
     [InlineData("User ID=app", "ConnectionString has no Server; list the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13'.")]
+    [InlineData(
+        "Server=db",
+        "ConnectionString has no SSL CA to verify the servers; add the file of 'mysqlha dsn --write-ca FILE', or an SSL Mode.")]
     [InlineData("Server=db;Prot=6446", "ConnectionString cannot be read: Option 'prot' not supported.")]
     [InlineData("Server=db;Port=many", "ConnectionString cannot be read: Invalid value 'many' for 'Port' connection string option.")]
     public void An_unusable_connection_string_is_refused(string? text, string expected)

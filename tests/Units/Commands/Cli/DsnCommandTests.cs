@@ -40,10 +40,11 @@ public sealed class DsnCommandTests
         "mysql2.createPool({ host: \"127.0.61.1\", port: 6450, user: \"shop\", password: \"PASSWORD\", database: \"orders\", "
         + "ssl: { rejectUnauthorized: false } })")]
     [InlineData("mysql", "mysql --host=127.0.61.1 --port=6450 --user=shop --password --ssl-mode=REQUIRED orders")]
-    public async Task With_a_driver_only_its_connection_string_is_printed(string driver, string expected)
+    public async Task With_a_driver_only_its_string_is_printed_which_verifies_nothing_on_request(string driver, string expected)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.WithSessions(SampleCluster.SeenByLeader));
-        var run = await CommandLineRun.AgainstAsync(api, "dsn", "--driver", driver, "--user", "shop", "--database", "orders");
+        var run = await CommandLineRun.AgainstAsync(
+            api, "dsn", "--driver", driver, "--user", "shop", "--database", "orders", "--unverified");
         run.Expect(0);
         Assert.Equal(expected, run.Output.TrimEnd('\n'));
     }
@@ -98,26 +99,39 @@ public sealed class DsnCommandTests
         Assert.Contains("SSL Mode=VerifyFull;SSL CA=mysqlha-ca.pem", run.Output, StringComparison.Ordinal);
         Assert.Contains("'mysqlha dsn --write-ca mysqlha-ca.pem' writes it", run.Error, StringComparison.Ordinal);
 
-        // A script has no CA file.
         run = await CommandLineRun.AgainstAsync(api, "dsn", "--driver", "mysqlconnector");
-        Assert.Contains("SSL Mode=Required", run.Output, StringComparison.Ordinal);
+        Assert.Contains("SSL Mode=VerifyFull;SSL CA=mysqlha-ca.pem", run.Output, StringComparison.Ordinal);
+        Assert.Contains("'mysqlha dsn --write-ca mysqlha-ca.pem' writes it", run.Error, StringComparison.Ordinal);
+
+        run = await CommandLineRun.AgainstAsync(api, "dsn", "--driver", "wordpress");
+        Assert.Contains("wordpress: it cannot verify the servers", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("127.0.61.2", true, 0)]
+    [InlineData("db.example.com", true, 1)]
+    [InlineData("127.0.61.2", false, 1)]
+    public async Task An_own_certificate_gets_strings_only_if_they_can_verify_it(string named, bool hasRoot, int code)
+    {
+        var (view, owner) = (WithClusterCertificates(), RingKey.Create("owner"));
+        var pem = MysqldCertificate.Mint(owner, [named], DateTimeOffset.UtcNow).Pem + (hasRoot ? owner.AuthorityPem : "");
+        var member = view.Members[1] with { Certificate = MemberView.OfOwner, Identity = MemberTrust.OfOwner(pem, "127.0.61.2") };
+        await using var api = await RunningApi.StartAsync(view with { Members = view.Members.SetItem(1, member) });
+        var run = await CommandLineRun.AgainstAsync(api, "dsn");
+        run.Expect(code);
+        Assert.Contains(code == 0 ? "VerifyFull" : $"{member.Name} has your own", run.Output + run.Error, StringComparison.Ordinal);
+        (await CommandLineRun.AgainstAsync(api, "dsn", "--unverified")).Expect(0);
     }
 
     [Fact]
-    public async Task A_server_with_a_custom_certificate_disables_verification_and_is_named()
+    public async Task Before_a_links_switch_only_port_6450_gets_strings_that_verify()
     {
-        var view = WithClusterCertificates();
-        await using var api = await RunningApi.StartAsync(
-            view with { Members = view.Members.SetItem(1, view.Members[1] with { Certificate = MemberView.OfOwner }) });
-        var run = await CommandLineRun.AgainstAsync(api, "dsn");
-        run.Expect(0);
-        Assert.Contains("SSL Mode=Required", run.Output, StringComparison.Ordinal);
-        Assert.Contains($"{view.Members[1].Name} does not present the cluster's certificate", run.Error, StringComparison.Ordinal);
-        using var directory = new TemporaryDirectory();
-        run = await CommandLineRun.AgainstAsync(api, "dsn", "--write-ca", directory.File("ca.pem"));
+        var link = new LinkView(LinkPhase.Following, "shop.example.com:3306", ReadOnly: true, "", []);
+        await using var api = await RunningApi.StartAsync(SampleCluster.WithSessions(WithClusterCertificates()) with { Link = link });
+        (await CommandLineRun.AgainstAsync(api, "dsn")).Expect(0);
+        var run = await CommandLineRun.AgainstAsync(api, "dsn", "--read-write");
         run.Expect(1);
-        Assert.Contains($"--write-ca: {view.Members[1].Name} does not present", run.Error, StringComparison.Ordinal);
-        Assert.False(File.Exists(directory.File("ca.pem")));
+        Assert.Contains("use port 6450", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Units.Cli;
 [Collection(CommandLineRun.Collection)]
 public sealed class LongWorkTests
 {
-    private const string LinkStart = "link start admin@127.0.61.9 --password-file /dev/null";
+    private const string LinkStart = "link start admin@127.0.61.9 --password-file /dev/null --source-unverified";
     private static readonly LinkView Copying = new(LinkPhase.Copying, "old", true, "old is being copied", []);
 
     [Theory]

@@ -115,6 +115,24 @@ public sealed class KnownPeersTests : IAsyncDisposable
         Assert.Equal(Verifying, _peers.CheckOf(_view.Members[1].Id));
     }
 
+    [Fact]
+    public void The_clients_CA_file_has_a_links_source_and_keeps_the_other_cluster_while_there_is_no_leader()
+    {
+        var (source, other) = (RingKey.Create("source").AuthorityPem, RingKey.Create("other").AuthorityPem);
+        var link = new LinkRecord(new LinkSource("shop", 3306, "10.0.0.9", "", source));
+        var file = new ClientAuthority(_peers, () => _view, () => link);
+        _view = _view with { Standby = new(StandbyPhase.Primary, "", false, "") { OtherAuthority = other + _key.AuthorityPem } };
+        Assert.Equal(_key.AuthorityPem + source + other, file.Pem());
+
+        _view = _view with { Standby = _view.Standby with { OtherAuthority = null } };
+        link = link with { Phase = LinkPhase.Ended };
+        Assert.Equal(_key.AuthorityPem + other, file.Pem());
+        Assert.Equal(_key.AuthorityPem, File.ReadAllText(Check.AuthorityFile));
+
+        _view = _view with { Standby = null };
+        Assert.Equal(_key.AuthorityPem, file.Pem());
+    }
+
     private void Own(string pem) =>
         Change(m => m with { Certificate = MemberView.OfOwner, Identity = MemberTrust.OfOwner(pem, ForeignServer.Host) });
 
