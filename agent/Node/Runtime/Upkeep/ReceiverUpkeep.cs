@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Model;
+using MySqlHa.Replication;
 
 namespace MySqlHa.Runtime;
 
@@ -14,7 +16,11 @@ internal sealed class ReceiverUpkeep(MysqldSetup setup, MysqldHost host, Deferre
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>A receiver that runs is seldom asked again, because that takes a login.</summary>
+    private static readonly TimeSpan ConfirmedFor = TimeSpan.FromMinutes(1);
+
     private int _waited;
+    private (NodeId Source, PeerCheck Check, long At)? _confirmed;
 
     public async Task<string> CheckAsync()
     {
@@ -29,11 +35,19 @@ internal sealed class ReceiverUpkeep(MysqldSetup setup, MysqldHost host, Deferre
             return problem;
         }
 
+        var check = setup.Peers.CheckOf(source.Id);
+        if (self.ReceiverRunning && _confirmed is { } last && (last.Source, last.Check) == (source.Id, check)
+            && Stopwatch.GetElapsedTime(last.At) < ConfirmedFor)
+        {
+            return problem;
+        }
+
         var before = view.Members.Count(m => m.Number < self.Number && m.Id != view.Leader);
-        var outcome = await setup.Peers.CheckOf(source.Id).StopOtherAsync(
+        var outcome = await check.StopOtherAsync(
             setup.Agent, source.Address.Host, source.Address.MysqlPort, mayInterrupt: _waited >= before * ChecksPerTurn,
             ServerCalls.Within(Timeout, host.Life));
         _waited = outcome is Outcome<bool>.Done { Value: false } ? _waited + 1 : 0;
+        _confirmed = outcome is Outcome<bool>.Done { Value: true } ? (source.Id, check, Stopwatch.GetTimestamp()) : null;
         return problem;
     }
 }

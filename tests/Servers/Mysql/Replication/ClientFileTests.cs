@@ -30,9 +30,9 @@ public sealed class ClientFileTests
     /// <summary>Returns what the client says without the CA file.</summary>
     private static async Task<string> VerifiesAsync(string folder, Func<string[], Task<string>> errorsOf)
     {
-        await using var server = new ForeignServer();
+        await using var server = new FalseMember();
         var (file, copy) = (Path.Combine(folder, "client.cnf"), Path.Combine(folder, "copy.pem"));
-        string[] words = [$"--defaults-file={file}", "-h", ForeignServer.Host, "-P", $"{server.Port}", "-e", "status"];
+        string[] words = [$"--defaults-file={file}", "-h", FalseMember.Host, "-P", $"{server.Port}", "-e", "status"];
         ClientFile.Write(file, new("app", "secret"), rotation: 1);
 
         ClientFile.WriteAuthority(file, RingKey.Create("cluster").AuthorityPem);

@@ -15,8 +15,8 @@ public sealed class ForeignSourceTests(MysqldTemplate template) : IClassFixture<
     public async Task A_receiver_and_a_clone_send_no_password_to_a_server_with_a_foreign_certificate()
     {
         await using var node = await TestNode.StartAsync(template, 1);
-        await using var foreign = new ForeignServer();
-        await using var elsewhere = new ForeignServer("10.0.0.99");
+        await using var foreign = new FalseMember();
+        await using var elsewhere = new FalseMember("10.0.0.99");
         var check = new PeerCheck(Path.Combine(node.Options.RunDirectory, "members.pem"), VerifiesAddress: true);
         await File.WriteAllTextAsync(check.AuthorityFile, RingKey.Create("cluster").AuthorityPem + elsewhere.Key.AuthorityPem);
 
@@ -34,15 +34,15 @@ public sealed class ForeignSourceTests(MysqldTemplate template) : IClassFixture<
         Assert.True(await foreign.GetsLoginAsync(() => CloneAsync(check)));
         Assert.True(await elsewhere.GetsLoginAsync(() => FollowAsync(elsewhere, PeerCheck.None)));
 
-        async Task FollowAsync(ForeignServer source, PeerCheck by)
+        async Task FollowAsync(FalseMember source, PeerCheck by)
         {
-            var order = node.OrderTo(node) with { Host = ForeignServer.Host, Port = source.Port, Check = by, ConnectTimeout = default };
+            var order = node.OrderTo(node) with { Host = FalseMember.Host, Port = source.Port, Check = by, ConnectTimeout = default };
             _ = (await node.Server.FollowAsync(order, TestNode.Within(40))).OrThrow();
         }
 
         async Task CloneAsync(PeerCheck by)
         {
-            var order = new CloneOrder(ForeignServer.Host, foreign.Port, "clone", "secret") { Check = by };
+            var order = new CloneOrder(FalseMember.Host, foreign.Port, "clone", "secret") { Check = by };
             var outcome = await node.Server.CloneAsync(order, new Progress<CloneProgress>(), TestNode.Within(40));
             _ = Assert.IsType<Outcome<Nothing>.Failed>(outcome);
             Assert.False(node.Server.CloneDroppedData);
@@ -51,8 +51,8 @@ public sealed class ForeignSourceTests(MysqldTemplate template) : IClassFixture<
         async Task<bool> IsReceiverLeftAsync(PeerCheck wanted)
         {
             var access = TestNode.Access(node.Options);
-            Assert.True((await wanted.StopOtherAsync(access, ForeignServer.Host, foreign.Port, false, TestNode.Within(40))).OrThrow());
-            return (await node.StatusAsync()).ReceiverConnecting;
+            Assert.True((await wanted.StopOtherAsync(access, FalseMember.Host, foreign.Port, false, TestNode.Within(40))).OrThrow());
+            return (await node.StatusAsync()).Receiver.State == ReplicationState.Connecting;
         }
     }
 }

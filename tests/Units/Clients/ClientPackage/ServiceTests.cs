@@ -34,12 +34,12 @@ public sealed class ServiceTests
     [InlineData(true)]
     public async Task Only_a_server_with_a_certificate_of_the_CA_file_gets_the_password(bool isTrusted)
     {
-        await using var server = new ForeignServer();
+        await using var server = new FalseMember();
         using var folder = new TemporaryDirectory();
         await File.WriteAllTextAsync(folder.File("ca.pem"), (isTrusted ? server.Key : RingKey.Create("cluster")).AuthorityPem);
         await using var source = new MySqlHaDataSource(new MySqlHaOptions
         {
-            ConnectionString = $"Server={ForeignServer.Host};Port={server.Port};User ID=app;Password=x;SSL CA={folder.File("ca.pem")}",
+            ConnectionString = $"Server={FalseMember.Host};Port={server.Port};User ID=app;Password=x;SSL CA={folder.File("ca.pem")}",
             RetryTimeout = TimeSpan.Zero,
         });
         Assert.Equal(isTrusted, await server.GetsLoginAsync(

@@ -16,10 +16,10 @@ public sealed class ForeignLeaderTests
     [InlineData("import DUMP")]
     public async Task Only_a_leader_with_a_certificate_of_the_ring_gets_the_password(string command)
     {
-        await using var server = new ForeignServer();
+        await using var server = new FalseMember();
         var view = SampleCluster.SeenByLeader;
         await using var api = await RunningApi.StartAsync(
-            view.With(view.Leader!.Value, m => m with { Address = m.Address with { Host = ForeignServer.Host, MysqlPort = server.Port } }));
+            view.With(view.Leader!.Value, m => m with { Address = m.Address with { Host = FalseMember.Host, MysqlPort = server.Port } }));
         using var folder = new TemporaryDirectory();
         await File.WriteAllTextAsync(folder.File("password"), "secret");
         await File.WriteAllTextAsync(folder.File("dump.sql"), "CREATE SCHEMA shop;");

@@ -17,7 +17,7 @@ namespace MySqlHa.Tests.Units.Runtime;
 public sealed class KnownPeersTests : IAsyncDisposable
 {
     private readonly TemporaryDirectory _directory = new();
-    private readonly ForeignServer _server = new();
+    private readonly FalseMember _server = new();
     private readonly RingKey _key = RingKey.Create("cluster");
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.UtcNow);
     private ClusterView _view = SampleCluster.SeenByLeader;
@@ -25,10 +25,10 @@ public sealed class KnownPeersTests : IAsyncDisposable
 
     public KnownPeersTests()
     {
-        var pem = MysqldCertificate.Mint(_key, [ForeignServer.Host], DateTimeOffset.UtcNow).Pem;
-        var identity = MemberTrust.OfCluster(pem, RingKeys.Of(_key), ForeignServer.Host);
+        var pem = MysqldCertificate.Mint(_key, [FalseMember.Host], DateTimeOffset.UtcNow).Pem;
+        var identity = MemberTrust.OfCluster(pem, RingKeys.Of(_key), FalseMember.Host);
         _view = _view with { Members = [.. _view.Members.Select(m => m with { Certificate = "cluster", Identity = identity })] };
-        Change(m => m with { Address = m.Address with { Host = ForeignServer.Host, MysqlPort = _server.Port }, ReportAgeSeconds = 0 });
+        Change(m => m with { Address = m.Address with { Host = FalseMember.Host, MysqlPort = _server.Port }, ReportAgeSeconds = 0 });
         _peers = Start();
     }
 
@@ -56,7 +56,7 @@ public sealed class KnownPeersTests : IAsyncDisposable
     [Fact]
     public async Task A_member_that_has_not_finished_a_change_of_the_ring_key_is_trusted_until_it_has_or_is_dead()
     {
-        var identity = MemberTrust.OfCluster(_server.Pem, RingKeys.Of(_key, _server.Key), ForeignServer.Host);
+        var identity = MemberTrust.OfCluster(_server.Pem, RingKeys.Of(_key, _server.Key), FalseMember.Host);
         Change(m => m with { Identity = identity });
         Assert.True(await GetsLoginAsync());
         Assert.True(MysqldTrustsServer());
@@ -96,7 +96,7 @@ public sealed class KnownPeersTests : IAsyncDisposable
         Assert.False(await GetsLoginAsync());
 
         _clock.AdjustTime(DateTimeOffset.UtcNow);
-        Own(MysqldCertificate.Mint(RingKey.Create("missing"), [ForeignServer.Host], DateTimeOffset.UtcNow).Pem);
+        Own(MysqldCertificate.Mint(RingKey.Create("missing"), [FalseMember.Host], DateTimeOffset.UtcNow).Pem);
         Assert.Equal(PeerCheck.None, Check);
         Assert.False(await GetsLoginAsync());
     }
@@ -134,7 +134,7 @@ public sealed class KnownPeersTests : IAsyncDisposable
     }
 
     private void Own(string pem) =>
-        Change(m => m with { Certificate = MemberView.OfOwner, Identity = MemberTrust.OfOwner(pem, ForeignServer.Host) });
+        Change(m => m with { Certificate = MemberView.OfOwner, Identity = MemberTrust.OfOwner(pem, FalseMember.Host) });
 
     private void Change(Func<MemberView, MemberView> change) =>
         _view = _view with { Members = _view.Members.SetItem(0, change(_view.Members[0])) };

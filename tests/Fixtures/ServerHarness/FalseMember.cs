@@ -10,7 +10,7 @@ using MySqlHa.Transport;
 namespace MySqlHa.Tests.Fixtures.ServerHarness;
 
 /// <summary>Greets like MySQL, with a member's certificate of another ring, and counts the logins that it gets.</summary>
-internal sealed class ForeignServer : IAsyncDisposable
+internal sealed class FalseMember : IAsyncDisposable
 {
     public const string Host = "127.0.0.1";
 
@@ -22,7 +22,7 @@ internal sealed class ForeignServer : IAsyncDisposable
     private int _refusals;
 
     /// <param name="named">The host in its certificate.</param>
-    public ForeignServer(string named = Host)
+    public FalseMember(string named = Host)
     {
         Pem = MysqldCertificate.Mint(Key, [named], DateTimeOffset.UtcNow).Pem;
         _certificate = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(Pem, Pem), null, offline: true);
