@@ -24,7 +24,8 @@ public sealed class ClientFileTests
     public async Task MariaDBs_client_verifies_the_server()
     {
         using var terminal = new Terminal();
-        _ = await VerifiesAsync(terminal.Folder, async words => (await terminal.TryAsync($"mariadb {string.Join(' ', words)}")).Errors);
+        _ = await VerifiesAsync(
+            terminal.Folder, async words => (await terminal.TryAsync($"mariadb-dump {string.Join(' ', words)}")).Errors);
     }
 
     /// <summary>Returns what the client says without the CA file.</summary>
@@ -32,17 +33,17 @@ public sealed class ClientFileTests
     {
         await using var server = new FalseMember();
         var (file, copy) = (Path.Combine(folder, "client.cnf"), Path.Combine(folder, "copy.pem"));
-        string[] words = [$"--defaults-file={file}", "-h", FalseMember.Host, "-P", $"{server.Port}", "-e", "status"];
+        string[] words = [$"--defaults-file={file}", "-h", FalseMember.Host, "-P", $"{server.Port}", "shop"];
         ClientFile.Write(file, new("app", "secret"), rotation: 1);
 
         ClientFile.WriteAuthority(file, RingKey.Create("cluster").AuthorityPem);
         Assert.False(await server.GetsLoginAsync(() => errorsOf(words)));
 
         ClientFile.WriteAuthority(file, RingKey.Create("cluster").AuthorityPem + server.Key.AuthorityPem);
-        Assert.StartsWith("ERROR 1045", await errorsOf(words), StringComparison.Ordinal);
+        Assert.Contains("1045", Assert.Single((await errorsOf(words)).Trim().Split('\n')), StringComparison.Ordinal);
 
         File.Move(Path.Combine(folder, "ca.pem"), copy);
-        Assert.Contains("ERROR 1045", await errorsOf([.. words, $"--ssl-ca={copy}"]), StringComparison.Ordinal);
+        Assert.Contains("1045", await errorsOf([.. words, $"--ssl-ca={copy}"]), StringComparison.Ordinal);
         var missing = await errorsOf(words);
         Assert.Equal(2, server.Logins);
         return missing;
