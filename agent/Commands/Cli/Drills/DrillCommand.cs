@@ -95,7 +95,6 @@ internal static class DrillCommand
         var leader = ViewText.RequiredLeader(view);
         int? sessions = parse.GetValue(Sessions) ? DsnCommand.SessionsPort(view) : null;
         var account = ElectionAccount.Of(parse, User, leader, ElectionAccount.Application);
-        var trust = await cluster.TrustAsync(view.Members, cancellation);
         var dryRun = DrillRun.Request(kind, view, dryRun: true);
         var check = await cluster.AskAsync(dryRun, cancellation);
         if (check.Outcome != OperatorOutcome.Done)
@@ -103,6 +102,7 @@ internal static class DrillCommand
             return await OperatorCall.PrintAsync(parse, check);
         }
 
+        var trust = await cluster.TrustAsync(view.Members, cancellation);
         if (!Confirmed(parse, kind, leader, check.Reason.Text))
         {
             return ExitCodes.Refused;

@@ -5,6 +5,7 @@ using MySqlHa.Model;
 using MySqlHa.Packets;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Tests.Clusters.Sessions;
 

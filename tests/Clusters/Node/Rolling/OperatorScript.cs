@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Fixtures.ServerHarness;
+using MySqlHa.Transport;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Rolling;

@@ -27,7 +27,8 @@ public sealed class KnownPeersTests : IAsyncDisposable
     {
         var pem = MysqldCertificate.Mint(_key, [FalseMember.Host], DateTimeOffset.UtcNow).Pem;
         var identity = MemberTrust.OfCluster(pem, RingKeys.Of(_key), FalseMember.Host);
-        _view = _view with { Members = [.. _view.Members.Select(m => m with { Certificate = "cluster", Identity = identity })] };
+        var members = _view.Members.Select(m => m with { Standing = MemberStanding.Voter, Certificate = "cluster", Identity = identity });
+        _view = _view with { Members = [.. members] };
         Change(m => m with { Address = m.Address with { Host = FalseMember.Host, MysqlPort = _server.Port }, ReportAgeSeconds = 0 });
         _peers = Start();
     }
