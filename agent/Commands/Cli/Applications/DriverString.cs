@@ -8,6 +8,7 @@ namespace MySqlHa.Cli;
 internal sealed record DriverString(string Name, Func<DriverString.Wanted, string> Of)
 {
     public const string NodeNote = "mysql2 verifies the CA, but the server's name only if you replace the address by a host name";
+    public const string MysqlClientNote = "with mysqlclient 2 or newer add ssl_mode VERIFY_IDENTITY, or it may accept a server without TLS";
     public const string JavaNote = "import each certificate of the CA file into the key store: keytool -importcert -alias NAME -file …";
 
     public static IReadOnlyList<DriverString> All { get; } =
@@ -19,7 +20,7 @@ internal sealed record DriverString(string Name, Func<DriverString.Wanted, strin
         new("php", Php),
         new("pdo", Pdo),
         new("pymysql", PyMysql),
-        new("mysqlclient", MysqlClient),
+        new("mysqlclient", MysqlClient) { Note = MysqlClientNote },
         new("ruby", Ruby),
         new("node", Node) { Note = NodeNote },
         new("mysql", Mysql),
@@ -118,8 +119,8 @@ internal sealed record DriverString(string Name, Func<DriverString.Wanted, strin
     // https://mysqlclient.readthedocs.io/user_guide.html: one address. Django: ssl in OPTIONS.
     private static string MysqlClient(Wanted w)
     {
-        var tls = w.Authority is { } ca ? $"ssl={{\"ca\": \"{ca}\"}}, ssl_mode=\"VERIFY_IDENTITY\"" : "ssl={\"ssl\": True}";
-        return $"MySQLdb.connect({Named(w, "=", "user")}, {tls})";
+        var tls = w.Authority is { } ca ? $"\"ca\": \"{ca}\"" : "\"ssl\": True";
+        return $"MySQLdb.connect({Named(w, "=", "user")}, ssl={{{tls}}})";
     }
 
     // https://github.com/brianmario/mysql2#connection-options: one address

@@ -23,9 +23,9 @@ internal static class FrameworkSettings
             DATABASES = {"default": {
                 "ENGINE": "django.db.backends.mysql", "HOST": "{{{w.Hosts[0]}}}", "PORT": {{{w.Port}}},
                 "USER": "{{{w.User}}}", "PASSWORD": "PASSWORD", "NAME": "{{{w.Schema}}}",
-                "OPTIONS": { {{{DjangoTls(w)}}} },
+                "OPTIONS": {"ssl": { {{{(w.Authority is { } ca ? $"\"ca\": \"{ca}\"" : "\"ssl\": True")}}} }},
             }}
-            """),
+            """) { Note = DriverString.MysqlClientNote },
         new("laravel", w => $"""
             'mysql' => [
                 'driver' => 'mysql', 'host' => '{Host(w)}', 'port' => {w.Port}, 'charset' => 'utf8mb4',
@@ -76,10 +76,6 @@ internal static class FrameworkSettings
     ];
 
     private static string Host(Wanted wanted) => DriverString.Bracketed(wanted.Hosts[0]);
-
-    private static string DjangoTls(Wanted wanted) => wanted.Authority is { } ca
-        ? $"\"ssl\": {{\"ca\": \"{ca}\"}}, \"ssl_mode\": \"VERIFY_IDENTITY\""
-        : "\"ssl\": {\"ssl\": True}";
 
     private static string Verifies(Wanted wanted) => wanted.Authority is null ? "false" : "true";
 
