@@ -153,7 +153,7 @@ public static class AgentRunner
             new RingOptions(self, options.Listen, options.Ports.Ring, keys) { NameOf = node => loop.View.NameOf(node) }, loop, logger);
         loop.Ring = ring;
         await using var hosts = new HostLimits(
-            target => effects.ProxyAnswers.AccessTo(target, late.State), new RelayTls(certificate, () => late.State));
+            target => effects.ProxyAnswers.AccessTo(target, late.State), new RelayTls(certificate));
         using var proxy = options.Proxy is { } settings
             ? ClientProxy.Start(
                 ProxyOptionsOf(settings) with
@@ -201,7 +201,10 @@ public static class AgentRunner
             var apiOptions = ApiOptionsOf(options, keys, certificate, loop) with
             {
                 Trends = range => history.Last(range, DateTimeOffset.UtcNow),
-                Connect = () => new ConnectView(options.ClientUser, certificate.Keys.AuthorityPem),
+                Connect = () => new ConnectView(options.ClientUser, certificate.Keys.AuthorityPem)
+                {
+                    CaFile = effects.Upkeep.ClientAuthority.Pem(),
+                },
             };
             await using var api = await ApiServer.StartAsync(apiOptions, new NodeClusterPort(loop, options.Timing), logger, stopping);
             loop.Api = api;

@@ -50,6 +50,8 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public MysqlAccount WayBack => setup.Accounts.WayBack;
 
+    public string Authority => setup.Peers.Authority;
+
     public string ClientUser => options.ClientUser;
 
     public CancellationToken Life => host.DataLife;
@@ -85,6 +87,8 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public Func<CancellationToken, Task<ImmutableArray<TableStopWords>>> LackingStopWords =>
         cancellation => StopWordChecks.LackingAsync(this, cancellation);
+
+    public ServerAccess AccessTo(NodeAddress member) => setup.Peers.AccessTo(member, Cloning);
 
     public bool LeaseRuns() => loop.LeaseRuns();
 

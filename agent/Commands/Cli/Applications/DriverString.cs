@@ -7,20 +7,27 @@ namespace MySqlHa.Cli;
 /// <param name="Name">In lower case, as on the command line.</param>
 internal sealed record DriverString(string Name, Func<DriverString.Wanted, string> Of)
 {
+    public const string NodeNote = "mysql2 verifies the CA, but the server's name only if you replace the address by a host name";
+    public const string MysqlClientNote = "with mysqlclient 2 or newer add ssl_mode VERIFY_IDENTITY, or it may accept a server without TLS";
+    public const string JavaNote = "import each certificate of the CA file into the key store: keytool -importcert -alias NAME -file …";
+
     public static IReadOnlyList<DriverString> All { get; } =
     [
         new("mysqlconnector", MysqlConnector),
-        new("jdbc", Jdbc),
-        new("go", Go),
+        new("jdbc", Jdbc) { Note = JavaNote },
+        new("go", Go) { Note = "your program has to pass the CA file to mysql.RegisterTLSConfig(\"mysqlha\", …)" },
         new("python", Python),
         new("php", Php),
         new("pdo", Pdo),
         new("pymysql", PyMysql),
-        new("mysqlclient", MysqlClient),
+        new("mysqlclient", MysqlClient) { Note = MysqlClientNote },
         new("ruby", Ruby),
-        new("node", Node),
+        new("node", Node) { Note = NodeNote },
         new("mysql", Mysql),
     ];
+
+    /// <summary>What it cannot verify, or what else it needs for that; null: nothing.</summary>
+    public string? Note { get; init; }
 
     public static string NodeTls(Wanted wanted) => wanted.Authority is { } ca
         ? $"ssl: {{ ca: require(\"fs\").readFileSync(\"{ca}\"), verifyIdentity: true }}"

@@ -102,6 +102,7 @@ internal static class DrillCommand
             return await OperatorCall.PrintAsync(parse, check);
         }
 
+        var trust = await cluster.TrustAsync(view.Members, cancellation);
         if (!Confirmed(parse, kind, leader, check.Reason.Text))
         {
             return ExitCodes.Refused;
@@ -114,8 +115,8 @@ internal static class DrillCommand
             .Select(DrillRun.EndpointOf)
             .ToList();
         await using var clients = sessions is { } port
-            ? new SessionDrillClients(ends, port, account.User, account.Password)
-            : new DrillClients(ends, account.User, account.Password);
+            ? new SessionDrillClients(ends, port, account.User, account.Password, trust: trust)
+            : new DrillClients(ends, account.User, account.Password, trust);
         try
         {
             await clients.PrepareAsync(DrillRun.EndpointOf(leader));

@@ -199,7 +199,13 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
                     return;
                 }
             }
-            catch (Exception e) when (IsLost(e) || e is OperationCanceledException)
+            catch (AuthenticationException) when (Connections == 0)
+            {
+                Dispose();
+                throw new ImportException(
+                    Leader, "its certificate is not the cluster's; check --ring-key or --ca, and who has its address");
+            }
+            catch (Exception e) when (IsLost(e) || e is OperationCanceledException or AuthenticationException)
             {
                 why = e.Message;
             }
@@ -238,7 +244,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
                     RevocationMode = X509RevocationMode.NoCheck,
                     DisableCertificateDownloads = true,
                 },
-                RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null, // as MysqlDriver.Remote
+                RemoteCertificateValidationCallback = access.Trust ?? ((_, shown, _, _) => shown is not null),
             });
         _ = await OwnAsync(
             "SET NAMES utf8mb4, autocommit = ON, completion_type = 0, sql_notes = OFF,"

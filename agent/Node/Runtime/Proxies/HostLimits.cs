@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Administration;
@@ -52,6 +53,9 @@ internal sealed class HostLimits(Func<RouteTarget, ServerAccess?> accessTo, Rela
     }
 
     private static bool TellApart(ServerHosts hosts, Passage passage) => hosts.TellApart(passage.Client, hosts.SeenFor(passage.Proxy));
+
+    private ServerAccess AccessTo(RouteTarget target) =>
+        accessTo(target) ?? throw new AuthenticationException("the server is not known any more");
 
     private Server? ServerOf(Passage passage)
     {
@@ -173,6 +177,7 @@ internal sealed class HostLimits(Func<RouteTarget, ServerAccess?> accessTo, Rela
 
         public SslServerAuthenticationOptions TlsForClient() => tls.ForClient();
 
-        public SslClientAuthenticationOptions TlsForServer(X509Certificate2? client) => tls.ForServer(passage().Target, client);
+        public SslClientAuthenticationOptions TlsForServer(X509Certificate2? client) =>
+            tls.ForServer(passage().Target, limits.AccessTo(passage().Target), client);
     }
 }

@@ -70,7 +70,7 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
         }
 
         return state.Members.GetValueOrDefault(target.Node) is { } member
-            ? ServerAccess.At(target.Host, member.Address.MysqlPort, setup.Accounts.Cloning)
+            ? setup.Peers.AccessTo(member.Address, setup.Accounts.Cloning)
             : null;
     }
 

@@ -1,8 +1,7 @@
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using MySqlHa.Failover;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
 using MySqlHa.Transport;
@@ -10,11 +9,10 @@ using MySqlHa.Transport;
 namespace MySqlHa.Runtime;
 
 /// <summary>Both sides of TLS for the logins that the forwarding ports check. Thread-safe.</summary>
-internal sealed class RelayTls(CertificateKeeper certificate, Func<ClusterState> state)
+internal sealed class RelayTls(CertificateKeeper certificate)
 {
     private volatile Tuple<string, SslStreamCertificateContext>? _shown;
     private volatile Tuple<string, X509Certificate2Collection>? _ofClients;
-    private volatile Sessions.Authorities? _ring;
 
     /// <summary>Shows what this node's mysqld shows, and trusts the same authorities.</summary>
     public SslServerAuthenticationOptions ForClient()
@@ -31,40 +29,26 @@ internal sealed class RelayTls(CertificateKeeper certificate, Func<ClusterState>
         return new SslServerAuthenticationOptions { ServerCertificateContext = shown.Item2, CertificateChainPolicy = policy };
     }
 
+    /// <param name="access">Says how that server is verified.</param>
     /// <param name="client">The client's verified certificate. A link's source would not accept a stand-in for it.</param>
-    public SslClientAuthenticationOptions ForServer(RouteTarget target, X509Certificate2? client)
+    public SslClientAuthenticationOptions ForServer(RouteTarget target, ServerAccess access, X509Certificate2? client)
     {
-        if (target.IsSource())
+        var options = new SslClientAuthenticationOptions
         {
-            var source = state().Link?.Source ?? throw new AuthenticationException("the link has ended");
-            return new SslClientAuthenticationOptions
-            {
-                TargetHost = target.Name,
-                RemoteCertificateValidationCallback = source.Authority is { Length: > 0 } authority
-                    ? SourceTrust.Of(target.Name, authority)
-                    : (_, shown, _, _) => shown is not null,
-            };
-        }
+            TargetHost = target.IsSource() ? target.Name : $"{target.Node.Hex}.mysqlha",
+            RemoteCertificateValidationCallback = access.Trust ?? ((_, shown, _, _) => shown is not null),
+            CertificateChainPolicy = Authorities.Policy(),
 
-        var options = Sessions.Authorities.Verifying($"{target.Node.Hex}.mysqlha", IsMembers);
-
-        // A resumed session would bring along the certificate of another client.
-        options.AllowTlsResume = false;
-        if (client is not null)
+            // A resumed session would bring along the certificate of another client.
+            AllowTlsResume = false,
+        };
+        if (client is not null && !target.IsSource())
         {
             var standIn = StandInCertificate.Mint(certificate.Keys.First, client.SubjectName, DateTimeOffset.UtcNow);
             options.ClientCertificateContext = SslStreamCertificateContext.Create(standIn, null, offline: true);
         }
 
         return options;
-    }
-
-    private bool IsMembers(X509Certificate2 shown)
-    {
-        var pem = certificate.Keys.AuthorityPem;
-        var ring = _ring is { } known && known.Pem == pem ? known : _ring = new(pem);
-        return ring.Issued(shown, MysqldCertificate.Subject)
-            || shown.GetCertHashString(HashAlgorithmName.SHA256) == certificate.Owners?.Hash;
     }
 
     private X509Certificate2Collection AuthoritiesOfClients()

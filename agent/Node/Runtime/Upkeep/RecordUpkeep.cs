@@ -11,7 +11,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>R28: measures the servers' time zones for the core, and keeps the node's <see cref="CarriedSettings"/>.</summary>
-internal sealed class RecordUpkeep(IBackupNode node, DeferredLoop loop)
+internal sealed class RecordUpkeep(RunningNode node, DeferredLoop loop)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -73,7 +73,7 @@ internal sealed class RecordUpkeep(IBackupNode node, DeferredLoop loop)
             return;
         }
 
-        var access = id == view.Self ? node.Agent : ServerAccess.At(leader.Host, leader.MysqlPort, node.Cloning);
+        var access = id == view.Self ? node.Agent : node.AccessTo(leader);
         var name = NameOf(await MeasureAsync(access, cancellation), null)
             ?? throw new InvalidOperationException("this machine does not know the leader's time zone; install the package tzdata");
         loop.PostOrWait(new LeaderZoneMeasured(new ClusterZone(view.Epoch, name)));
