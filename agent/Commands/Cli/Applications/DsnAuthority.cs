@@ -49,7 +49,8 @@ internal static class DsnAuthority
 
         if (view.Standby is not null && (ofNode is null || view.Standby.OtherAuthority is null))
         {
-            await notes.WriteLineAsync("The other cluster has not sent its CA yet: write this file again before a promotion");
+            const string Early = "The other cluster has not sent its CA yet: write this file again before a promotion";
+            await notes.WriteLineAsync(Early.AsMemory(), cancellation);
         }
 
         try

@@ -33,15 +33,13 @@ internal sealed class RelayTls(CertificateKeeper certificate)
     /// <param name="client">The client's verified certificate. A link's source would not accept a stand-in for it.</param>
     public SslClientAuthenticationOptions ForServer(RouteTarget target, ServerAccess access, X509Certificate2? client)
     {
-        var options = new SslClientAuthenticationOptions
-        {
-            TargetHost = target.IsSource() ? target.Name : $"{target.Node.Hex}.mysqlha",
-            RemoteCertificateValidationCallback = access.Trust ?? ((_, shown, _, _) => shown is not null),
-            CertificateChainPolicy = Authorities.Policy(),
+        var options = target.IsSource()
+            ? new SslClientAuthenticationOptions { TargetHost = target.Name }
+            : Authorities.Verifying($"{target.Node.Hex}.mysqlha", _ => false);
+        options.RemoteCertificateValidationCallback = access.Trust ?? ((_, shown, _, _) => shown is not null);
 
-            // A resumed session would bring along the certificate of another client.
-            AllowTlsResume = false,
-        };
+        // A resumed session would bring along the certificate of another client.
+        options.AllowTlsResume = false;
         if (client is not null && !target.IsSource())
         {
             var standIn = StandInCertificate.Mint(certificate.Keys.First, client.SubjectName, DateTimeOffset.UtcNow);

@@ -4,6 +4,7 @@ using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Packets;
 using MySqlHa.Sessions;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Tests.Fixtures.GeneratedRights;
 
