@@ -47,7 +47,11 @@ public sealed class MissingPropertiesTests
 
         var leftOut = types.SelectMany(type => type.GetProperties().Where(p => p.CanWrite).Except(Written(type)));
 
-        string[] local = [nameof(MysqldStatus.ApplierTable), nameof(MysqldStatus.UnderWay), nameof(JobProgress.WaitsFor)];
+        string[] local =
+        [
+            nameof(MysqldStatus.ApplierTable), nameof(OperatorAnswer.ToolLogins), nameof(MysqldStatus.UnderWay),
+            nameof(JobProgress.WaitsFor),
+        ];
         Assert.Equal(local, leftOut.Select(p => p.Name).Order());
     }
 
