@@ -3,6 +3,7 @@ using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Harness;
+using MySqlHa.Tests.Clusters.Sessions;
 using MySqlHa.Tests.Fixtures.ClusterHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -119,7 +120,12 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
         await using var forwarded = await cluster.ConnectThroughAsync(old, Binlog, within: 10);
         var next = await SandboxCluster.NodeOfAsync(forwarded);
         var third = SandboxCluster.Numbers.Single(n => n != old && n != next);
-        await using var staying = await cluster.ConnectThroughAsync(third, Binlog, within: 10);
+
+        // A follower with short logs, as after a clone, sends readers to the other one, except those that come from there.
+        var thirdHost = SandboxCluster.AddressOf(third);
+        var account = (await cluster.ReadyAsync()).Client!;
+        using var staying = await RawClient.OpenAsync(thirdHost, account, port: Binlog, from: SandboxCluster.AddressOf(next));
+        Assert.Equal(thirdHost, await staying.AskAsync("SELECT @@bind_address"));
         await using var ofPlainPort = await cluster.ConnectAsync(next, within: 10);
         var asking = Task.Run(async () =>
         {
@@ -133,7 +139,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
 
         var ended = await Record.ExceptionAsync(() => asking.WaitAsync(TimeSpan.FromSeconds(30)));
         Assert.True(ended is DbException or IOException, $"the connection was to end before the promotion: {ended}");
-        Assert.Equal(third, await SandboxCluster.NodeOfAsync(staying));
+        Assert.Equal(thirdHost, await staying.AskAsync("SELECT @@bind_address"));
         Assert.Equal(next, await SandboxCluster.NodeOfAsync(ofPlainPort));
         foreach (var node in SandboxCluster.Numbers)
         {
