@@ -29,6 +29,7 @@ public sealed class ClusterStack : Stack
         SecurityGroupId = cluster.SecurityGroupId;
         RoleName = cluster.RoleName;
         SshCommands = cluster.SshCommands.Apply(commands => commands.ToImmutableArray());
+        KnownHosts = cluster.KnownHosts;
         WriterEndpoint = cluster.WriterEndpoint;
         ReaderEndpoint = cluster.ReaderEndpoint;
         SessionEndpoint = cluster.SessionEndpoint;
@@ -136,6 +137,10 @@ public sealed class ClusterStack : Stack
     /// <summary>Address of the backups, for `mysqlha restore --backups`; empty without backups. `pulumi destroy` keeps them.</summary>
     [Output("backupBucket")]
     public Output<string> BackupBucket { get; private set; }
+
+    /// <summary>The machines' host keys, which <see cref="SshCommands"/> need as the file mysqlha.hosts.</summary>
+    [Output("knownHosts")]
+    public Output<string> KnownHosts { get; private set; }
 
     /// <summary>Secret: the key that <see cref="SshCommands"/> need as a file of mode 0600.</summary>
     [Output("sshPrivateKey")]

@@ -162,6 +162,10 @@ public sealed class MySqlCluster : ComponentResource
     [Output("backupBucket")]
     public Output<string> BackupBucket { get; private set; } = null!;
 
+    /// <summary>The machines' host keys, which <see cref="SshCommands"/> need as the file mysqlha.hosts.</summary>
+    [Output("knownHosts")]
+    public Output<string> KnownHosts { get; private set; } = null!;
+
     /// <summary>Secret: the key that <see cref="SshCommands"/> need as a file of mode 0600.</summary>
     [Output("sshPrivateKey")]
     public Output<string> SshPrivateKey { get; private set; } = null!;
@@ -205,6 +209,7 @@ public sealed class MySqlCluster : ComponentResource
         SecurityGroupId = Known(c => c.SecurityGroupId, "");
         RoleName = Known(c => c.RoleName, "");
         SshCommands = Known(c => c.SshCommands.Apply(commands => commands.ToArray()), []);
+        KnownHosts = Known(c => c.KnownHosts, "");
         WriterEndpoint = Known(c => c.WriterEndpoint, "");
         ReaderEndpoint = Known(c => c.ReaderEndpoint, "");
         SessionEndpoint = Known(c => c.SessionEndpoint, "");

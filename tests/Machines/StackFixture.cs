@@ -118,9 +118,22 @@ public sealed class StackFixture : IAsyncLifetime
         }
     }
 
-    /// <summary>Asserts that the internet reaches no port, and that only the token in pageUrl shows more than the census.</summary>
+    /// <summary>
+    /// Asserts that the internet reaches no port, that only the token in pageUrl shows more than the census, and that the machines have
+    /// the host keys of knownHosts and not those of their user data.
+    /// </summary>
     internal async Task AssertClosedAsync()
     {
+        var known = Output("knownHosts").Split('\n');
+        Assert.Equal(Machines.Count, known.Length);
+        foreach (var line in known)
+        {
+            var served = (await Shell.MustAsync("ssh-keyscan", line.Split(' ')[0])).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+            Assert.Contains(line, served);
+            Assert.All(served.Where(key => key[0] != '#'), key =>
+                Assert.DoesNotContain(Machines, machine => machine.Record.UserData.Contains(key.Split(' ')[2], StringComparison.Ordinal)));
+        }
+
         var rules = State.Resources.Where(r => r.Type == "aws:ec2/securityGroup:SecurityGroup").Select(r => r.Inputs["ingress"]);
         Assert.Contains("/32", string.Concat(rules), StringComparison.Ordinal);
         Assert.DoesNotContain("/0\"", string.Concat(rules), StringComparison.Ordinal);

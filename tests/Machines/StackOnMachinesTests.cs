@@ -91,7 +91,9 @@ public sealed partial class StackOnMachinesTests(StackFixture fixture) : IClassF
         Assert.True(steps.Count > 12);
         foreach (var step in steps)
         {
-            using var ssh = await SshConnection.DialAsync(step.Inputs["connection"]!.AsObject(), default);
+            // The first step's connection has the host key of the user data, which is gone.
+            var reach = steps.Find(other => other.Name == step.Name.Replace("-own-host-key", "-reach", StringComparison.Ordinal))!;
+            using var ssh = await SshConnection.DialAsync(reach.Inputs["connection"]!.AsObject(), default);
             var again = await ssh.RunAsync((string)step.Inputs["create"]!, null, (string?)step.Inputs["stdin"], null, default);
             Assert.True(again.Good, $"{step.Name}: {again.Out}{again.Error}");
         }

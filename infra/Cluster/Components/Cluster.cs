@@ -103,6 +103,7 @@ internal sealed class Cluster
             _ = machines[0].OncePerCluster("link", Output.CreateSecret(Steps.Link(plan, link)), rollout, [rollout.Members]);
         }
 
+        machines.ForEach(machine => machine.RetireFirstHostKey(rollout.Members));
         watch?.Install(machines, balancer?.Host, rollout.Members);
         LoginSecretArn = watch?.LoginSecretArn ?? Output.Create("");
         var leader = Leader(census, plan, machines, rollout);
@@ -117,6 +118,8 @@ internal sealed class Cluster
         SecurityGroupId = firewall.CustomGroupId;
         RoleName = (backupRole ?? watch?.Role)?.RoleName ?? Output.Create("");
         SshCommands = NodeIps.Apply(ips => ips.Select(ip => Commands.Ssh(plan.Settings, ip)).ToImmutableArray());
+        KnownHosts = Output.All(machines.Select(machine => Output.Format($"{machine.Address} {machine.HostKey}")))
+            .Apply(lines => string.Join('\n', lines));
         WriterEndpoint = balancer?.WriterEndpoint ?? Output.Create("");
         ReaderEndpoint = balancer?.ReaderEndpoint ?? Output.Create("");
         SessionEndpoint = balancer?.SessionEndpoint ?? Output.Create("");
@@ -154,6 +157,8 @@ internal sealed class Cluster
     public Output<string> RoleName { get; }
 
     public Output<ImmutableArray<string>> SshCommands { get; }
+
+    public Output<string> KnownHosts { get; }
 
     public Output<string> WriterEndpoint { get; }
 

@@ -11,7 +11,6 @@ internal sealed class NodeMachine : ComponentResource
 {
     private readonly ClusterPlan _plan;
     private readonly Login _login;
-    private readonly SshKeyPair _hostKey;
     private readonly Aws.Ec2.Instance _instance;
     private readonly Remote.Command _reached;
 
@@ -25,7 +24,7 @@ internal sealed class NodeMachine : ComponentResource
         var settings = plan.Settings;
         Node = node;
         (_plan, _login) = (plan, login);
-        _hostKey = new SshKeyPair($"{node.Name}-host-key", plan, protect: false, new ComponentResourceOptions { Parent = this });
+        var firstKey = new SshKeyPair($"{node.Name}-host-key", plan, protect: false, new ComponentResourceOptions { Parent = this });
         var data = MadeVolumes.PartOf(node.Name);
         var tags = Tags.Of(plan, data);
         foreach (var (key, value) in MadeVolumes.TagsOf(plan, node))
@@ -88,7 +87,7 @@ internal sealed class NodeMachine : ComponentResource
             PlacementGroup = settings.Existing.PlacementGroup.OrNothing(),
             Tenancy = settings.Tenancy == "default" ? null : (InputUnion<string, Aws.Ec2.Tenancy>)settings.Tenancy,
             KeyName = login.KeyName,
-            UserData = Output.Tuple(_hostKey.PrivateKey, _hostKey.PublicKey).Apply(key => UserData.Render(node, key.Item1, key.Item2)),
+            UserData = Output.Tuple(firstKey.PrivateKey, firstKey.PublicKey).Apply(key => UserData.Render(node, key.Item1, key.Item2)),
             RootBlockDevice = new Aws.Ec2.Inputs.InstanceRootBlockDeviceArgs
             {
                 VolumeType = "gp3",
@@ -144,6 +143,10 @@ internal sealed class NodeMachine : ComponentResource
                 new CustomResourceOptions { Parent = this, DependsOn = { network } }).PublicIp
             : _instance.Id.Apply(_ => node.PrivateIp);
         VolumeId = volume.Id;
+        var ownKey = OncePerMachine(
+            "own-host-key", login.To(Address, firstKey.PublicKey), Steps.NewHostKey(plan, node), [attachment, running, network]);
+        // The login's private key makes all outputs of a step secret.
+        HostKey = Output.Unsecret(ownKey.Stdout.Apply(key => key.Trim()));
         _reached = new Remote.Command(plan.Resource($"{node.Name}-reach"), new Remote.CommandArgs
         {
             Connection = Connection(),
@@ -176,8 +179,12 @@ internal sealed class NodeMachine : ComponentResource
     /// <summary>The public address, or else the private one. Stable for as long as the node is in the plan.</summary>
     public Output<string> Address { get; }
 
-    /// <summary>The machine's host key, as an authorized_keys line.</summary>
-    public Output<string> HostKey => _hostKey.PublicKey;
+    /// <summary>The host key that the machine has made, as an authorized_keys line.</summary>
+    public Output<string> HostKey { get; }
+
+    /// <summary>It comes last, so the state has the new key, and the program of 0.6.0 can still take back a failed rollout.</summary>
+    public void RetireFirstHostKey(Resource rolledOut) =>
+        _ = OncePerMachine("retire-host-key", Connection(), Steps.RetireHostKey(_plan, Node), [rolledOut], HostKey);
 
     /// <summary>Runs a step once the machine is reachable. Reruns on a replacement machine and on each change.</summary>
     /// <param name="change">Ids of recorded changes (<see cref="Change"/>), or of other resources that the step depends on.</param>
@@ -266,6 +273,17 @@ internal sealed class NodeMachine : ComponentResource
             AddPreviousOutputInEnv = false,
         },
         new CustomResourceOptions { Parent = parent, DependsOn = After(after), IgnoreChanges = ignored });
+
+    private Remote.Command OncePerMachine(string name, ConnectionArgs connection, string text, Resource[] after, params object[] change) =>
+        new(_plan.Resource($"{Node.Name}-{name}"), new Remote.CommandArgs
+        {
+            Connection = connection,
+            Create = Shell.Runner,
+            Stdin = text,
+            Triggers = change.Prepend(_instance.Id).ToArray(),
+            Logging = Remote.Logging.Stderr,
+            AddPreviousOutputInEnv = false,
+        }, new CustomResourceOptions { Parent = this, DependsOn = after, IgnoreChanges = { "connection", "create", "stdin" } });
 
     private InputList<Resource> After(IEnumerable<Resource> after) => after.Prepend(_reached).ToArray();
 

@@ -5,11 +5,11 @@ namespace MySqlHa.Infra.Plan;
 /// <summary>Command lines for people.</summary>
 internal static class Commands
 {
-    /// <summary>The key is the output sshPrivateKey, or the operator's own.</summary>
+    /// <summary>The key is the output sshPrivateKey, or the operator's own. The other file is the output knownHosts.</summary>
     public static string Ssh(Settings settings, string address)
     {
         var way = settings.JumpHost is { } host ? $"-J {host} " : "";
-        return $"ssh -i mysqlha.key {way}{settings.LoginUser}@{address}";
+        return $"ssh -i mysqlha.key -o UserKnownHostsFile=mysqlha.hosts -o StrictHostKeyChecking=yes {way}{settings.LoginUser}@{address}";
     }
 
     /// <summary>The URL scheme of the agents' page.</summary>

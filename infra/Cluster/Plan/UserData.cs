@@ -1,12 +1,12 @@
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// The cloud-init configuration of a new machine. It installs an ssh host key that the stack generated, so that even the first login, and
-/// with it the ring key, goes to a verified host.
+/// The cloud-init configuration of a new machine. It installs an ssh host key that the stack generated, so that even the first login
+/// goes to a verified host. That login only has the machine make a key of its own.
 /// </summary>
 internal static class UserData
 {
-    /// <param name="privateKey">An ed25519 key in OpenSSH's format. Anyone who can read the user data can impersonate the machine.</param>
+    /// <param name="privateKey">An ed25519 key in OpenSSH's format. Anyone who can read the user data has it.</param>
     /// <param name="publicKey">The matching public key, on one line.</param>
     public static string Render(PlannedNode node, string privateKey, string publicKey) =>
         $"""

@@ -20,7 +20,7 @@ public sealed class RingKeyTests : IDisposable
         var run = await StackRun.OfAsync(leader: "node3", first: first);
         var read = run.Named("ring-key-now");
         Assert.Equal($"198.51.100.{from[4]}", read.Map("connection")["host"]);
-        Assert.Equal($"ssh-ed25519 public-{from}-host-key", read.Map("connection")["hostKey"]);
+        Assert.Equal($"stdout-{from}-own-host-key", read.Map("connection")["hostKey"]);
         Assert.Equal($"{StackRun.Marker}-ring-key", read.Text("stdin"));
         Assert.All(
             new[] { 1, 2, 3 }, n => Assert.Equal($"{StackRun.Marker}-ring-key-now", run.Named($"node{n}-ring-key").Text("stdin")));

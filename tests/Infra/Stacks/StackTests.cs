@@ -106,7 +106,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task A_machines_host_key_is_known_before_the_first_connection()
+    public async Task Only_the_first_login_trusts_the_host_key_of_the_user_data()
     {
         var run = await StackRun.OfAsync();
         foreach (var resource in run.Resources.Where(r => r.Type.StartsWith("command:remote:", StringComparison.Ordinal)))
@@ -117,13 +117,19 @@ public sealed class StackTests
                 "ring-key-now" or "backup-key-now" => "node2", // the leader
                 _ => resource.Name.Split('-')[0],
             };
-            Assert.Equal($"ssh-ed25519 public-{node}-host-key", resource.Map("connection")["hostKey"]);
+            var own = $"{node}-own-host-key";
+            var expected = resource.Name == own ? $"ssh-ed25519 public-{node}-host-key" : $"stdout-{own}";
+            Assert.Equal(expected, resource.Map("connection")["hostKey"]);
             Assert.Equal($"198.51.100.{node[4]}", resource.Map("connection")["host"]);
             Assert.Equal("ubuntu", resource.Map("connection")["user"]);
             Assert.False(resource.Inputs.ContainsKey("environment"), $"{resource.Name}: sshd refuses an environment");
         }
 
         Assert.Contains($"    {StackRun.Marker}-node2-host-key\n", run.Named("node2-machine").Text("userData"), StringComparison.Ordinal);
+        Assert.True(run.Named("node1-members").Position < run.Named("node2-retire-host-key").Position);
+        Assert.Equal(
+            Enumerable.Range(1, 3).Select(n => $"198.51.100.{n} stdout-node{n}-own-host-key"),
+            $"{await ValueAsync(run, "knownHosts")}".Split('\n'));
     }
 
     [Fact]
@@ -191,7 +197,8 @@ public sealed class StackTests
         Assert.Equal("198.51.100.3", await ValueAsync(later, "leaderIp"));
         Assert.Equal(ComparedInputs(before), ComparedInputs(later));
         Assert.Equal(
-            "ssh -i mysqlha.key ubuntu@198.51.100.2 -t sudo mysql --defaults-extra-file=/var/lib/mysqlha/client.cnf --host=10.20.1.11",
+            "ssh -i mysqlha.key -o UserKnownHostsFile=mysqlha.hosts -o StrictHostKeyChecking=yes ubuntu@198.51.100.2"
+            + " -t sudo mysql --defaults-extra-file=/var/lib/mysqlha/client.cnf --host=10.20.1.11",
             await ValueAsync(before, "mysqlCommand"));
     }
 

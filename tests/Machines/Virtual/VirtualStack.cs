@@ -75,7 +75,7 @@ public sealed class VirtualStack : IDisposable
         return told;
     }
 
-    /// <summary>Runs a script as root. The login is that of the steps, which checks the host key of the user data.</summary>
+    /// <summary>Runs a script as root. The login is that of the steps, which checks the host key.</summary>
     internal async Task<ShellResult> TryAsync(string script)
     {
         var reach = State.Resources.Single(r => r.Name == "node1-reach");

@@ -19,11 +19,6 @@ is_whole() { [ -s /etc/mysqlha/ring.key ] && [ -s /etc/mysqlha/agent.yaml ] && [
 main() {
     local free why
     [ "$(uname -m)" = "$KERNEL" ] || fail "the processor is $(uname -m), but the configured architecture is $ARCHITECTURE ($KERNEL): choose an instance type and an image of that architecture"
-    . /etc/os-release
-    case "$ID" in
-        ubuntu | debian) ;;
-        *) fail "the machine runs ${PRETTY_NAME:-$ID}, which is not supported: choose an Ubuntu or Debian image" ;;
-    esac
     # Its own errors are not ours; what we need of it is checked below.
     ! command -v cloud-init >/dev/null || timeout 300 cloud-init status --wait >/dev/null 2>&1 || true
     grow

@@ -12,7 +12,8 @@ namespace MySqlHa.Tests.Infra.DayTwo.Model;
 /// <summary>Models local commands, remote commands and file copies by applying the scripts' effects to the model.</summary>
 internal sealed partial class Commands(Cloud cloud, string type) : IProvider
 {
-    private static readonly string[] Scripts = ["reach", "prepare", "scratch", "stage", "restore", "rollout", "members", "password"];
+    private static readonly string[] Scripts =
+        ["host-key", "retire-host-key", "reach", "prepare", "scratch", "stage", "restore", "rollout", "members", "password"];
 
     public bool MustReplace(string input, ResourceState old, JsonObject inputs) => false;
 
@@ -77,7 +78,9 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
         }
 
         var machine = now.Parts[id];
-        if (!machine.Text("userData")!.Contains(KeyIn((string?)connection["hostKey"]), StringComparison.Ordinal))
+        var expected = KeyIn((string?)connection["hostKey"]);
+        string?[] served = [host.OwnKey, host.HasFirstKey ? machine.Text("userData") : null];
+        if (!served.OfType<string>().Select(KeyIn).Contains(expected))
         {
             throw new MachinesException("ssh: handshake failed: ssh: host key mismatch");
         }
