@@ -18,6 +18,9 @@ public sealed record RingOptions(NodeId Self, string BindHost, int Port, RingKey
     /// </summary>
     public TimeSpan Quiet { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>A write of at most 64 KiB that takes longer ends the connection, and loses its frames.</summary>
+    public TimeSpan Stall { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>Names a node in the log.</summary>
     public Func<NodeId, string> NameOf { get; init; } = node => node.Short;
 }

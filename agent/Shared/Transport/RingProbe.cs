@@ -15,7 +15,7 @@ internal static class RingProbe
         var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            RingSocket.Tune(socket, LinkLimits.Stall);
+            RingSocket.Tune(socket, context.Stall);
             socket.Bind(new IPEndPoint(context.Source, 0));
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             deadline.CancelAfter(LinkLimits.Connect);

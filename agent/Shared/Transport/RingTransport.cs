@@ -37,7 +37,7 @@ public sealed class RingTransport : IAsyncDisposable
         var refusals = new RejectionLog(Counters, logger, TimeProvider.System);
         var handshake = new RingHandshake(new RingIdentity(options.Keys, _self));
         _context = new LinkContext(
-            bound.Address, options.Quiet, handshake, receiver, Counters, refusals, logger, options.NameOf);
+            bound.Address, options.Quiet, options.Stall, handshake, receiver, Counters, refusals, logger, options.NameOf);
         _names = new HostNames(bound.AddressFamily, logger);
         _listener = listener;
         _datagrams = new DatagramPort(datagrams, options, receiver, Counters, refusals, logger);

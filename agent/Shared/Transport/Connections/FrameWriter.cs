@@ -3,7 +3,7 @@ using System.Net.Security;
 namespace MySqlHa.Transport;
 
 /// <summary>Writes the frames of one peer's queue to its connection, many small ones in one write. One caller at a time.</summary>
-internal sealed class FrameWriter(FrameQueue queue, RingCounters counters)
+internal sealed class FrameWriter(FrameQueue queue, RingCounters counters, TimeSpan stall)
 {
     private const int WriteBytes = 64 * 1024;
 
@@ -51,9 +51,9 @@ internal sealed class FrameWriter(FrameQueue queue, RingCounters counters)
     }
 
     /// <summary>Writes once, with a timeout of its own.</summary>
-    private static async Task WriteAsync(SslStream stream, ReadOnlyMemory<byte> bytes, CancellationTokenSource write)
+    private async Task WriteAsync(SslStream stream, ReadOnlyMemory<byte> bytes, CancellationTokenSource write)
     {
-        write.CancelAfter(LinkLimits.Stall);
+        write.CancelAfter(stall);
         await stream.WriteAsync(bytes, write.Token);
         write.CancelAfter(Timeout.InfiniteTimeSpan);
     }

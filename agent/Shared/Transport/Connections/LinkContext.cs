@@ -7,9 +7,11 @@ namespace MySqlHa.Transport;
 /// <summary>What all connections of one transport share.</summary>
 /// <param name="Source">The address that outgoing connections come from.</param>
 /// <param name="Quiet">How long an outgoing connection is kept while there is nothing to send.</param>
+/// <param name="Stall">See <see cref="RingOptions.Stall"/>.</param>
 internal sealed record LinkContext(
     IPAddress Source,
     TimeSpan Quiet,
+    TimeSpan Stall,
     RingHandshake Handshake,
     IRingReceiver Receiver,
     RingCounters Counters,

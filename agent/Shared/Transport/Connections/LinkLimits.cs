@@ -12,9 +12,6 @@ internal static class LinkLimits
     /// <summary>The timeout from the TCP connection to the authenticated peer, on both sides.</summary>
     internal static readonly TimeSpan Handshake = TimeSpan.FromSeconds(3);
 
-    /// <summary>A write of at most 64 KiB that takes longer ends the connection.</summary>
-    internal static readonly TimeSpan Stall = TimeSpan.FromSeconds(2);
-
     /// <summary>A frame that waited longer for its connection is not sent.</summary>
     internal static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(2);
 

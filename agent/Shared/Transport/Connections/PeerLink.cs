@@ -32,7 +32,7 @@ internal sealed class PeerLink : IAsyncDisposable
         _peer = peer;
         _context = context;
         _queue = new FrameQueue(TimeProvider.System);
-        _writer = new FrameWriter(_queue, context.Counters);
+        _writer = new FrameWriter(_queue, context.Counters, context.Stall);
         _target = new Target(address);
         // This does not run on the caller's thread or in its synchronization context, because the caller must never wait for a socket.
         _work = Task.Run(RunAsync);
@@ -166,7 +166,7 @@ internal sealed class PeerLink : IAsyncDisposable
         try
         {
             socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            RingSocket.Tune(socket, LinkLimits.Stall);
+            RingSocket.Tune(socket, _context.Stall);
             socket.Bind(new IPEndPoint(_context.Source, 0));
             using (var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
             {
@@ -226,7 +226,7 @@ internal sealed class PeerLink : IAsyncDisposable
             }
 
             return stalled && !lost.IsCancellationRequested
-                ? $"the peer accepted no data for {LinkLimits.Stall.TotalSeconds} s"
+                ? $"the peer accepted no data for {_context.Stall.TotalSeconds} s"
                 : cancellation.IsCancellationRequested ? "this node stopped, or the peer's address changed" : "the peer hung up";
         }
         catch (Exception e)

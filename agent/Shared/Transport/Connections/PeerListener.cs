@@ -92,7 +92,7 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
         try
         {
             from = (IPEndPoint)socket.RemoteEndPoint!;
-            RingSocket.Tune(socket, LinkLimits.Stall);
+            RingSocket.Tune(socket, context.Stall);
         }
         catch (SocketException)
         {

@@ -16,16 +16,17 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
     private readonly RingTransport _transport;
     private long _submitted;
 
-    internal RingPeer(RingKey key, string host, int port = 0, NodeId? id = null, TimeSpan? quiet = null)
-        : this(RingKeys.Of(key), host, port, id, quiet)
+    internal RingPeer(RingKey key, string host, int port = 0, NodeId? id = null, Func<RingOptions, RingOptions>? change = null)
+        : this(RingKeys.Of(key), host, port, id, change)
     {
     }
 
-    internal RingPeer(RingKeys keys, string host, int port = 0, NodeId? id = null, TimeSpan? quiet = null)
+    internal RingPeer(RingKeys keys, string host, int port = 0, NodeId? id = null, Func<RingOptions, RingOptions>? change = null)
     {
         Id = id ?? NewId();
         Host = host;
-        _transport = RingTransport.Start(new RingOptions(Id, host, port, keys) { Quiet = quiet ?? TimeSpan.FromSeconds(30) }, this, Log);
+        var options = new RingOptions(Id, host, port, keys);
+        _transport = RingTransport.Start(change?.Invoke(options) ?? options, this, Log);
     }
 
     internal NodeId Id { get; }

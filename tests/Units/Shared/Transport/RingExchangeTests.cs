@@ -69,7 +69,7 @@ public sealed class RingExchangeTests
     [Fact]
     public async Task An_idle_connection_closes_and_reconnects_for_the_next_frame_without_logging()
     {
-        await using var one = new RingPeer(Key, "127.0.31.1", quiet: TimeSpan.FromMilliseconds(300));
+        await using var one = new RingPeer(Key, "127.0.31.1", change: o => o with { Quiet = TimeSpan.FromMilliseconds(300) });
         await using var two = new RingPeer(Key, "127.0.31.2");
         await one.ReachAsync(two);
         await Eventually.HoldsAsync("the connection ends", () => two.Log.Lines.Any(l => l.Id == 2004));
@@ -98,7 +98,8 @@ public sealed class RingExchangeTests
     [Fact]
     public async Task Frames_from_empty_to_the_longest_arrive_whole()
     {
-        await using var one = new RingPeer(Key, "127.0.31.1");
+        // The longest frame exceeds the sockets' buffers, so the usual limit would drop it if this process pauses.
+        await using var one = new RingPeer(Key, "127.0.31.1", change: o => o with { Stall = TimeSpan.FromMinutes(1) });
         await using var two = new RingPeer(Key, "127.0.31.2");
         await one.ReachAsync(two);
 
@@ -106,7 +107,9 @@ public sealed class RingExchangeTests
         var texts = lengths.Select((length, i) => new string((char)('a' + i), length)).ToList();
         texts.ForEach(text => one.Send(two, text));
 
-        await Eventually.HoldsAsync("all frames arrive", () => two.Frames.Count == lengths.Length);
+        await Eventually.HoldsAsync(
+            "all frames arrive", () => Task.FromResult(two.Frames.Count == lengths.Length),
+            explain: () => Task.FromResult(string.Join('\n', one.Log.Lines.Concat(two.Log.Lines).Select(line => line.Text))));
         Assert.True(texts.SequenceEqual(two.Frames.Select(f => f.Text)));
     }
 
