@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using MySqlHa.Connections;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Warming;
 
@@ -22,11 +23,11 @@ internal sealed partial record HotIndex(
     ImmutableArray<HotRange> Ranges)
 {
     /// <summary>A statement that reads the pages of these ranges and no others. An ALTER TABLE waits for it.</summary>
-    public string Read(IEnumerable<HotRange> ranges) =>
+    public string Read(IEnumerable<HotRange> ranges) => HiddenValues.In(
         $"SELECT /*+ MAX_EXECUTION_TIME(10000) */ SUM(1) FROM {Sql.Name(Schema)}.{Sql.Name(Table)}"
         + (Partition is null ? "" : $" PARTITION ({Sql.Name(Partition)})")
         + (Index is null ? " USE INDEX ()" : $" FORCE INDEX ({Sql.Name(Index)})")
-        + $" WHERE {string.Join(" OR ", ranges.Select(Within))}";
+        + $" WHERE {string.Join(" OR ", ranges.Select(Within))}");
 
     private string Within(HotRange range) =>
         $"({Beyond(range.From, 0, after: true)} AND {Beyond(range.To, 0, after: false)})";

@@ -186,8 +186,7 @@ public sealed class TableCopier(TableReader source, TableReader target, TableSha
         // All old rows go first, because a new one may have the unique values of another.
         foreach (var condition in conditions)
         {
-            var delete =
-                $"DELETE FROM {Sql.Name(To)} WHERE {condition} LIMIT {TableReader.MaxRows}";
+            var delete = HiddenValues.In($"DELETE FROM {Sql.Name(To)} WHERE {condition} LIMIT {TableReader.MaxRows}");
             int deleted;
             do
             {
@@ -212,7 +211,7 @@ public sealed class TableCopier(TableReader source, TableReader target, TableSha
         {
             try
             {
-                await SendAsync($"SET time_zone = '{zone}'; {statement}");
+                await RunAsync($"SET time_zone = '{zone}'; {HiddenValues.In(statement)}");
             }
             finally
             {
@@ -221,7 +220,9 @@ public sealed class TableCopier(TableReader source, TableReader target, TableSha
         }
     }
 
-    private async Task SendAsync(string statement)
+    private Task SendAsync(string statement) => RunAsync(HiddenValues.In(statement));
+
+    private async Task RunAsync(string statement)
     {
         if (_longestStatement is null)
         {

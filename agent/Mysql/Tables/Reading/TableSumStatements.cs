@@ -14,6 +14,8 @@ internal sealed class TableSumStatements(TableShape table)
     /// <summary>The memory that a <see cref="Fingerprint"/> may take in the server, in bytes.</summary>
     private const int LongestText = 8 << 20;
 
+    private const string AllRows = "TRUE";
+
     public string LastKey => $"SELECT {Key} FROM {From} ORDER BY {Order(backwards: true)} LIMIT 1";
 
     public List<TableColumn> Written { get; } = [.. table.Columns.Where(c => !c.IsGenerated)];
@@ -33,15 +35,13 @@ internal sealed class TableSumStatements(TableShape table)
     }
 
     /// <summary>The key of the row with this number in the range; no row: the range has fewer.</summary>
-    public string KeyAt(KeyRange range, long row) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"SELECT {Key} FROM {From} WHERE {In(range)} ORDER BY {Order(backwards: false)} LIMIT {row - 1}, 1");
+    public string KeyAt(KeyRange range, long row) =>
+        Select(Key, In(range)) + string.Create(CultureInfo.InvariantCulture, $" ORDER BY {Order(backwards: false)} LIMIT {row - 1}, 1");
 
     public string Sum(KeyRange range, bool limited)
     {
         var hint = limited && table.Key.IsEmpty ? FullScanTimeout : "";
-        return $"SELECT {hint}COUNT(*) AS n,"
-            + $" CONCAT(COALESCE(SUM({RowHash}), 0)) AS sum FROM {From} WHERE {In(range)}";
+        return Select($"{hint}COUNT(*) AS n, CONCAT(COALESCE(SUM({RowHash}), 0)) AS sum", In(range));
     }
 
     /// <summary>
@@ -50,18 +50,18 @@ internal sealed class TableSumStatements(TableShape table)
     public string Fingerprint(KeyRange range)
     {
         var values = string.Join(", ", table.Columns.Select(c => c.Digest));
-        return $"SELECT /*+ SET_VAR(group_concat_max_len = {LongestText}) */ COUNT(*) AS n,"
-            + $" COALESCE(SHA2(GROUP_CONCAT(CONCAT_WS(',', {values})), 256), '') AS sum FROM {From} WHERE {In(range)};"
-            + " SELECT @@warning_count AS warnings";
+        var sums = $"/*+ SET_VAR(group_concat_max_len = {LongestText}) */ COUNT(*) AS n,"
+            + $" COALESCE(SHA2(GROUP_CONCAT(CONCAT_WS(',', {values})), 256), '') AS sum";
+        return $"{Select(sums, In(range))}; SELECT @@warning_count AS warnings";
     }
 
     /// <summary>Without a key, the hash of a row takes its place, and the number of such rows that of the hash.</summary>
     public string Digests(string condition) => table.Key.IsEmpty
-        ? $"SELECT CAST({RowHash} AS BINARY), CAST(COUNT(*) AS BINARY) FROM {From} WHERE {condition} GROUP BY 1"
-        : $"SELECT {Key}, CAST({RowHash} AS BINARY) FROM {From} WHERE {condition}";
+        ? Select($"CAST({RowHash} AS BINARY), CAST(COUNT(*) AS BINARY)", condition) + " GROUP BY 1"
+        : Select($"{Key}, CAST({RowHash} AS BINARY)", condition);
 
     /// <summary>Takes the locks that <see cref="Digests"/> would take.</summary>
-    public string Lock(string condition) => $"SELECT {RowHash} FROM {From} WHERE {condition} FOR SHARE";
+    public string Lock(string condition) => $"{Select(RowHash, condition)} FOR SHARE";
 
     /// <summary>The key at the beginning of a selected row.</summary>
     public string KeyIn(byte[]?[] row)
@@ -78,28 +78,34 @@ internal sealed class TableSumStatements(TableShape table)
     public string Rows(string condition)
     {
         var columns = Written.Select(column => column.Selected).DefaultIfEmpty("NULL");
-        return $"SELECT {string.Join(", ", columns)} FROM {From} WHERE {condition}";
+        return Select(string.Join(", ", columns), condition);
     }
 
     public string Describe(string key)
     {
         var parts = table.Key.Zip(key.Split(','), (part, literal) =>
             $"CONCAT({Sql.Quoted($"{part.Column.Name} = ")}, {part.Column.Shown(literal)})");
-        return $"SELECT CONCAT_WS(', ', {string.Join(", ", parts)}) AS k";
+        return HiddenValues.In($"SELECT CONCAT_WS(', ', {string.Join(", ", parts)}) AS k");
     }
 
     public string In(KeyRange range)
     {
-        var start = range.After is { } after ? Beyond(after, later: true) : "TRUE";
+        var start = range.After is { } after ? Beyond(after, later: true) : AllRows;
         return range.Last is { } last
             ? $"({start}) AND ({Beyond(last, later: false)} OR {Among([last])})"
-            : $"({start})";
+            : start;
     }
 
     public string Among(IEnumerable<string> keys) =>
         table.Key.IsEmpty
             ? $"{RowHash} IN ({string.Join(", ", keys)})"
             : string.Join(" OR ", keys.Select(key => $"({string.Join(" AND ", Equal(key))})"));
+
+    private string Select(string what, string condition)
+    {
+        var statement = $"SELECT {what} FROM {From} WHERE {condition}";
+        return condition == AllRows ? statement : HiddenValues.In(statement);
+    }
 
     private IEnumerable<string> Equal(string key) =>
         table.Key.Zip(key.Split(','), (part, literal) => $"{part.Column.Quoted} = {literal}");
