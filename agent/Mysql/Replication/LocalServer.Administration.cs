@@ -88,6 +88,14 @@ public sealed partial class LocalServer
             return default(Nothing);
         }, cancellation);
 
+    /// <summary>A failure, as by a client's lock, stops no promotion: the regular call repeats the work.</summary>
+    private Task<Outcome<Nothing>> CloseLogAsync(CancellationToken cancellation) =>
+        RunAsync(_readers, async connection =>
+        {
+            await LeaderLog.CloseAsync(connection, _writing, RefusedReaders.Add);
+            return default(Nothing);
+        }, cancellation);
+
     /// <summary>
     /// Deletes the binary logs before this one, and returns the readers that were in the way. It uses a new connection, because the
     /// statement may wait for as long as a commit.

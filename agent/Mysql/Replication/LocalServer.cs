@@ -109,16 +109,10 @@ public sealed partial class LocalServer : IAsyncDisposable
     /// R2: makes the server writable, after everything received is applied and W is set. Ordinary clients are not let in yet.
     /// </summary>
     public Task<Outcome<Promoted>> PromoteAsync(PromoteOrder order, CancellationToken cancellation) =>
-        RunAsync(_effects, async connection =>
+        RunAsync(_effects, connection =>
         {
             RequireNoHangingDemotion();
-            var promoted = await Leading.PromoteAsync(connection, order, RefusedReaders.Add);
-            if (order.AcknowledgementsPerCommit > 0)
-            {
-                _ = KeepReadersOutAsync(cancellation); // clients do not wait for that, and the upkeep repeats it
-            }
-
-            return promoted;
+            return Leading.PromoteAsync(connection, order, () => CloseLogAsync(cancellation));
         }, cancellation);
 
     /// <summary>

@@ -32,6 +32,11 @@ public static class LeaderLog
         "SELECT ID AS id, USER AS user, HOST AS host FROM information_schema.PROCESSLIST"
         + $" WHERE COMMAND LIKE 'Binlog Dump%' AND {IsForeign}";
 
+    /// <summary>A session keeps the rights of its login. Other accounts with this right may be those of applications.</summary>
+    private const string SessionsOfTools =
+        "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE CAST(USER AS BINARY) IN (SELECT CAST(User AS BINARY) FROM mysql.user"
+        + " WHERE Repl_slave_priv = 'Y' AND User_attributes->'$.metadata.mysqlha.for' IS NOT NULL) AND @@global.read_only";
+
     private const string CreateNotes =
         "CREATE TABLE IF NOT EXISTS mysqlha.withheld (name CHAR(32) CHARACTER SET utf8mb3 COLLATE utf8mb3_bin NOT NULL,"
         + " host CHAR(255) CHARACTER SET ascii NOT NULL, PRIMARY KEY (name, host)) ENGINE = InnoDB";
@@ -48,16 +53,27 @@ public static class LeaderLog
     /// <summary>For each start of mysqld, outside of the log: its data may be from the moment in which the table lacked a right.</summary>
     public static IReadOnlyList<string> AtStart { get; } = [CreateNotes, WriteBack, ForgetNotes, Reload];
 
-    /// <summary>Disconnects the foreign readers, and returns them as user@host.</summary>
-    public static async Task<List<string>> EndReadersAsync(DbConnection connection)
+    /// <summary>Whether a foreign account may read the log, or a foreign session does.</summary>
+    public static async Task<bool> HasReadersAsync(DbConnection connection)
     {
-        var readers = await connection.QueryAsync(Readers);
-        foreach (var reader in readers)
+        try
         {
-            await Kills.SessionAsync(connection, reader.Number("id"));
+            return (await connection.QueryAllAsync($"{Holders} LIMIT 1; {Readers}")).Any(rows => rows.Length > 0);
         }
+        catch (DbException e) when (MysqlSession.IsServersAnswer(e))
+        {
+            return true; // the agent's rights are of an earlier version
+        }
+    }
 
-        return [.. readers.Select(LeaderNotices.NameOf)];
+    /// <summary>Before clients can write: like <see cref="KeepAsync"/>, and ends the sessions that tools have opened until then.</summary>
+    public static async Task CloseAsync(DbConnection connection, SemaphoreSlim writing, Action<string> ended)
+    {
+        await KeepAsync(connection, writing, ended);
+        foreach (var session in await connection.QueryAsync(SessionsOfTools))
+        {
+            await Kills.SessionAsync(connection, session.Number("id"));
+        }
     }
 
     /// <summary>On a server that has led: gives the right back. It writes nothing, so the server may be read-only.</summary>
@@ -97,13 +113,22 @@ public static class LeaderLog
         {
             if (role.Flag("waits"))
             {
-                (await EndReadersAsync(connection)).ForEach(ended);
+                await EndReadersAsync(connection, ended);
             }
         }
 
         if (!role.Flag("waits"))
         {
             await AllowAsync(connection);
+        }
+    }
+
+    private static async Task EndReadersAsync(DbConnection connection, Action<string> ended)
+    {
+        foreach (var reader in await connection.QueryAsync(Readers))
+        {
+            await Kills.SessionAsync(connection, reader.Number("id"));
+            ended(LeaderNotices.NameOf(reader));
         }
     }
 

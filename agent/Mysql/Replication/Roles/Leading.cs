@@ -18,27 +18,33 @@ internal static class Leading
     /// After a hand-over nothing more can arrive from the old leader, so the receiver is stopped and its channel removed later
     /// (<see cref="ForgetSourceAsync"/>), because that waits for a disk sync.
     /// </summary>
-    /// <param name="endedReader">Gets each foreign reader of the log from the server's time as a follower.</param>
-    public static async Task<Promoted> PromoteAsync(DbConnection connection, PromoteOrder order, Action<string> endedReader)
+    /// <param name="closeLog">Keeps foreign readers from the log. It has to write, and so runs after super_read_only is off.</param>
+    public static async Task<Promoted> PromoteAsync(DbConnection connection, PromoteOrder order, Func<Task> closeLog)
     {
         var required = order.AcknowledgementsPerCommit;
         var executed = order.After is { } last
             ? await RequireAppliedAsync(connection, last)
             : await EndReceivingAsync(connection);
-        if (required > 0)
-        {
-            (await LeaderLog.EndReadersAsync(connection)).ForEach(endedReader);
-        }
-
+        var hasReaders = required > 0 && await LeaderLog.HasReadersAsync(connection);
         await order.Recorded;
-        if (order.LockedOut.Count > 0 && await HaveAccessAsync(connection, order.LockedOut))
+        var locksOut = order.LockedOut.Count > 0 && await HaveAccessAsync(connection, order.LockedOut);
+        if (locksOut || hasReaders)
         {
             // From now on, commits that super_read_only had refused are possible. They have to wait for W acknowledgements, and for a
             // running lease.
             await RequireAllowedAsync(order);
             _ = await RequireAcknowledgementsAsync(connection, required);
             await OpenToAgentAsync(connection);
+        }
+
+        if (locksOut)
+        {
             _ = await LockOutAsync(connection, order.LockedOut);
+        }
+
+        if (hasReaders)
+        {
+            await closeLog();
         }
 
         if (order.ClosedToClients(executed))

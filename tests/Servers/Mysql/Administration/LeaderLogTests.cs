@@ -1,6 +1,7 @@
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
@@ -33,12 +34,15 @@ public sealed class LeaderLogTests(MysqldTemplate template) : IClassFixture<Mysq
         await ExpectAsync(0);
         var executed = (await node.StatusAsync()).Executed;
 
-        // A promotion ends a reader from before it. A session that has not begun to read still has its right.
+        // A promotion ends a reader from before it, and a tool's session. Another one that has not begun to read still has its right.
+        using var idle = await LogInAsync("tool");
         using var earlier = await LogInAsync("tool");
         using var waiting = await LogInAsync("it's");
         Assert.Equal(0, await earlier.BeginAsync());
         await node.AgentDoesAsync("SET GLOBAL super_read_only = ON");
         await node.LeadAsync(acknowledgements: 1);
+        await ExpectAtOnceAsync(Refused);
+        _ = await Assert.ThrowsAsync<WireEndedException>(idle.BeginAsync);
         _ = await earlier.ReadToEndAsync().WaitAsync(TestNode.Within(40));
         await ExpectAsync(Refused);
         _ = await waiting.BeginAsync();
@@ -72,6 +76,11 @@ public sealed class LeaderLogTests(MysqldTemplate template) : IClassFixture<Mysq
         async Task ExpectAsync(int error)
         {
             _ = (await node.Server.KeepReadersOutAsync(TestNode.Within(40))).OrThrow();
+            await ExpectAtOnceAsync(error);
+        }
+
+        async Task ExpectAtOnceAsync(int error)
+        {
             foreach (var user in Foreign)
             {
                 Assert.Equal((user, error), (user, await LogReader.TryAsync(node.Options.Host, node.Options.Port, user, Password)));
