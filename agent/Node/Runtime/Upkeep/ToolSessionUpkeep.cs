@@ -18,12 +18,8 @@ internal sealed class ToolSessionUpkeep(string file, MysqldHost host, NotesUpkee
 
     private (LocalServer Server, ToolSessions Sessions)? _checking;
     private ImmutableSortedSet<string>? _saved = File.Exists(file) ? [.. File.ReadAllLines(file)] : null;
-    private string? _digest;
 
-    public TimeSpan UntilNext =>
-        _digest is not null && loop.View is { Leader: { } leader } view && (view.Member(leader)?.ToolLogins ?? _digest) != _digest
-            ? WhileBehind
-            : Usual;
+    public TimeSpan UntilNext => _saved is { IsEmpty: false } && loop.View is { } view && MayBeBehind(view) ? WhileBehind : Usual;
 
     /// <summary>Waits until all nodes that take clients have ended the sessions, and names the members that have not.</summary>
     public static async Task<OperatorAnswer> AwaitAsync(OperatorAnswer answer, DeferredLoop loop, CancellationToken life)
@@ -54,7 +50,7 @@ internal sealed class ToolSessionUpkeep(string file, MysqldHost host, NotesUpkee
     {
         if (host.Server is not { } server)
         {
-            Report(null);
+            notes.ReportToolLogins(null);
             return "";
         }
 
@@ -70,7 +66,7 @@ internal sealed class ToolSessionUpkeep(string file, MysqldHost host, NotesUpkee
             return outcome is Outcome<Nothing>.Failed ? ServerCalls.Sentence(outcome) : "";
         }
 
-        Report(ToolSessions.DigestOf(logins));
+        notes.ReportToolLogins(ToolSessions.DigestOf(logins));
         if (_saved?.SetEquals(logins) != true)
         {
             SecretFile.Replace(file, string.Concat(logins.Select(login => $"{login}\n")));
@@ -80,9 +76,8 @@ internal sealed class ToolSessionUpkeep(string file, MysqldHost host, NotesUpkee
         return "";
     }
 
-    private void Report(string? digest)
-    {
-        _digest = digest;
-        notes.ReportToolLogins(digest);
-    }
+    /// <summary>A node that was cut off may get a change from the leader's server before it hears from the leader's agent.</summary>
+    private static bool MayBeBehind(ClusterView view) =>
+        view.Leader is not { } id || view.Member(id) is not { Liveness: MemberLiveness.Alive } leader
+        || (leader.ToolLogins is not null && leader.ToolLogins != view.Member(view.Self)?.ToolLogins);
 }
