@@ -1,5 +1,6 @@
 using System.Text;
 using MySqlHa.Importing;
+using MySqlHa.SqlText;
 using MySqlHa.Tests.Fixtures.Importing;
 using MySqlHa.Tests.Units.Importing;
 
@@ -8,6 +9,10 @@ namespace MySqlHa.Tests.Units.Fuzz;
 /// <summary>What <c>mysqlha import</c> reads.</summary>
 internal static class DumpTargets
 {
+    private const string Code =
+        "BEGIN INSERT a.t SELECT NEW.x, `b`.f(EXTRACT(DAY FROM u.d)) FROM (c.u, d.v) JOIN w ON e.w.k;"
+        + " PREPARE p FROM 'DELETE FROM g.t'; CALL \"h\".p(@i.j, 1.5); END";
+
     private static readonly string[] Texts =
     [
         Dumps.Whole,
@@ -23,6 +28,8 @@ internal static class DumpTargets
     public static readonly IReadOnlyList<FuzzTarget> All =
     [
         new("dumps", [.. Texts.Select(Encoding.UTF8.GetBytes)], bytes => Dumps.Plan(bytes), e => e is ImportException) { Slowness = 4 },
+        new("schemas in stored code", [Encoding.UTF8.GetBytes(Code)],
+            bytes => _ = NamedSchemas.In(new SqlTokens(Encoding.UTF8.GetString(bytes)), isTrigger: true).Count(), _ => false),
         new("packed dumps", [Dumps.Pack("gzip"), Dumps.Pack("zstd"), Dumps.Pack("utf-16")], b => Dumps.Plan(b), e => e is ImportException)
         {
             Slowness = 10,

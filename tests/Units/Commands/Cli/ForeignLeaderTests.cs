@@ -1,3 +1,4 @@
+using MySqlHa.Backups;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Fixtures.ServerHarness;
@@ -13,7 +14,10 @@ public sealed class ForeignLeaderTests
 {
     [Theory]
     [InlineData("election status")]
-    [InlineData("import DUMP")]
+    [InlineData("import ./dump.sql")]
+    [InlineData("drill --yes")]
+    [InlineData("restore-schema shop --temp ./work --mysqld /bin/false --backups ./backups --key ./backup.key")]
+    [InlineData("undo 3f0c9a52-7b1e-11f0-9d44-0242ac110002:7 --backups ./backups --key ./backup.key")]
     public async Task Only_a_leader_with_a_certificate_of_the_ring_gets_the_password(string command)
     {
         await using var server = new FalseMember();
@@ -23,6 +27,8 @@ public sealed class ForeignLeaderTests
         using var folder = new TemporaryDirectory();
         await File.WriteAllTextAsync(folder.File("password"), "secret");
         await File.WriteAllTextAsync(folder.File("dump.sql"), "CREATE SCHEMA shop;");
+        _ = Directory.CreateDirectory(folder.File($"backups/{view.ClusterId}/{ObjectNames.Logs}"));
+        BackupKeyFile.Create(folder.File("backup.key"), new BackupKeys([BackupKey.Make()]));
         RingKey.Create("cluster").Save(folder.File("ours.key"));
         server.Key.Save(folder.File("its.key"));
 
@@ -34,7 +40,7 @@ public sealed class ForeignLeaderTests
             var run = await CommandLineRun.AgainstAsync(
                 api,
                 [
-                    .. command.Replace("DUMP", folder.File("dump.sql"), StringComparison.Ordinal).Split(' '),
+                    .. command.Split(' ').Select(word => word is ['.', '/', .. var name] ? folder.File(name) : word),
                     "--user", "app", "--password-file", folder.File("password"), "--plain", "--ring-key", folder.File(key),
                 ]);
             Assert.NotEqual(0, run.Code);
