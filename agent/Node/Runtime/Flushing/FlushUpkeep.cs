@@ -42,7 +42,7 @@ internal sealed class FlushUpkeep(AgentOptions options, MysqldHost host, Deferre
     internal static string? Obstacle(ClusterView view, bool beganWithData) => view switch
     {
         _ when view.Members.Count(member => member.IsMember()) < 2 => "a single node has no donor if a replay fails",
-        _ when beganWithData => "the cluster began with existing data, whose accounts may write outside of the binary log",
+        _ when beganWithData => "the cluster began with existing data",
         { Link: not null } => "the cluster has a link",
         { Standby.ReadOnly: true } => "the cluster is a standby",
         { Upgrade.Phase: UpgradePhase.Rolling or UpgradePhase.Finishing or UpgradePhase.Returning } => "MySQL is being upgraded",
