@@ -1,9 +1,13 @@
+using System.Collections.Immutable;
 using MySqlHa.Core;
+using MySqlHa.Failover;
+using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulator;
 
 /// <summary>
-/// A hash of a run: the time, node and GTID sets of all events and effects. It excludes message texts and type names, so they may change.
+/// A hash of a run: the time and node of all events, effects, reports and routes, and the view after each event. It excludes message texts
+/// and type names, so they may change.
 /// </summary>
 internal sealed class Course
 {
@@ -13,9 +17,10 @@ internal sealed class Course
     public string Hash => _hash.ToString("x16", System.Globalization.CultureInfo.InvariantCulture);
 
     /// <summary>One step of a node.</summary>
-    public void Add(long at, int node, CoreOutput output)
+    public void Add(long at, int node, CoreOutput output, Func<ClusterView> view)
     {
-        if (output.Events.IsEmpty && output.Effects.IsEmpty)
+        var report = output.Frames.Select(frame => frame.Message).OfType<ReportFrame>().FirstOrDefault()?.Report;
+        if (output is { Events: [], Effects: [], Routes: null } && report is null)
         {
             return;
         }
@@ -35,6 +40,21 @@ internal sealed class Course
             Add(effect.Id);
             AddKind(effect);
         }
+
+        if (report is not null)
+        {
+            Add(report);
+        }
+
+        if (output.Routes is { } routes)
+        {
+            Add(routes);
+        }
+
+        if (!output.Events.IsEmpty)
+        {
+            Add(view());
+        }
     }
 
     public void Add(string text)
@@ -53,6 +73,56 @@ internal sealed class Course
         {
             _hash = (_hash ^ (byte)(number >> shift)) * Prime;
         }
+    }
+
+    private void Add(MemberReport report)
+    {
+        Add((int)report.Mysqld);
+        Add(report.RoleEpoch);
+        Add(report.AppliedIndex);
+        foreach (var flag in (bool[])
+            [report.Leading, report.CatchingUp, report.NeedsClone, report.AckHistoryInDoubt, report.DiskFull, report.Unguarded])
+        {
+            Add(flag ? 1 : 0);
+        }
+
+        Add(report.Problems);
+        Add(report.ControllerReasons);
+    }
+
+    private void Add(ClientRoutes routes)
+    {
+        Add(routes.Epoch);
+        IEnumerable<RouteTarget?>[] lists = [[routes.Writer, routes.Next, routes.Successor], routes.Readers, routes.BinlogSources];
+        foreach (var targets in lists)
+        {
+            Add(string.Join(',', targets.Select(target => target?.Host)));
+        }
+
+        Add(routes.Serving.Length);
+        Add(routes.Stale.Length);
+    }
+
+    private void Add(ClusterView view)
+    {
+        Add(view.Reasons);
+        foreach (var member in view.Members)
+        {
+            Add((int)member.Role);
+            Add((int)member.Health);
+            Add((int)member.Standing);
+            Add(member.Problems);
+        }
+    }
+
+    private void Add(ImmutableArray<Reason> reasons)
+    {
+        foreach (var reason in reasons)
+        {
+            Add(reason.Code);
+        }
+
+        Add(reasons.Length);
     }
 
     private void AddKind(Effect effect)

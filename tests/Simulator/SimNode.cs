@@ -256,7 +256,7 @@ internal sealed class SimNode
 
         _world.Steps++;
         var output = _world.Saboteur.Step(this, core, _world.WallClock + WallAhead, input);
-        _world.Course.Add(_world.Now.Micros, Number, output);
+        _world.Course.Add(_world.Now.Micros, Number, output, () => core.View(LocalNow));
         if (_world.DiesBeforePersisting(this))
         {
             StopAgent();

@@ -194,7 +194,8 @@ internal sealed class StatusReporter(NodeContext node)
         }
 
         if (node.Mysql.Reason.Code is not
-            ("leading" or "following" or "busy" or "promised" or "promote" or "follow" or "marker" or "open" or "start" or "access"))
+            ("leading" or "following" or "busy" or "promised" or "promote" or "follow" or "marker" or "open" or "start" or "access"
+            or "promise" or "whole" or "checked"))
         {
             yield return node.Mysql.Reason;
         }
