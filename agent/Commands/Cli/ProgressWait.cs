@@ -22,7 +22,7 @@ internal static class ProgressWait
 
     /// <summary>The controller has stopped waiting for the end of a request, but the work goes on.</summary>
     public static bool IsStillAtWork(OperatorAnswer answer) =>
-        answer is { Outcome: OperatorOutcome.Unknown, Reason.Code: "timed-out" };
+        answer.Outcome == OperatorOutcome.Unknown && answer.Reason.Is(ReasonCodes.TimedOut);
 
     /// <summary>Prints each new state of the work, and then its result. Returns the exit code.</summary>
     /// <param name="begun">The answer to the request. If the work has not begun, this is the result.</param>
@@ -56,7 +56,7 @@ internal static class ProgressWait
             var (state, ofMembers) = await PollAsync(client, stateOf, cancellation);
             if (state.IsDone)
             {
-                return begun with { Reason = new Reason(begun.Reason.Code, PlainText.OneLine(state.Text)) };
+                return begun with { Reason = begun.Reason with { Text = PlainText.OneLine(state.Text) } };
             }
 
             if (state != shown)
@@ -70,7 +70,7 @@ internal static class ProgressWait
             if (hasStalled && !state.IsAdvancing) // with a timeout of 0, all work has stalled
             {
                 var why = $"no progress for {limit.TotalSeconds:0} s: {PlainText.OneLine(state.Text)}; the cluster keeps trying";
-                return begun with { Outcome = OperatorOutcome.Unknown, Reason = new Reason("timed-out", why) };
+                return begun with { Outcome = OperatorOutcome.Unknown, Reason = new Reason(ReasonCodes.TimedOut, why) };
             }
 
             await Task.Delay(Pause, client.Clock, cancellation);

@@ -119,7 +119,9 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
         RequestAsync(_ => new VotersRequest(0, count), cancellation);
 
     // The codes of temporary refusals, while the cluster's members, leader or controller change.
-    private static readonly string[] Transient = ["change-under-way", "not-established", "not-controller", "no-controller"];
+    private static readonly ReasonCode[] Transient =
+        [ReasonCodes.ChangeUnderWay, ReasonCodes.NotEstablished, ReasonCodes.NotController, ReasonCodes.NoController];
+
     private static readonly TimeSpan TransientTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -139,7 +141,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
     {
         var began = Stopwatch.GetTimestamp();
         var answer = await AskAsync(request, not, cancellation);
-        while (answer is { Outcome: OperatorOutcome.Refused } && Transient.Contains(answer.Reason.Code)
+        while (answer is { Outcome: OperatorOutcome.Refused } && answer.Reason.Is(Transient)
             && Stopwatch.GetElapsedTime(began) < timeout)
         {
             await Task.Delay(200, cancellation);

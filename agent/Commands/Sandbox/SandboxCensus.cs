@@ -113,7 +113,8 @@ public sealed class SandboxCensus : IDisposable
         }
         catch (ClientException e)
         {
-            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason("no-answer", $"{e.Message}; check the status and try again"));
+            return new OperatorAnswer(
+                OperatorOutcome.Unknown, new Reason(ReasonCodes.NoAnswer, $"{e.Message}; check the status and try again"));
         }
     }
 

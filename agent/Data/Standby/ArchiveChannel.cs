@@ -224,7 +224,8 @@ internal sealed class ArchiveChannel(
         if (outcome is Outcome<LockHolders>.Done { Value.Sessions: [_, ..] ended })
         {
             var sessions = string.Join(", ", ended.Select(session => session.Id));
-            node.ReportEvent(new Reason("standby", $"these sessions were ended, because they blocked the primary's changes: {sessions}"));
+            node.ReportEvent(
+                new Reason(EventCodes.Standby, $"these sessions were ended, because they blocked the primary's changes: {sessions}"));
         }
     }
 }

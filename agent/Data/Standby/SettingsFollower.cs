@@ -101,7 +101,8 @@ internal sealed class SettingsFollower(IStandbyNode node, CancellationToken lead
         values.RemoveRange(values.Keys.Where(DataSettings.Has)).SetItems(source.Where(setting => DataSettings.Has(setting.Key)));
 
     private static bool IsAboutValue(OperatorAnswer answer) =>
-        answer is { Outcome: OperatorOutcome.Refused, Reason.Code: "bad-name" or "bad-value" or "not-cloneable" or "too-many" };
+        answer.Outcome == OperatorOutcome.Refused
+        && answer.Reason.Is(ReasonCodes.BadName, ReasonCodes.BadValue, ReasonCodes.NotCloneable, ReasonCodes.TooMany);
 
     /// <summary>Settings may depend on each other, so they go together. Only after a refusal is each tried alone.</summary>
     private async Task TakeAsync(List<SettingDifference> settings, long version)

@@ -151,7 +151,7 @@ internal sealed class AlteredTables
         var tables = _withoutKey.Among(withoutKey.Select(t => t.ToString()));
         if (tables is not null)
         {
-            _node.ReportEvent(new Reason("no-key", KeyAdvice.For(tables)));
+            _node.ReportEvent(new Reason(EventCodes.NoKey, KeyAdvice.For(tables)));
         }
     }
 

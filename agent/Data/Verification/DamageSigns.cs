@@ -47,7 +47,7 @@ internal sealed class DamageSigns(IVerifiedNode node, PageChecks pages)
     public async Task CheckBinaryLogsAsync(CancellationToken cancellation)
     {
         var members = node.Self is { Role: MemberRole.Leader } ? node.View!.Members : [];
-        var stuck = members.Where(m => m.Problems.Any(p => p.Code == "receiver-error")).ToList();
+        var stuck = members.Where(m => m.Problems.Any(p => p.Is(ReasonCodes.ReceiverError))).ToList();
         var problem = FirstLogProblem(stuck.Where(m => !_checkedFor.Contains(m.Id)), cancellation);
         _checkedFor = [.. stuck.Select(m => m.Id)];
         if (problem is not null)

@@ -79,7 +79,8 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Nu
 
         _news[wanted.Table] = _known[wanted.Table] = wanted.Words;
         ledger.UpdateChecks(checks => checks with { UnfinishedRebuild = null, Rebuilt = DateTimeOffset.UtcNow });
-        node.ReportEvent(new Reason("stop-words-taken", PlainText.OneLine($"{wanted.Table} was rebuilt with the primary's stop words")));
+        node.ReportEvent(
+            new Reason(EventCodes.StopWordsTaken, PlainText.OneLine($"{wanted.Table} was rebuilt with the primary's stop words")));
     }
 
     /// <summary>False: a table of those that are logged now was locked.</summary>

@@ -61,7 +61,7 @@ internal sealed class NumberedIds(IVerifiedNode node, LeaderLink link, Numbering
         {
             if (await TableKeys.SetAsideAsync(server, unproved.Table) is { } aside)
             {
-                node.ReportEvent(new Reason("table-set-aside", PlainText.OneLine(
+                node.ReportEvent(new Reason(EventCodes.TableSetAside, PlainText.OneLine(
                     $"{unproved.Table} is named {aside} for now, because this new leader may have given its rows other ids")));
             }
             else
@@ -95,7 +95,8 @@ internal sealed class NumberedIds(IVerifiedNode node, LeaderLink link, Numbering
         {
             _ = await server.RunAsync($"SET SESSION lock_wait_timeout = 2; RENAME TABLE {Sql.Name(table)} TO {Sql.Name(former)}");
             watch.Read();
-            node.ReportEvent(new Reason("table-put-back", PlainText.OneLine($"{former} is back, with the ids that clients were told")));
+            node.ReportEvent(
+                new Reason(EventCodes.TablePutBack, PlainText.OneLine($"{former} is back, with the ids that clients were told")));
         }
     }
 }

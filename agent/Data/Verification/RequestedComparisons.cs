@@ -62,7 +62,7 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         if (!_jobs.TryGetValue(id, out var job))
         {
             return Refused(
-                "not-compared",
+                ReasonCodes.NotCompared,
                 $"this node does not know comparison {id} any more; begin a new one");
         }
 
@@ -70,12 +70,12 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         var hasEnded = await job.Work.EndsWithinAsync(AnswerAfter, cancellation);
         if (!hasEnded)
         {
-            return Done("comparing", "the comparison is under way", job.View);
+            return Done(ReasonCodes.Comparing, "the comparison is under way", job.View);
         }
 
         var refusal = await job.Work;
         return refusal
-            ?? Done("compared", "the comparison has ended", job.View with { Done = true });
+            ?? Done(ReasonCodes.Compared, "the comparison has ended", job.View with { Done = true });
     }
 
     /// <summary>Compares everything for the agent itself. Each difference becomes a defect of this node.</summary>
@@ -90,10 +90,10 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         }
     }
 
-    private static OperatorAnswer Done(string code, string text, ComparisonView view) =>
+    private static OperatorAnswer Done(ReasonCode code, string text, ComparisonView view) =>
         new(OperatorOutcome.Done, new Reason(code, text)) { Comparison = view };
 
-    private static OperatorAnswer Refused(string code, string text) =>
+    private static OperatorAnswer Refused(ReasonCode code, string text) =>
         new(OperatorOutcome.Refused, new Reason(code, text));
 
     private static ImmutableArray<T> Listed<T>(ImmutableArray<T> list, T? more)
@@ -103,26 +103,26 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
     {
         await using var server = new TableReader(node.Agent, cancellation);
         var outcome = await Outcomes.OfAsync(() => StopWordComparison.AnswerAsync(server, table), () => "reading stop words");
-        return outcome is Outcome<OperatorAnswer>.Done done ? done.Value : Refused("not-compared", ServerCalls.Sentence(outcome));
+        return outcome is Outcome<OperatorAnswer>.Done done ? done.Value : Refused(ReasonCodes.NotCompared, ServerCalls.Sentence(outcome));
     }
 
     private OperatorAnswer? Refusal()
     {
         if (node.Self is { Role: MemberRole.Leader })
         {
-            return Refused("leads", "this node leads; name a follower, which is compared with it");
+            return Refused(ReasonCodes.Leads, "this node leads; name a follower, which is compared with it");
         }
 
         // A comparison waits for a repair of tables, but not for a clone.
         if (link.Leader is null && node.Self?.Defect is not { NeedsClone: false })
         {
-            return Refused("not-compared", WhyNotNow());
+            return Refused(ReasonCodes.NotCompared, WhyNotNow());
         }
 
         if (_jobs.Values.Count(j => !j.Work.IsCompleted) >= MaxRunning)
         {
             return Refused(
-                "not-compared",
+                ReasonCodes.NotCompared,
                 $"{MaxRunning} comparisons are under way on this node; try again later");
         }
 
@@ -186,7 +186,7 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
 
         var name = request.Table is { } table ? new TableName(schema, table).ToString() : schema;
         return Refused(
-            "no-such-table",
+            ReasonCodes.NoSuchTable,
             $"{Quoted.Of(name)} is not one of your schemas or tables; check the name and its case");
     }
 

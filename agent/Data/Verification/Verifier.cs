@@ -179,7 +179,7 @@ public sealed class Verifier
         if (replaced.Path is { } path)
         {
             _node.ReportEvent(new Reason(
-                "rows-archived", $"the rows that the repair replaced are in {path}"));
+                EventCodes.RowsArchived, $"the rows that the repair replaced are in {path}"));
         }
 
         return (outcome, repair.HasChanged);

@@ -250,8 +250,7 @@ public sealed record AbandonClone(long Id) : Effect(Id);
 /// <summary>How an effect ended.</summary>
 public sealed record EffectResult
 {
-    /// <summary>The code of a failure that changed nothing, because the applier has to finish a rollback first.</summary>
-    public const string RollingBack = "rolling-back";
+    public bool FailedWith(ReasonCode code) => Failure?.Is(code) == true;
 
     /// <summary>A promotion has locked clients out, because the server has tables to set aside.</summary>
     public bool ClosedToClients { get; init; }

@@ -200,7 +200,7 @@ public sealed class NodeCore
                 _node.Host.SyncMilliseconds = measured.Milliseconds;
                 break;
             case AccountsNoted noted:
-                _node.Out.Event(noted.What.Code, noted.What.Text);
+                _node.Out.Event(noted.What);
                 break;
             case ActivityNoted activity:
                 _node.Mysql.Activity = activity.Text;
@@ -220,7 +220,7 @@ public sealed class NodeCore
 
     private void MysqldEnded(MysqldExited exited)
     {
-        _node.Out.Event("mysqld-exited", $"mysqld is gone: {exited.How}");
+        _node.Out.Event(EventCodes.MysqldExited, $"mysqld is gone: {exited.How}");
         _node.Mysqld.Exited(_node.Now);
         _node.Applier.MysqldExited();
         _node.Host.MysqldExited();

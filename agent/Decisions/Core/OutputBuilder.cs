@@ -35,12 +35,16 @@ internal sealed class OutputBuilder
     public void Route(ClientRoutes routes) => _routes = routes;
 
     /// <summary>An event that only this node saw or caused.</summary>
-    public void Event(string code, string text, NodeId? node = null, long epoch = 0) =>
-        _events.Add(new ClusterEvent(code, PlainText.OneLine(text), EventScope.Node, node, epoch));
+    public void Event(EventCode code, string text, NodeId? node = null, long epoch = 0) =>
+        _events.Add(new ClusterEvent(code.Name, PlainText.OneLine(text), EventScope.Node, node, epoch));
+
+    /// <summary>An event that happened outside of the core.</summary>
+    public void Event(Reason happened) =>
+        _events.Add(new ClusterEvent(happened.Code, PlainText.OneLine(happened.Text), EventScope.Node, null, 0));
 
     /// <summary>An event about a committed entry. Each member publishes the same one.</summary>
-    public void Agreed(string code, string text, NodeId? node = null, long epoch = 0) =>
-        _events.Add(new ClusterEvent(code, PlainText.OneLine(text), EventScope.Cluster, node, epoch) { Index = Index });
+    public void Agreed(EventCode code, string text, NodeId? node = null, long epoch = 0) =>
+        _events.Add(new ClusterEvent(code.Name, PlainText.OneLine(text), EventScope.Cluster, node, epoch) { Index = Index });
 
     /// <summary>The index of the log entry that the events are about; 0: none.</summary>
     public long Index { private get; set; }

@@ -6,5 +6,5 @@ namespace MySqlHa.Failover;
 internal static class Holding
 {
     /// <summary>Nothing is done now, for this reason.</summary>
-    public static MysqldAction.Hold Hold(string code, string text) => new(new Reason(code, text));
+    public static MysqldAction.Hold Hold(ReasonCode code, string text) => new(new Reason(code, text));
 }

@@ -27,7 +27,7 @@ public static class LogPurging
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(20);
 
     public static Reason EventOf(string readers, bool ended) => new Reason(
-        "reader-behind",
+        EventCodes.ReaderBehind,
         ended
             ? $"the disk is nearly full, so {readers} lost the connection to old binary logs. If they are gone, take a new snapshot"
             : $"the disk is short of room, and old binary logs stay because {readers} still reads them."

@@ -10,40 +10,32 @@ namespace MySqlHa.Tests.Contracts.Documents;
 public sealed partial class ReasonCodeTests
 {
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
-    private static readonly string[] Folders =
-    [
-        "agent/Data/Backups/Keeping/",
-        "agent/Data/Linking/",
-        "agent/Data/Standby/",
-        "agent/Data/Verification/Requested",
-        "agent/Decisions/Core/",
-        "agent/Decisions/Failover/",
-        "agent/Mysql/Administration/Accounts/ApplicationPassword",
-        "agent/Mysql/Administration/Accounts/ToolAccounts",
-        "agent/Mysql/Administration/Activity/ServerActivity",
-        "agent/Node/Runtime/",
-        "agent/Shared/Model/Servers/DataDefect",
-        "agent/Shared/Transport/RingProbe",
-    ];
-
-    // Reasons for routine actions. Members do not report them (StatusReporter); they appear only in the node's log.
-    private static readonly string[] RoutineCodes =
-    [
-        "access", "busy", "checked", "events", "follow", "following", "forget-source", "leading", "marker", "open", "promise", "promised",
-        "promote", "start", "whole",
-    ];
 
     [Fact]
-    public void Every_reported_reason_is_documented_with_a_remedy()
+    public void Each_declared_code_is_used_and_has_a_meaning_and_a_remedy()
     {
-        var used = UsedCodes().Except(RoutineCodes).ToList();
+        var used = Use().Matches(AgentSources()).Select(use => use.Value).ToHashSet();
+        var declared = (
+            from type in (Type[])[typeof(ReasonCodes), typeof(EventCodes)]
+            from field in type.GetFields()
+            let code = field.GetValue(null) as DeclaredCode
+            where code is not null
+            select (Field: $"{type.Name}.{field.Name}", Code: code)).ToList();
+
+        // The reference has remedies only for reasons, so some events are declared as reasons too.
+        var events = declared.Where(one => one.Code is EventCode && used.Contains(one.Field)).Select(one => one.Code.Name).ToHashSet();
         Repository.None(
-        [
-            .. used.Except(ReasonCodes.All).Select(c => $"'{c}' is reported: describe it in agent/Shared/Model/Codes"),
-            .. ReasonCodes.All.Except(used).Select(c => $"'{c}' is not reported: remove it from agent/Shared/Model/Codes"),
-        ]);
-        Assert.Distinct(ReasonCodes.All);
+            declared.Where(one => !used.Contains(one.Field) && !events.Contains(one.Code.Name))
+                .Select(one => $"{one.Field} is not used: remove it"));
+        Assert.Distinct(declared.Select(one => (one.Code.GetType(), one.Code.Name)));
         Assert.DoesNotContain(ReasonCodes.Descriptions, r => r.Meaning.Length == 0 || r.Remedy.Length == 0);
+    }
+
+    [Fact]
+    public void No_decision_compares_the_text_of_a_code()
+    {
+        Assert.Matches(Comparison(), "hold is { Why.Code: \"paused\" }");
+        Repository.None(Comparison().Matches(AgentSources()).Select(found => $"{found.Value}…: use Reason.Is with a declared code"));
     }
 
     [Fact]
@@ -60,18 +52,6 @@ public sealed partial class ReasonCodeTests
         Assert.Equal("## A\n**What it means.** x\n\n\n\n**What to do.** y\n", SectionsOf(sample)["A"]);
     }
 
-    [Fact]
-    public void Codes_are_found_however_they_are_written()
-    {
-        Assert.Equal(
-            ["a-b", "c", "d", "e", "f"],
-            Codes("new Reason(\"a-b\", x); Hold(\n  \"c\", x); Failed(\"d\", x); new(p.Q ? \"e\" : \"f\", x); Kill(name, x)")
-                .Order());
-        var used = UsedCodes().ToHashSet();
-        Assert.Superset(
-            new HashSet<string> { "waiting-for-quorum", "not-attached", "not-the-leader", "lease-lapsed", "clone-failed" }, used);
-    }
-
     private static Dictionary<string, string> SectionsOf(string[] lines)
     {
         var (sections, name) = (new Dictionary<string, string>(), "");
@@ -85,20 +65,13 @@ public sealed partial class ReasonCodeTests
         return sections;
     }
 
-    /// <summary>The codes used by the pure components, by failed mysqld steps, and in answers to load balancers and operators.</summary>
-    private static IEnumerable<string> UsedCodes() =>
-        from file in Repository.Sources
-        where Folders.Any(r => file.StartsWith(r, StringComparison.Ordinal))
-            || file is "agent/Node/Api/Status/HealthChecks.cs" or "agent/Node/Api/Operators/OperatorGateway.cs"
-        from code in Codes(string.Join('\n', Repository.Lines(file)))
-        select code;
+    private static string AgentSources() =>
+        string.Join(
+            '\n', Repository.Sources.Where(file => file.StartsWith("agent/", StringComparison.Ordinal)).SelectMany(Repository.Lines));
 
-    private static IEnumerable<string> Codes(string source) =>
-        Made().Matches(source).SelectMany(m => Literal().Matches(m.Groups[1].Value)).Select(m => m.Groups[1].Value).Distinct();
+    [GeneratedRegex(@"\b(?:Reason|Event)Codes\.\w+")]
+    private static partial Regex Use();
 
-    [GeneratedRegex("""\b(?:new|Reason|Refused|Done|Hold|Kill|Failed)\(\s*((?:[\w.]+ \? )?"[a-z]+(?:-[a-z]+)*"(?: : "[a-z-]+")?)\s*,""")]
-    private static partial Regex Made();
-
-    [GeneratedRegex("\"([a-z-]+)\"")]
-    private static partial Regex Literal();
+    [GeneratedRegex(@"\bCode(?::| ==| !=| is| is not)\s+\(?""[a-z-]+")]
+    private static partial Regex Comparison();
 }

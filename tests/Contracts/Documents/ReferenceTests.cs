@@ -81,8 +81,8 @@ public sealed partial class ReferenceTests
     {
         var sources = string.Join('\n', Repository.Sources.Where(f => f.StartsWith("agent/Decisions/Core/", StringComparison.Ordinal))
             .SelectMany(Repository.Lines));
-        var agreed = Agreed().Matches(sources).SelectMany(m => Literal().Matches(m.Groups[1].Value)).Select(m => m.Groups[1].Value)
-            .ToHashSet();
+        var agreed = Agreed().Matches(sources).SelectMany(m => EventField().Matches(m.Groups[1].Value)).Select(m => m.Groups[1].Value)
+            .Select(field => $"{typeof(EventCodes).GetField(field)!.GetValue(null)}").ToHashSet();
         Assert.Contains("epoch-opened", agreed);
         Assert.All(EventCodes.Descriptions, e => Assert.Equal(agreed.Contains(e.Code) ? EventScope.Cluster : EventScope.Node, e.Scope));
     }
@@ -150,8 +150,8 @@ public sealed partial class ReferenceTests
     [GeneratedRegex(@"\bAgreed\(\s*([^,]*)")]
     private static partial Regex Agreed();
 
-    [GeneratedRegex("\"([a-z-]+)\"")]
-    private static partial Regex Literal();
+    [GeneratedRegex(@"EventCodes\.(\w+)")]
+    private static partial Regex EventField();
 
     [GeneratedRegex("\"(mysqlha_[a-z_]+|process_[a-z_]+)\"")]
     private static partial Regex MetricName();

@@ -90,7 +90,7 @@ internal static partial class SimEffects
     {
         if (node.Mysqld.Large.RollsBack)
         {
-            return new EffectResult { Failure = new Reason(EffectResult.RollingBack, "mysqld rolls back half a transaction") };
+            return new EffectResult { Failure = new Reason(ReasonCodes.RollingBack, "mysqld rolls back half a transaction") };
         }
 
         return node.Mysqld.ForgetSource() ? Good(node) : Failed("received is not applied");

@@ -34,7 +34,8 @@ internal sealed class AwaitedBackup(
             return null;
         }
 
-        return Done("backup-made", $"the base copy {copy.Id} of {node.Name} is complete") with { Backups = now with { Copies = [copy] } };
+        return Done(
+            ReasonCodes.BackupMade, $"the base copy {copy.Id} of {node.Name} is complete") with { Backups = now with { Copies = [copy] } };
     }
 
     private OperatorAnswer? NewProof(BackupsView before, BackupsView now)
@@ -44,7 +45,7 @@ internal sealed class AwaitedBackup(
             return null;
         }
 
-        return Done("backup-proved", $"the proof on {node.Name} has ended") with { Backups = now };
+        return Done(ReasonCodes.BackupProved, $"the proof on {node.Name} has ended") with { Backups = now };
     }
 
     private string? NewFailure(BackupsView before, BackupsView now)
@@ -54,7 +55,7 @@ internal sealed class AwaitedBackup(
         return isNew && failed?.Node == node.Name ? failed.Why : null;
     }
 
-    private static OperatorAnswer Done(string code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
+    private static OperatorAnswer Done(ReasonCode code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
 
     private async Task<OperatorAnswer> RunAsync(
         OperatorRequest request,
@@ -102,7 +103,7 @@ internal sealed class AwaitedBackup(
             if (error is not null || idleRounds > Patience)
             {
                 var why = error ?? $"see the log of {node.Name}";
-                return new OperatorAnswer(OperatorOutcome.Refused, new Reason("backups", $"no {what} was made: {why}"));
+                return new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.Backups, $"no {what} was made: {why}"));
             }
         }
     }
@@ -116,7 +117,7 @@ internal sealed class AwaitedBackup(
         }
         catch (ClientException e)
         {
-            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason("no-answer", PlainText.OneLine(e.Message)));
+            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason(ReasonCodes.NoAnswer, PlainText.OneLine(e.Message)));
         }
     }
 

@@ -69,7 +69,7 @@ internal static class BackupKeyCheck
         var verb = isKey ? "has" : "does not have";
         var text = $"the file {verb} the backup key {key}, which encrypts the backups now";
         var outcome = isKey ? OperatorOutcome.Done : OperatorOutcome.Refused;
-        var answer = new OperatorAnswer(outcome, new Reason("backups", text));
+        var answer = new OperatorAnswer(outcome, new Reason(ReasonCodes.Backups, text));
         return OperatorCall.PrintAsync(parse, answer);
     }
 }

@@ -24,7 +24,7 @@ internal static class QueuedWork
             if (string.IsNullOrEmpty(obstacle))
             {
                 var answer = await work();
-                if (answer.Reason.Code != "backup-runs")
+                if (!answer.Reason.Is(ReasonCodes.BackupRuns))
                 {
                     return answer;
                 }

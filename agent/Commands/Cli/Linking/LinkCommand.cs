@@ -267,7 +267,7 @@ internal static class LinkCommand
             {
                 var why = $"no progress for {LongestStep.TotalMinutes:0} minutes in {job.Phase}; "
                     + "look for locks there, and try again";
-                return answer with { Reason = new Reason(answer.Reason.Code, why), Job = null };
+                return answer with { Reason = answer.Reason with { Text = why }, Job = null };
             }
 
             if (work.Doing != shown)

@@ -56,7 +56,7 @@ internal static class ReinitCommand
         }
 
         // A clone ends with a restart of mysqld. Until it begins, the node looks as healthy as after it.
-        var isPending = member.Problems.Any(problem => problem.Code == "reinit");
+        var isPending = member.Problems.Any(problem => problem.Is(ReasonCodes.Reinit));
         var isCloned = member.MysqldPid != before.MysqldPid && !isPending;
         var state = AddCommand.StateOf(view, member, request);
         return state.IsDone && !isCloned ? new WorkState($"{member.Name} is not cloned yet") : state;

@@ -47,7 +47,7 @@ internal static class RemoveCommand
             return await OperatorCall.PrintAsync(parse, answer);
         }
 
-        var begun = new OperatorAnswer(OperatorOutcome.Done, new Reason("removed", $"{member.Name} is still leaving"));
+        var begun = new OperatorAnswer(OperatorOutcome.Done, new Reason(ReasonCodes.Removed, $"{member.Name} is still leaving"));
         return await ProgressWait.FinishAsync(parse, client, begun, now => StateOf(now, member), cancellation);
     }
 

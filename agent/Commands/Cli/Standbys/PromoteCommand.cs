@@ -92,24 +92,24 @@ internal static class PromoteCommand
         {
             var role = view.Standby?.Summary ?? "this cluster neither is a standby nor has one";
             return Refused(
-                "standby",
+                ReasonCodes.Standby,
                 $"only a standby that follows can be promoted without a loss, and {role}");
         }
 
         var closing = $"a promotion would close {StandbyView.NameOf(standby.Primary)} for writes";
         if (PromotionRisks.Joined(own.Risk, own.Caveat) is { } doubt)
         {
-            return Refused("standby-differs", $"{closing}, but {doubt}");
+            return Refused(ReasonCodes.StandbyDiffers, $"{closing}, but {doubt}");
         }
 
         var fine = new Reason(
-            "standby",
+            ReasonCodes.Standby,
             $"{closing}. Rows, settings and the way back are in order. Nothing was changed");
         return standby.Problem is { } problem
-            ? Refused("standby", $"{closing}, but {problem}")
+            ? Refused(ReasonCodes.Standby, $"{closing}, but {problem}")
             : new OperatorAnswer(OperatorOutcome.Done, fine);
 
-        static OperatorAnswer Refused(string code, string text) =>
+        static OperatorAnswer Refused(ReasonCode code, string text) =>
             new(OperatorOutcome.Refused, new Reason(code, text));
     }
 

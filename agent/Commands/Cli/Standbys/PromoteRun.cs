@@ -35,13 +35,13 @@ internal sealed class PromoteRun(
         {
             var answer = await AskAsync(request);
             var isUnknown = answer.Outcome == OperatorOutcome.Unknown;
-            var code = answer.Reason.Code;
-            var isPassing = code is "standby-behind" or "no-leader" or "not-heard" or "mysqld-down";
+            var why = answer.Reason;
+            var isPassing = why.Is(ReasonCodes.StandbyBehind, ReasonCodes.NoLeader, ReasonCodes.NotHeard, ReasonCodes.MysqldDown);
             var mayRepeat = isUnknown || isPassing;
 
             // These refusals show that no earlier request is at work. Another one may be the result of such a request.
             var isStillStandby =
-                code is "standby-behind" or "standby-incomplete" or "standby-differs" or "primary-silent";
+                why.Is(ReasonCodes.StandbyBehind, ReasonCodes.StandbyIncomplete, ReasonCodes.StandbyDiffers, ReasonCodes.PrimarySilent);
             isInDoubt = isUnknown || (isInDoubt && !isStillStandby);
             var isFinal = answer.Outcome == OperatorOutcome.Done || !(mayRepeat || isInDoubt);
             if (isFinal || cancellation.IsCancellationRequested)
@@ -77,7 +77,7 @@ internal sealed class PromoteRun(
         catch (ClientException e)
         {
             // No node has received the request.
-            var reason = new Reason("not-heard", PlainText.OneLine(e.Message));
+            var reason = new Reason(ReasonCodes.NotHeard, PlainText.OneLine(e.Message));
             return new OperatorAnswer(OperatorOutcome.Refused, reason);
         }
     }
@@ -120,7 +120,7 @@ internal sealed class PromoteRun(
                 ? $", with the commits up to {StandbyView.TextOf(until)}"
                 : "";
             var caveat = PromotionRisks.AfterPromotion(standby.Promotion?.Caveat);
-            var done = new Reason("standby", $"this cluster is the primary now{data}{caveat}");
+            var done = new Reason(ReasonCodes.Standby, $"this cluster is the primary now{data}{caveat}");
             return new OperatorAnswer(OperatorOutcome.Done, done) { Promotion = standby.Promotion };
         }
 
@@ -134,7 +134,7 @@ internal sealed class PromoteRun(
 
         var why = $"{StandbyView.NameOf(standby.Primary)} has just been promoted; "
             + "see 'mysqlha standby status'";
-        return new OperatorAnswer(OperatorOutcome.Refused, new Reason("standby", why));
+        return new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.Standby, why));
     }
 
     /// <summary>Null: no node with a leader answers.</summary>

@@ -181,7 +181,7 @@ internal static class StatusCommand
         [
             m.Maintenance is { } maintenance ? Maintained(maintenance) : null,
             m.Rebooting ? "rebooting" : null,
-            .. m.Problems.Where(p => p.Code != "maintenance").Select(p => p.Text),
+            .. m.Problems.Where(p => !p.Is(ReasonCodes.Maintenance)).Select(p => p.Text),
             m.Tags.IsEmpty ? null : $"tags: {string.Join(", ", m.Tags)}",
             m.RingKeys.Length > 1 ? KeysOf(m) : null,
             m.Doing(),

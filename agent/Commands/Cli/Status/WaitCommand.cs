@@ -69,19 +69,19 @@ internal static class WaitCommand
         var me = view.Member(view.Self);
         if (ViewText.Leader(view) is null || me is null)
         {
-            var noLeader = new Reason("no-leader", "there is no leader");
+            var noLeader = new Reason(ReasonCodes.NoLeader, "there is no leader");
             return [noLeader, .. view.Reasons, .. me?.Problems ?? []];
         }
 
         if (StandbyWaitReason(view, selfOnly) is { } unready)
         {
-            return [new Reason("standby", unready)];
+            return [new Reason(ReasonCodes.Standby, unready)];
         }
 
         if (!view.Established || !view.LeaderServes)
         {
             var text = $"epoch {view.Epoch} has a leader that takes no writes yet";
-            return [new Reason("not-established", text), .. view.Reasons];
+            return [new Reason(ReasonCodes.NotEstablished, text), .. view.Reasons];
         }
 
         var own = view.Leader == view.Self ? [] : FollowerWaitReasons(view, me);
@@ -89,9 +89,9 @@ internal static class WaitCommand
         var zones = view.Members
             .Where(m => m.Id == me.Id || (!selfOnly && IsHealthyFollower(m)))
             .Where(m => m.Readable && ServerNotes.AwaitsTimeZones(view, m))
-            .Select(m => new Reason("busy", $"{m.Name} does not have the named time zones yet"));
+            .Select(m => new Reason(ReasonCodes.Busy, $"{m.Name} does not have the named time zones yet"));
         Reason[] proxy = view.SessionsStarting
-            ? [new("busy", "its session proxy is starting")]
+            ? [new(ReasonCodes.Busy, "its session proxy is starting")]
             : [];
         return [.. own, .. obstacles, .. zones, .. proxy];
 
@@ -137,19 +137,19 @@ internal static class WaitCommand
         if (Follows(view, me))
         {
             var explained = view.Explanation?.Members.FirstOrDefault(m => m.Id == me.Id);
-            foreach (var doubt in explained?.Reasons.Where(r => r.Code == "in-doubt") ?? [])
+            foreach (var doubt in explained?.Reasons.Where(r => r.Is(ReasonCodes.InDoubt)) ?? [])
             {
                 yield return doubt;
             }
 
             if (me.LagSeconds is null)
             {
-                yield return new Reason("catching-up", "it has not caught up with the leader yet");
+                yield return new Reason(ReasonCodes.CatchingUp, "it has not caught up with the leader yet");
             }
             else if (me.LagSeconds > MaxLag.TotalSeconds)
             {
                 yield return new Reason(
-                    "lag-too-high",
+                    ReasonCodes.LagTooHigh,
                     $"it is {ViewText.Lag(me.LagSeconds)} behind, "
                     + $"{MaxLag.TotalSeconds:0} s are allowed");
             }
@@ -158,11 +158,11 @@ internal static class WaitCommand
         }
 
         yield return new Reason(
-            "does-not-follow",
+            ReasonCodes.DoesNotFollow,
             $"it does not follow the leader yet (mysqld is {ViewText.Word(me.Mysqld)})");
         if (me.Activity.Length > 0)
         {
-            yield return new Reason("busy", $"it is busy: {me.Activity}");
+            yield return new Reason(ReasonCodes.Busy, $"it is busy: {me.Activity}");
         }
 
         foreach (var problem in me.Problems)

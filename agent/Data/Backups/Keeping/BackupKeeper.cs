@@ -143,21 +143,21 @@ public sealed class BackupKeeper : IAsyncDisposable
     {
         if (_backups is null)
         {
-            return Refused("no-backups", NoBackups);
+            return Refused(ReasonCodes.NoBackups, NoBackups);
         }
 
         var readsData = request is BackupRequest or VerifyBackupsRequest;
         if (readsData && _node.View?.Standby?.AwaitsData() == true)
         {
             const string Why = "this standby is getting its data; wait until it follows its primary";
-            return Refused("standby", Why);
+            return Refused(ReasonCodes.Standby, Why);
         }
 
         try
         {
             if (_backups.Vault is not { } vault)
             {
-                return Refused("not-founded", "this node is in no cluster yet");
+                return Refused(ReasonCodes.NotFounded, "this node is in no cluster yet");
             }
 
             return request switch
@@ -165,14 +165,15 @@ public sealed class BackupKeeper : IAsyncDisposable
                 ListBackupsRequest => await ListAsync(vault, cancellation),
                 KeepKeyRequest keep => await KeepAsync(vault, keep.Answer, cancellation),
                 VerifyBackupsRequest when _copies!.FollowsGap =>
-                    Refused("backup-runs", "a base copy comes first, because the archived log has a gap; add --queue to wait for it"),
+                    Refused(
+                        ReasonCodes.BackupRuns, "a base copy comes first, because the archived log has a gap; add --queue to wait for it"),
                 VerifyBackupsRequest => _proofs!.Begin(),
                 _ => _copies!.Begin(),
             };
         }
         catch (Exception e) when (IsAboutBackups(e))
         {
-            return Refused("backups", e.Message);
+            return Refused(ReasonCodes.Backups, e.Message);
         }
     }
 
@@ -232,7 +233,7 @@ public sealed class BackupKeeper : IAsyncDisposable
         }
     }
 
-    private static OperatorAnswer Refused(string code, string why) =>
+    private static OperatorAnswer Refused(ReasonCode code, string why) =>
         new(OperatorOutcome.Refused, new Reason(code, why));
 
     /// <summary>If that fails, the next rehearsal tries again and reports why.</summary>
@@ -307,7 +308,7 @@ public sealed class BackupKeeper : IAsyncDisposable
             Proof = proof is null ? null : ProofText.View(proof),
             FailedProof = _proofs!.FailedSince(proof),
         };
-        var summary = new Reason("backups", $"{views.Length} base copies in {vault.Place}");
+        var summary = new Reason(ReasonCodes.Backups, $"{views.Length} base copies in {vault.Place}");
         return new OperatorAnswer(OperatorOutcome.Done, summary) { Backups = view };
     }
 
@@ -326,10 +327,10 @@ public sealed class BackupKeeper : IAsyncDisposable
         if (!isRight)
         {
             var why = $"the answer does not match the backup key {key}; check your copy of the key";
-            return Refused("wrong-key", why);
+            return Refused(ReasonCodes.WrongKey, why);
         }
 
-        var kept = new Reason("key-kept", $"your copy of the backup key {key} opens the backups");
+        var kept = new Reason(ReasonCodes.KeyKept, $"your copy of the backup key {key} opens the backups");
         return new OperatorAnswer(OperatorOutcome.Done, kept);
     }
 }

@@ -63,7 +63,7 @@ internal sealed class BackupProving(
         if (node.View is not { Established: true } view || (view.Leader == view.Self && !view.Standalone))
         {
             return Refused(
-                "no-follower",
+                ReasonCodes.NoFollower,
                 $"{node.Name} is not following a leader, and only a follower can pause for the"
                 + " comparison; name one with --node");
         }
@@ -71,24 +71,24 @@ internal sealed class BackupProving(
         if (!view.Standalone && view.Member(view.Self)?.Defect is { } defect)
         {
             return Refused(
-                "no-follower",
+                ReasonCodes.NoFollower,
                 $"{node.Name} needs a repair ({defect.What}); name another follower with --node");
         }
 
         if (!Take())
         {
-            return Refused("backup-runs", $"{node.Name} is busy with backups already: {turn.Doing}");
+            return Refused(ReasonCodes.BackupRuns, $"{node.Name} is busy with backups already: {turn.Doing}");
         }
 
         _ = Task.Run(() => ProveAsync(isRequested: true, node.AgentEnded));
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(
-            "proof-begun",
+            ReasonCodes.ProofBegun,
             $"{node.Name} restores the newest backup and compares it with its own tables;"
             + " 'mysqlha backup list' has the result"
             + " when that is done, and 'mysqlha compare' checks the other nodes"));
     }
 
-    private static OperatorAnswer Refused(string code, string why) =>
+    private static OperatorAnswer Refused(ReasonCode code, string why) =>
         new(OperatorOutcome.Refused, new Reason(code, why));
 
     /// <summary>Whether the newest proof is a day old, or failed an hour ago, and this is the node that makes the next one.</summary>
@@ -277,7 +277,7 @@ internal sealed class BackupProving(
             Report(ProofText.Failure(proof));
         }
 
-        node.ReportEvent(new Reason("backup-proved", ProofText.Event(proof, node.Name)));
+        node.ReportEvent(new Reason(EventCodes.BackupProved, ProofText.Event(proof, node.Name)));
     }
 
     private void RecordFailure(string why)

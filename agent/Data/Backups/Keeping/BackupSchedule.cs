@@ -30,7 +30,7 @@ internal static class BackupSchedule
     public static string GapOf(ClusterView? view)
     {
         var problems = view?.Members.SelectMany(member => member.Problems);
-        return problems?.FirstOrDefault(problem => problem.Code == "backup-gap")?.Text ?? "";
+        return problems?.FirstOrDefault(problem => problem.Is(ReasonCodes.BackupGap))?.Text ?? "";
     }
 
     /// <summary>The member whose proof comes before this node's queued one; null: none.</summary>

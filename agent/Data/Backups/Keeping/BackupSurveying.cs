@@ -88,7 +88,7 @@ internal sealed class BackupSurveying(
         foreach (var fault in _faults.Except(known).Take(3))
         {
             var text = $"{fault}; 'mysqlha backup list' shows which moments can be restored";
-            node.ReportEvent(new Reason("backups", text));
+            node.ReportEvent(new Reason(ReasonCodes.Backups, text));
         }
 
         var problem = survey.NeedsCopy && _faults is [.., var last]

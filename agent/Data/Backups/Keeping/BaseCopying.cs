@@ -82,14 +82,14 @@ internal sealed class BaseCopying(
         if (!Take())
         {
             var why = $"{node.Name} is busy with backups already: {turn.Doing}";
-            return new OperatorAnswer(OperatorOutcome.Refused, new Reason("backup-runs", why));
+            return new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.BackupRuns, why));
         }
 
         // The operator chose this node, so it is copied even if it leads, because perhaps no follower can be copied.
         _ = Task.Run(() => CopyAsync(isRequested: true, node.AgentEnded));
         var text = $"{node.Name} is making a base copy;"
             + " 'mysqlha backup list' shows it when it is complete";
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason("backup-begun", text));
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason(ReasonCodes.BackupBegun, text));
     }
 
     private static string ScratchIn(string folder) => Path.Combine(folder, "base-copy");
@@ -295,7 +295,7 @@ internal sealed class BaseCopying(
             var bytes = copy.Files.Sum(f => f.Length);
             var seconds = (copy.Ended - copy.Begun).TotalSeconds;
             BackupLog.Copied(logger, node.Name, bytes, (long)seconds);
-            node.ReportEvent(new Reason("backup-made", string.Create(
+            node.ReportEvent(new Reason(EventCodes.BackupMade, string.Create(
                 CultureInfo.InvariantCulture,
                 $"a base copy of {node.Name} is complete: {bytes >> 20} MiB in {seconds:0} s")));
             _madeFor = gap;
@@ -350,7 +350,7 @@ internal sealed class BaseCopying(
         }
         else
         {
-            node.ReportEvent(new Reason("backups", why));
+            node.ReportEvent(new Reason(EventCodes.Backups, why));
         }
     }
 

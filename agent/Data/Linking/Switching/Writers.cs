@@ -71,7 +71,8 @@ public static class Writers
         if (failed.Count > 0)
         {
             both.Node.ReportEvent(new Reason(
-                "link", $"these events are not enabled on the source: {NewNames.List(failed)}; enable them there as their definer"));
+                ReasonCodes.Link,
+                $"these events are not enabled on the source: {NewNames.List(failed)}; enable them there as their definer"));
         }
 
         if (locks.Events.IsEmpty)
@@ -83,7 +84,7 @@ public static class Writers
         if (scheduler.First != "ON")
         {
             both.Node.ReportEvent(new Reason(
-                "link", "no events run on the source; if you need them, set event_scheduler=ON there"));
+                ReasonCodes.Link, "no events run on the source; if you need them, set event_scheduler=ON there"));
         }
     }
 

@@ -199,7 +199,7 @@ internal sealed class ProxyDrain(NodeContext node)
             case Phase.Holding when IsStepDone || (due && Wait == DrainWait.Last):
                 if (Wait == DrainWait.Last && node.Now - HeldSince >= SessionRoute.ShortHold)
                 {
-                    node.Out.Event("drain-incomplete", "the switchover no longer waits for the transactions of proxies' clients");
+                    node.Out.Event(EventCodes.DrainIncomplete, "the switchover no longer waits for the transactions of proxies' clients");
                 }
 
                 Enter(Phase.Drained, node.Now + LongestHold);

@@ -58,7 +58,7 @@ internal sealed class ClusterController(NodeContext node)
             node.Observer.ForgetPlan();
             node.Reach.ForgetCutOff();
             ForgetRequests();
-            node.Out.Event("controller", $"this node is the controller (term {raft.Term})");
+            node.Out.Event(EventCodes.Controller, $"this node is the controller (term {raft.Term})");
         }
         else if (raft.Role != RaftRole.Leader && Term != 0)
         {
@@ -131,7 +131,7 @@ internal sealed class ClusterController(NodeContext node)
 
     private void WatchDeparture()
     {
-        var stuck = _decision.Reasons.Any(r => r.Code is "leaving-waits" or "voters-wait") && node.State.Leaving is not null;
+        var stuck = _decision.Reasons.Any(r => r.Is(ReasonCodes.LeavingWaits, ReasonCodes.VotersWait)) && node.State.Leaving is not null;
         DepartureStuckSince = stuck ? DepartureStuckSince ?? node.Now : null;
     }
 
@@ -180,7 +180,7 @@ internal sealed class ClusterController(NodeContext node)
         }
 
         _movedAt = node.Now;
-        node.Out.Event("controller-moves", $"{why}; {node.NameOf(to)} will become the controller");
+        node.Out.Event(EventCodes.ControllerMoves, $"{why}; {node.NameOf(to)} will become the controller");
         return true;
     }
 }

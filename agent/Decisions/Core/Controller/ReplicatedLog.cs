@@ -136,7 +136,7 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
         }
 
         _proposedIndex = node.Raft.LastIndex;
-        node.Out.Event("voters", change.Why.Text);
+        node.Out.Event(EventCodes.Voters, change.Why.Text);
         return true;
     }
 

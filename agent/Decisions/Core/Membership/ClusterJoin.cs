@@ -191,7 +191,7 @@ internal sealed class ClusterJoin(NodeContext node)
         });
         node.Log.Start(RaftPersistent.Initial);
         AnnounceCluster();
-        node.Out.Event("joined", $"this node joins cluster {welcome.ClusterId}");
+        node.Out.Event(EventCodes.Joined, $"this node joins cluster {welcome.ClusterId}");
     }
 
     public void Refused(JoinRefused refused)
@@ -199,7 +199,7 @@ internal sealed class ClusterJoin(NodeContext node)
         if (node.Raft is null && node.Local.ClusterId.Length == 0 && _joining != refused.Why)
         {
             _joining = refused.Why;
-            node.Out.Event("join-refused", refused.Why.Text);
+            node.Out.Event(EventCodes.JoinRefused, refused.Why.Text);
         }
     }
 
@@ -220,7 +220,8 @@ internal sealed class ClusterJoin(NodeContext node)
                 break;
             case var several:
                 _joining = new Reason(
-                    "two-clusters", $"the ring holds two clusters of this group, so this node joins neither: {string.Join(", ", several)}");
+                    ReasonCodes.TwoClusters,
+                    $"the ring holds two clusters of this group, so this node joins neither: {string.Join(", ", several)}");
                 break;
         }
     }
@@ -259,7 +260,7 @@ internal sealed class ClusterJoin(NodeContext node)
         node.Log.Found(ClusterState.Founded(pledge));
         AnnounceCluster();
         node.Out.Event(
-            "founded",
+            EventCodes.Founded,
             $"cluster {pledge.ClusterId} is founded with {string.Join(", ", pledge.Members.Select(m => $"{m.Name} ({m.Address.Host})"))}");
     }
 
@@ -279,7 +280,7 @@ internal sealed class ClusterJoin(NodeContext node)
         }
 
         _nextAsk = node.Now + AskEvery;
-        _joining ??= new Reason("joining", $"this node asks to join cluster {cluster}");
+        _joining ??= new Reason(ReasonCodes.Joining, $"this node asks to join cluster {cluster}");
         var hasData = node.Raft is null && (node.Options.Adopts || node.Mysqld.State != MysqldState.Absent);
         var ask = new JoinRequest(cluster, new Newcomer(new MemberInfo(node.Self, node.Options.Name, node.Options.Address), hasData));
         foreach (var member in node.Gossip.Members.Where(m => m.Status == MemberStatus.Alive && m.Facts.ClusterId == cluster))
@@ -292,11 +293,11 @@ internal sealed class ClusterJoin(NodeContext node)
     private PeerMessage Welcome(JoinRequest ask, bool votes) =>
         ask.Newcomer.HasData
             ? new JoinRefused(node.Local.ClusterId, new Reason(
-                "data-without-record", "this member has MySQL data, but its record of the cluster is "
+                ReasonCodes.DataWithoutRecord, "this member has MySQL data, but its record of the cluster is "
                 + "lost: empty its data directory completely, and it joins as a new node"))
         : votes && node.Options.Rules.RefuseForgetfulVoters
             ? new JoinRefused(node.Local.ClusterId, new Reason(
-                "vote-without-record", "this member votes, but its record of the cluster, with its "
+                ReasonCodes.VoteWithoutRecord, "this member votes, but its record of the cluster, with its "
                 + "votes and acknowledgements, is lost: empty its data directory, including node-id, and it joins as a new node"))
         : new JoinAccepted(node.Local.ClusterId, node.Local.ClusterSecret) { Zone = node.Local.Zone, Collation = node.Local.Collation };
 

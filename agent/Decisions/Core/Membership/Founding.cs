@@ -30,10 +30,11 @@ internal sealed class Founding(CoreOptions options)
     public Reason Waiting
     {
         get => _hasOlderAgent
-            ? new("founding", "the adopted data has settings that an older agent cannot begin with; upgrade the agents of all nodes")
+            ? new(ReasonCodes.Founding,
+                "the adopted data has settings that an older agent cannot begin with; upgrade the agents of all nodes")
             : field;
         private set;
-    } = new("waiting-for-quorum", "this node is looking for the other members");
+    } = new(ReasonCodes.WaitingForQuorum, "this node is looking for the other members");
 
     public Instant NextDeadline => _nextTry;
 
@@ -58,14 +59,14 @@ internal sealed class Founding(CoreOptions options)
 
         if (options.CannotFound is { } why)
         {
-            Waiting = new Reason("standby", $"this node can only join a cluster that exists, because {why}");
+            Waiting = new Reason(ReasonCodes.Standby, $"this node can only join a cluster that exists, because {why}");
             return (local, [], null);
         }
 
         if (unfounded.Count == 1 && options.Seeds.IsEmpty && options.Voters > 1)
         {
             Waiting = new Reason(
-                "waits-to-be-added",
+                ReasonCodes.WaitsToBeAdded,
                 $"this node waits to be added: run 'mysqlha add {options.Address.Host}' on a node of the cluster;"
                 + $" or, for a new cluster, start {options.Voters - 1} more agents with --peer {options.Address.Host}");
             return (local, [], null);
@@ -73,7 +74,7 @@ internal sealed class Founding(CoreOptions options)
 
         if (unfounded.Count < options.Voters)
         {
-            Waiting = new Reason("waiting-for-quorum", $"{unfounded.Count} of {options.Voters}: waiting for a quorum");
+            Waiting = new Reason(ReasonCodes.WaitingForQuorum, $"{unfounded.Count} of {options.Voters}: waiting for a quorum");
             return (local, [], null);
         }
 
@@ -81,7 +82,8 @@ internal sealed class Founding(CoreOptions options)
         if (adopters.Count > 1)
         {
             var who = string.Join(" and ", adopters.Select(m => $"{m.Facts.Name} ({m.Address.Host})"));
-            Waiting = new Reason("data-differs", $"{who} each bring data of their own (--adopt), but a cluster begins with one node's data:"
+            Waiting = new Reason(
+                ReasonCodes.DataDiffers, $"{who} each bring data of their own (--adopt), but a cluster begins with one node's data:"
                 + " move it away on all but one of them and start these without --adopt");
             return (local, [], null);
         }
@@ -90,7 +92,7 @@ internal sealed class Founding(CoreOptions options)
         if (chosen[0].Id != options.Self)
         {
             Waiting = new Reason(
-                "waiting-for-founder",
+                ReasonCodes.WaitingForFounder,
                 $"{unfounded.Count} of {options.Voters}: waiting for {chosen[0].Facts.Name} ({chosen[0].Address.Host})"
                 + " to found the cluster" + (_disagrees ? "; give both nodes the same 'standby-of'" : ""));
             return (local, [], null);
@@ -169,7 +171,8 @@ internal sealed class Founding(CoreOptions options)
         }
 
         Waiting = new Reason(
-            "founding", $"this node is founding the cluster; waiting for {string.Join(", ", missing.Select(m => m.Address.Host))}");
+            ReasonCodes.Founding,
+            $"this node is founding the cluster; waiting for {string.Join(", ", missing.Select(m => m.Address.Host))}");
         if (now - _began > Timeout)
         {
             // Nothing was founded, and only this node could have founded it. So it may choose a new set, without members that are gone.
@@ -187,7 +190,7 @@ internal sealed class Founding(CoreOptions options)
     {
         var founder = Founder(pledge);
         Waiting = new Reason(
-            "founding",
+            ReasonCodes.Founding,
             $"this node agreed to found a cluster with {pledge.Members.Single(m => m.Id == founder).Address.Host};"
             + " waiting for its confirmation");
         return (local, [(founder, new FoundingQuery(pledge.ClusterId))], null);

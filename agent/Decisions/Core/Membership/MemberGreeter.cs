@@ -71,7 +71,7 @@ internal sealed class MemberGreeter(NodeContext node)
         {
             return late
                 ? OperatorRequestHandler.Refused(
-                    "no-answer",
+                    ReasonCodes.NoAnswer,
                     $"no agent answered at {add.Host}:{add.Port} (udp). Check that it runs and that packets get through;"
                     + " with topology standalone it does not answer")
                 : null;
@@ -91,24 +91,25 @@ internal sealed class MemberGreeter(NodeContext node)
 
     private Reason? Obstacle(MemberRecord there) =>
         there.Facts.Group != node.Options.Group.Group
-            ? new Reason("other-group", $"{Name(there)} belongs to the group {there.Facts.Group}, not {node.Options.Group.Group}")
+            ? new Reason(ReasonCodes.OtherGroup, $"{Name(there)} belongs to the group {there.Facts.Group}, not {node.Options.Group.Group}")
         : node.State.Removed.TryGetValue(there.Id, out var removed)
-            ? new Reason("removed", $"{Name(there)} was removed from the cluster ({removed.Reason}): stop its agent, empty its data"
+            ? new Reason(
+                ReasonCodes.Removed, $"{Name(there)} was removed from the cluster ({removed.Reason}): stop its agent, empty its data"
                 + " directory, start it, and add it again")
         : there.Facts.ClusterId.Length > 0 && there.Facts.ClusterId != node.Local.ClusterId
-            ? new Reason("other-cluster", $"{Name(there)} belongs to another cluster ({there.Facts.ClusterId}):"
+            ? new Reason(ReasonCodes.OtherCluster, $"{Name(there)} belongs to another cluster ({there.Facts.ClusterId}):"
                 + " start it with an empty data directory, then add it again")
         : null;
 
     private OperatorAnswer? DoesNotAsk(MemberRecord there, AddRequest add, TimeSpan since, bool late) =>
         late && OtherClusters() is { Length: > 0 } others
             ? OperatorRequestHandler.Refused(
-                "two-clusters", $"{Name(there)} does not ask to join: its ring contains another cluster of the group"
+                ReasonCodes.TwoClusters, $"{Name(there)} does not ask to join: its ring contains another cluster of the group"
                 + $" {node.Options.Group.Group} too ({others}), and a node joins neither of two. It joins by itself when the agents of"
                 + " the other cluster are stopped or have their own ring key")
         : since >= OperatorRequestHandler.Timeout
             ? OperatorRequestHandler.Refused(
-                "does-not-ask", $"{Name(there)} answers, but has not asked to join for {since.TotalSeconds:0} s:"
+                ReasonCodes.DoesNotAsk, $"{Name(there)} answers, but has not asked to join for {since.TotalSeconds:0} s:"
                 + $" 'mysqlha status --address {add.Host}' shows what it waits for")
         : null;
 

@@ -73,9 +73,10 @@ internal sealed class MemberIdentities(Timing timing)
     public long RefusedRun(NodeId node) => _senders[node].RefusedRun;
 
     private static Reason WentBack =>
-        new Reason("disk-went-back", "its disk was set back to an older copy, so it has forgotten votes, promises and acknowledgements");
+        new Reason(
+            ReasonCodes.DiskWentBack, "its disk was set back to an older copy, so it has forgotten votes, promises and acknowledgements");
 
-    private static Reason Twins => new Reason("twins", "two agents use its id, as after a disk was copied to another machine");
+    private static Reason Twins => new Reason(ReasonCodes.Twins, "two agents use its id, as after a disk was copied to another machine");
 
     /// <summary>
     /// Whether the member has forgotten something. All these values are on its disk before they are reported, and never decrease.

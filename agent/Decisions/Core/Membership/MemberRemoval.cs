@@ -16,8 +16,10 @@ internal sealed class MemberRemoval(NodeContext node)
     public IEnumerable<Reason> Distrusted =>
         from refused in node.Identities.Refused
         where node.IsMember(refused.Node)
-        select new Reason(
-            refused.Why.Code, $"{node.NameOf(refused.Node)}: {refused.Why.Text}. Neither its votes nor its promises count. {StartAnew}");
+        select refused.Why with
+        {
+            Text = $"{node.NameOf(refused.Node)}: {refused.Why.Text}. Neither its votes nor its promises count. {StartAnew}",
+        };
 
     /// <summary>
     /// Whether a message is ignored because its sender no longer counts. Its reports are still read, because they show when the problem is
@@ -65,7 +67,7 @@ internal sealed class MemberRemoval(NodeContext node)
         node.Leases.Drop();
         node.Reports.Clear();
         node.Join.ForgetNewcomers();
-        node.Out.Event("removed", notice.Code.Length > 0
+        node.Out.Event(EventCodes.Removed, notice.Code.Length > 0
             ? $"the other members no longer accept this node: {notice.Why}"
             : $"this node was removed from the cluster: {notice.Why}");
     }

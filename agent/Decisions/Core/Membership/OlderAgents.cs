@@ -23,7 +23,7 @@ internal sealed class OlderAgents(NodeContext node)
     public bool Has(NodeId member) => _versions.ContainsKey(member);
 
     public IEnumerable<Reason> ProblemsOf(NodeId member) => _versions.TryGetValue(member, out var version)
-        ? [new Reason(MemberAlarms.OlderAgent, $"runs agent {version}, which is too old to share a ring with this one; {Step}")]
+        ? [new Reason(ReasonCodes.OlderAgent, $"runs agent {version}, which is too old to share a ring with this one; {Step}")]
         : [];
 
     /// <summary>Whether a message is ignored. Each report decides anew, so a member counts again when it is upgraded.</summary>

@@ -76,10 +76,10 @@ internal sealed class RingMembers(NodeContext node)
         {
             node.Routing.MembersChanged();
             var text = $"{change.After.Facts.Name} ({change.After.Address.Host}) {change.Reason}";
-            node.Out.Event("member-" + change.After.Status.ToString().ToLowerInvariant(), text, change.After.Id);
+            node.Out.Event(EventOf(change.After.Status), text, change.After.Id);
             if (IsOfAnotherCluster(change.After))
             {
-                node.Out.Event("other-cluster", DescribeStranger(change.After), change.After.Id);
+                node.Out.Event(EventCodes.OtherCluster, DescribeStranger(change.After), change.After.Id);
             }
         }
     }
@@ -93,6 +93,15 @@ internal sealed class RingMembers(NodeContext node)
             node.Gossip.SetFacts(node.Now, node.Gossip.Self.Facts with { Leads = leads });
         }
     }
+
+    private static EventCode EventOf(MemberStatus status) => status switch
+    {
+        MemberStatus.Alive => EventCodes.MemberAlive,
+        MemberStatus.Suspect => EventCodes.MemberSuspect,
+        MemberStatus.Confirmed => EventCodes.MemberConfirmed,
+        MemberStatus.Departed => EventCodes.MemberDeparted,
+        _ => throw new ArgumentOutOfRangeException(nameof(status)),
+    };
 
     private bool IsNews(MemberChange change) =>
         (IsOfThisGroup(change.After) || (change.Before is { } before && IsOfThisGroup(before))) && !OnlyLeadershipChanged(change);

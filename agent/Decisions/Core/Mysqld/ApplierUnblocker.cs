@@ -29,7 +29,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
         {
             _killedInEpoch = node.CurrentEpoch; // at most once per epoch, in case the restart does not help
             _ = node.Mysql.Kill(new Reason(
-                "applier-stands",
+                ReasonCodes.ApplierStands,
                 "the applier waits for a lock that no client session holds,"
                     + " and a change of leader waits for the applier"));
             return;
@@ -62,7 +62,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
         {
             foreach (var session in done.Result.Sessions.Where(s => before.All(b => b.Id != s.Id)))
             {
-                node.Out.Event("applier-blocked", $"the applier waits for a lock of {session}");
+                node.Out.Event(EventCodes.ApplierBlocked, $"the applier waits for a lock of {session}");
             }
         }
 

@@ -150,12 +150,12 @@ internal sealed class BinlogPurger(NodeContext node)
         _next = node.Now + (done.Result.Ok ? Every : EveryRefused);
         if (done.Result.Failure is { } why)
         {
-            node.Out.Event("effect-failed", $"purging binary logs failed: {why.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"purging binary logs failed: {why.Text}");
         }
         else if (done.Result.Freed > 0)
         {
             node.Out.Event(
-                "logs-purged",
+                EventCodes.LogsPurged,
                 $"{Problem}: {done.Result.Freed >> 20} MiB of binary logs were purged early");
         }
 
@@ -166,12 +166,12 @@ internal sealed class BinlogPurger(NodeContext node)
     {
         if (result.Failure is { } why && why != _lastFailure)
         {
-            node.Out.Event("effect-failed", $"purging binary logs failed: {why.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"purging binary logs failed: {why.Text}");
         }
         else if (result.Freed > 0)
         {
             node.Out.Event(
-                "logs-purged",
+                EventCodes.LogsPurged,
                 $"the disk is full: {result.Freed >> 20} MiB of binary logs were purged while mysqld was down");
         }
 

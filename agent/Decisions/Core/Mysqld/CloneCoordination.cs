@@ -38,9 +38,9 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
         var needs = act switch
         {
             MysqldAction.Reseed or MysqldAction.Discard => true,
-            MysqldAction.Hold { Why.Code: "no-donor" or "donor-commits" } => true,
+            MysqldAction.Hold hold when hold.Why.Is(ReasonCodes.NoDonor, ReasonCodes.DonorCommits) => true,
             MysqldAction.Follow or MysqldAction.Promote => false,
-            MysqldAction.Hold { Why.Code: "paused" or "maintenance" or "not-cloneable" } => false,
+            MysqldAction.Hold hold when hold.Why.Is(ReasonCodes.Paused, ReasonCodes.Maintenance, ReasonCodes.NotCloneable) => false,
             _ => NeedsClone,
         };
         if (needs != NeedsClone)

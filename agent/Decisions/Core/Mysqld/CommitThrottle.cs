@@ -83,7 +83,7 @@ internal sealed class CommitThrottle(NodeContext node)
     {
         if (_delay == 0 || (microseconds == 0 && _delay > 0))
         {
-            node.Out.Event("flow-control", microseconds == 0
+            node.Out.Event(EventCodes.FlowControl, microseconds == 0
                 ? "the followers keep up: commits are not delayed any more"
                 : $"every follower is more than {node.Options.FlowControl.TotalSeconds:0} s behind:"
                     + " commits are delayed until they keep up");

@@ -64,7 +64,7 @@ internal sealed class CommitTransfer(NodeContext node)
         _reading = null;
         if (done.Result.Failure is { } why)
         {
-            node.Out.Event("effect-failed", $"passing the last commits to {node.NameOf(to)} failed: {why.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"passing the last commits to {node.NameOf(to)} failed: {why.Text}");
         }
         else
         {
@@ -90,7 +90,8 @@ internal sealed class CommitTransfer(NodeContext node)
         }
 
         node.Out.Event(
-            "duty", $"this node fetches the last {response.Sent.Count} transactions from {node.NameOf(from)}, which is far behind");
+            EventCodes.Duty,
+            $"this node fetches the last {response.Sent.Count} transactions from {node.NameOf(from)}, which is far behind");
         _ = node.Mysql.Begin(new ReceiveCommits(node.Mysqld.NextId(), response.Sent, response.Events));
     }
 }

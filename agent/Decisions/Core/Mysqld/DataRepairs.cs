@@ -46,7 +46,7 @@ internal sealed class DataRepairs(NodeContext node)
             is MysqldState.Absent or MysqldState.Initialising or MysqldState.Cloning;
         if (isNew && !blamesLeadersRows && !hasNoData)
         {
-            node.Out.Event("data-defect", found.What);
+            node.Out.Event(EventCodes.DataDefect, found.What);
             Keep(node.Local with { Defect = defect });
         }
     }
@@ -65,7 +65,7 @@ internal sealed class DataRepairs(NodeContext node)
         if (node.Local.ReinitAsked)
         {
             node.Out.Event(
-                "effect-failed",
+                EventCodes.EffectFailed,
                 "the requested clone is dropped, because this node has to lead;"
                     + " switch over and ask again");
         }
@@ -118,7 +118,7 @@ internal sealed class DataRepairs(NodeContext node)
 
     private void Repaired(string how)
     {
-        node.Out.Event("repaired", $"{how}; the defect was: {node.Local.Defect?.What}");
+        node.Out.Event(EventCodes.Repaired, $"{how}; the defect was: {node.Local.Defect?.What}");
         Failures = 0;
         Keep(node.Local with { Defect = null, Repairing = false });
     }

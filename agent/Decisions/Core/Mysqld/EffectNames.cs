@@ -6,7 +6,8 @@ namespace MySqlHa.Core;
 internal static class EffectNames
 {
     public static readonly Reason SlowCleanup = new(
-        "unknown", "the cleanup after the change of leader is slow; clients do not wait for it, and the agent tries again, so do nothing");
+        ReasonCodes.Unknown,
+        "the cleanup after the change of leader is slow; clients do not wait for it, and the agent tries again, so do nothing");
 
     public static string Of(Effect effect) => effect switch
     {
@@ -51,7 +52,8 @@ internal static class EffectNames
     /// <summary>The failure of an effect as the status shows it. One without a known outcome gets its purpose and advice.</summary>
     public static Reason? ProblemOf(Effect effect, Reason? failure) => failure switch
     {
-        not { Code: "unknown" } => failure,
+        null => null,
+        _ when !failure.Is(ReasonCodes.Unknown) => failure,
         _ when effect is ForgetSource => SlowCleanup,
         _ => failure with { Text = $"{Of(effect)}: {failure.Text.TrimEnd('.')}. If this stays, check the node's load and disk" },
     };

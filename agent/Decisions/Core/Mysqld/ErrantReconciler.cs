@@ -80,7 +80,7 @@ internal sealed class ErrantReconciler(NodeContext node)
 
         if (done.Result.Failure is { } why)
         {
-            node.Out.Event("effect-failed", $"handling errant transactions failed: {why.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"handling errant transactions failed: {why.Text}");
         }
 
         // These were written by a leader without followers, or right before this node led. A client may have been told, so the leader

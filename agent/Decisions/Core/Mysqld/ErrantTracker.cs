@@ -143,7 +143,7 @@ internal sealed class ErrantTracker
         else
         {
             _passing = 0;
-            EndedOtherwise = result.Failure is { Code: "ended-otherwise" } why ? why.Text : "";
+            EndedOtherwise = result.Failure is { } why && why.Is(ReasonCodes.EndedOtherwise) ? why.Text : "";
         }
 
         _heldUntil = result.Ok ? _heldUntil : retryAt;

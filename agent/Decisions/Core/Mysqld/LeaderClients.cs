@@ -75,7 +75,7 @@ internal sealed class LeaderClients(NodeContext node)
 
         if (_watch.LongCommit is { } large)
         {
-            node.Out.Event("large-commit", large.ToString());
+            node.Out.Event(EventCodes.LargeCommit, large.ToString());
         }
 
         if (before.ClearFor != _watch.ClearFor || !before.Sessions.Select(s => s.Id).SequenceEqual(_watch.Sessions.Select(s => s.Id)))
@@ -90,7 +90,7 @@ internal sealed class LeaderClients(NodeContext node)
     {
         foreach (var session in result.Sessions.Where(which))
         {
-            node.Out.Event("session-ended", $"{session}: ended, because {why}");
+            node.Out.Event(EventCodes.SessionEnded, $"{session}: ended, because {why}");
         }
     }
 }

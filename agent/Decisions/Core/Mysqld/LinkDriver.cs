@@ -62,7 +62,8 @@ internal sealed class LinkDriver(NodeContext node)
                 from,
                 ask,
                 OperatorRequestHandler.Refused(
-                    "not-heard", $"a link has to wait for members that are not heard: {string.Join(", ", unheard)}; start or remove them"));
+                    ReasonCodes.NotHeard,
+                    $"a link has to wait for members that are not heard: {string.Join(", ", unheard)}; start or remove them"));
         }
         else if (_call is not null || node.State.Switchover is not null)
         {
@@ -202,12 +203,12 @@ internal sealed class LinkDriver(NodeContext node)
     }
 
     private static OperatorAnswer Refused(string why) =>
-        OperatorRequestHandler.Refused("link", why);
+        OperatorRequestHandler.Refused(ReasonCodes.Link, why);
 
     private static OperatorAnswer Unknown() => new(
         OperatorOutcome.Unknown,
         new Reason(
-            "link",
+            ReasonCodes.Link,
             "the step has not ended yet, and will be finished or undone; see 'mysqlha link status'"));
 
     private void Proceed()
@@ -304,7 +305,7 @@ internal sealed class LinkDriver(NodeContext node)
     {
         if (progress is { Problem: { } problem } && problem != Progress?.Problem)
         {
-            node.Out.Event("link", problem);
+            node.Out.Event(EventCodes.Link, problem);
         }
 
         _progress = progress is null || Link is null
@@ -333,7 +334,7 @@ internal sealed class LinkDriver(NodeContext node)
                 ? FormattableString.Invariant(
                     $"; writes paused for {(node.Now - call.Since).TotalSeconds:0.00} s")
                 : "";
-            var done = OperatorRequestHandler.Done("link", LinkView.SummaryOf(link) + paused);
+            var done = OperatorRequestHandler.Done(ReasonCodes.Link, LinkView.SummaryOf(link) + paused);
             Answer(call.Result ?? done with { Findings = call.Findings });
         }
     }

@@ -84,8 +84,8 @@ internal sealed class MysqldEffects(NodeContext node)
         }
 
         var before = Reported(node.Mysqld.Status);
-        var isKnownRollback = node.Mysqld.Problem?.Code == EffectResult.RollingBack
-            && done.Result.Failure?.Code == EffectResult.RollingBack;
+        var isKnownRollback = node.Mysqld.Problem?.Is(ReasonCodes.RollingBack) == true
+            && done.Result.FailedWith(ReasonCodes.RollingBack);
         var ended = node.Mysqld.Ended(done.Id, done.Result, node.Now);
         WatchCatchingUp();
         if (ended is not null || before != Reported(node.Mysqld.Status)
@@ -113,13 +113,13 @@ internal sealed class MysqldEffects(NodeContext node)
 
     private void LogFailure(string what, EffectResult result)
     {
-        if (result.Failure is { Code: EffectResult.RollingBack } rollback)
+        if (result.Failure is { } rollback && rollback.Is(ReasonCodes.RollingBack))
         {
-            node.Out.Event("duty", rollback.Text);
+            node.Out.Event(EventCodes.Duty, rollback.Text);
         }
         else if (result.Failure is { } why)
         {
-            node.Out.Event("effect-failed", $"{what} failed: {why.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"{what} failed: {why.Text}");
         }
     }
 
@@ -136,7 +136,7 @@ internal sealed class MysqldEffects(NodeContext node)
                 break;
             case FollowSource when !result.Set.IsEmpty:
                 node.Out.Event(
-                    "relay-log-lost",
+                    EventCodes.RelayLogLost,
                     $"{result.Set.Count} received transactions were deleted with the relay log; they are fetched again");
                 node.Mysql.DoubtAckHistory();
                 break;
@@ -196,9 +196,9 @@ internal sealed class MysqldEffects(NodeContext node)
                     Settings = result.Ok ? node.Local.Settings.TriedAgain() : node.Local.Settings, // they may depend on the data
                 });
                 break;
-            case StopReceiving when result.Failure is { Code: "unknown" } && ++_failedStops < MaxStops && node.Options.Rules.RetrySlowStop:
+            case StopReceiving when result.FailedWith(ReasonCodes.Unknown) && ++_failedStops < MaxStops && node.Options.Rules.RetrySlowStop:
                 break; // the stop is retried; nothing was promised yet
-            case DropRelayLog when result.Failure is { Code: EffectResult.RollingBack }:
+            case DropRelayLog when result.FailedWith(ReasonCodes.RollingBack):
                 break; // it is repeated
             case StopReceiving or PromoteServer or DemoteServer or DropRelayLog when !result.Ok:
                 // It is unknown whether the effect took place. A dead mysqld neither receives nor writes.
@@ -213,7 +213,7 @@ internal sealed class MysqldEffects(NodeContext node)
         var hasOtherCluster = node.State.Standby is not null || node.Turns.Seen?.Generation > 0;
         if (!(promote.ReadOnly && hasOtherCluster))
         {
-            node.Out.Event("promoted", $"this node's mysqld is writable in epoch {promote.Epoch}", epoch: promote.Epoch);
+            node.Out.Event(EventCodes.Promoted, $"this node's mysqld is writable in epoch {promote.Epoch}", epoch: promote.Epoch);
         }
     }
 
@@ -222,7 +222,7 @@ internal sealed class MysqldEffects(NodeContext node)
         if (_followed != (follow.Epoch, follow.Leader.Id))
         {
             _followed = (follow.Epoch, follow.Leader.Id);
-            node.Out.Event("follows", $"this node follows {follow.Leader.Name} in epoch {follow.Epoch}", epoch: follow.Epoch);
+            node.Out.Event(EventCodes.Follows, $"this node follows {follow.Leader.Name} in epoch {follow.Epoch}", epoch: follow.Epoch);
         }
 
         AttachedAt = node.Reporter.NextStamp;
@@ -234,7 +234,7 @@ internal sealed class MysqldEffects(NodeContext node)
         if (result.Archived is { } cut)
         {
             node.Out.Event(
-                "rewound",
+                EventCodes.Rewound,
                 $"{cut.Transactions.Count} unacknowledged transactions are archived in {cut.Path} and removed from the binary log");
         }
 
@@ -254,7 +254,8 @@ internal sealed class MysqldEffects(NodeContext node)
             && held.Contains(old.Set) ? AckHistory.Complete : _promiseHistory;
         node.KeepLocal(node.Local with { Promise = new Promise(epoch, held, node.Options.BootId, receipts), Errant = node.Errants.Known });
         node.Out.Event(
-            "promised", $"this node promised to accept nothing more from epochs up to {epoch}; it holds {held.Count} transactions");
+            EventCodes.Promised,
+            $"this node promised to accept nothing more from epochs up to {epoch}; it holds {held.Count} transactions");
         node.Reporter.ReportSoon();
     }
 
@@ -312,7 +313,7 @@ internal sealed class MysqldEffects(NodeContext node)
             node.Mysqld.SetRole(MysqldRole.Leading, led);
             var established = !node.Options.Rules.ProveAdoptedEpoch || node.State.Epochs.Any(e => e.Number == led && e.Established);
             MarkerAcknowledged = established ? led : 0;
-            node.Out.Event("adopted", $"mysqld runs and is writable in epoch {led}; this agent takes it over");
+            node.Out.Event(EventCodes.Adopted, $"mysqld runs and is writable in epoch {led}; this agent takes it over");
         }
     }
 }

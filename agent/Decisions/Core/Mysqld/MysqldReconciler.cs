@@ -18,7 +18,7 @@ internal sealed class MysqldReconciler(NodeContext node)
     private Instant _nextMarker = Instant.Zero;
 
     /// <summary>What this node does with its mysqld, or what it waits for.</summary>
-    public Reason Reason { get; private set; } = new("starting", "the agent starts");
+    public Reason Reason { get; private set; } = new(ReasonCodes.Starting, "the agent starts");
 
     /// <summary>The progress of a long effect, as text; empty: none is under way.</summary>
     public string Activity { get; set; } = "";
@@ -37,17 +37,18 @@ internal sealed class MysqldReconciler(NodeContext node)
         {
             _decidedOn = observed;
             _act = Preconditions.Checked(MysqldPolicy.Decide(observed), observed);
-            _surplusSince = _act.Why.Code == "surplus-seen" ? _surplusSince ?? node.Now : null;
+            _surplusSince = _act.Why.Is(ReasonCodes.SurplusSeen) ? _surplusSince ?? node.Now : null;
             _heldCommits = Fencing.HeldByAckers(observed);
             _ackersHoldSince = _heldCommits.IsEmpty ? null : _ackersHoldSince ?? node.Now;
             node.Repairs.Observe(observed);
         }
 
         var act = _act;
-        if (act.Why.Code is not ("busy" or "marker" or "access" or "events" or "forget-source") && act.Why != Reason)
+        if (!act.Why.Is(ReasonCodes.Busy, ReasonCodes.Marker, ReasonCodes.Access, ReasonCodes.Events, ReasonCodes.ForgetSource)
+            && act.Why != Reason)
         {
             Reason = act.Why;
-            node.Out.Event("duty", act.Why.Text);
+            node.Out.Event(EventCodes.Duty, act.Why.Text);
         }
 
         node.Clones.Decided(act);
@@ -107,7 +108,7 @@ internal sealed class MysqldReconciler(NodeContext node)
             return false;
         }
 
-        node.Out.Event("fence", $"the agent is killing mysqld: {why.Text}");
+        node.Out.Event(EventCodes.Fence, $"the agent is killing mysqld: {why.Text}");
         Begin(new KillMysqld(node.Mysqld.NextId(), why));
         return true;
     }

@@ -57,7 +57,7 @@ internal sealed class RoomKeeper(NodeContext node)
     {
         if (done.Id == _ending && done.Result.Failure is { } why)
         {
-            node.Out.Event("effect-failed", $"ending the clients that fill the disk failed: {why.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"ending the clients that fill the disk failed: {why.Text}");
         }
 
         if (_search is not { } search || search.Id != done.Id)
@@ -73,7 +73,7 @@ internal sealed class RoomKeeper(NodeContext node)
         }
         else
         {
-            node.Out.Event("effect-failed", $"finding the clients that fill the disk failed: {done.Result.Failure?.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"finding the clients that fill the disk failed: {done.Result.Failure?.Text}");
             _endedAt.Clear();
         }
 
@@ -91,8 +91,8 @@ internal sealed class RoomKeeper(NodeContext node)
         }
 
         var why = $"the disk had only {use.Free / DiskSpace.MiB} MiB free; enlarge it, or do this work in smaller parts";
-        Record(remedy.Statements, "statement-ended", $"its statement was ended, because {why}");
-        Record(remedy.Sessions, "session-ended", $"ended, because {why}");
+        Record(remedy.Statements, EventCodes.StatementEnded, $"its statement was ended, because {why}");
+        Record(remedy.Sessions, EventCodes.SessionEnded, $"ended, because {why}");
         if (!remedy.IsEmpty)
         {
             _ending = node.Mysqld.NextId();
@@ -108,7 +108,7 @@ internal sealed class RoomKeeper(NodeContext node)
 
     private void BePatient(TimeSpan time) => _patientUntil = RanOutForLong ? Instant.Zero : node.Now + time;
 
-    private void Record(ImmutableArray<ClientSession> sessions, string code, string what)
+    private void Record(ImmutableArray<ClientSession> sessions, EventCode code, string what)
     {
         foreach (var session in sessions)
         {

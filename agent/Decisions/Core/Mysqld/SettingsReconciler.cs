@@ -29,7 +29,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         HasOtherZone = Defaults.NeedsRestart && !IsRefusedHere,
         PendingRestart = PendingRestart,
         Own = [.. node.State.Settings.Values.Keys.Where(node.Options.OwnSettings.Contains)],
-        Problems = [.. Problems().Where(p => p.Code != "restart-pending")],
+        Problems = [.. Problems().Where(p => !p.Is(ReasonCodes.RestartPending))],
     };
 
     /// <summary>The cluster's settings without those that this node's own configuration sets.</summary>
@@ -90,7 +90,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (after.Refused != before.Refused)
         {
             node.Out.Event(
-                "configuration-refused",
+                EventCodes.ConfigurationRefused,
                 $"mysqld does not start with version {after.Refused} of the configuration"
                 + $" and is started with version {after.Good.Version} again: "
                     + after.RefusedBecause);
@@ -141,7 +141,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (_trials.Remove(done.Id, out var asked))
         {
             ImmutableArray<Reason> against = done.Result.Failure is { } why
-                ? [new Reason("not-tried", $"the leader could not try the settings: {why.Text}")]
+                ? [new Reason(ReasonCodes.NotTried, $"the leader could not try the settings: {why.Text}")]
                 : done.Result.NotTaken;
             node.Send(asked.From, new SettingsTrialResult(asked.Token, against, done.Result.AtStartOnly));
             return true;
@@ -157,12 +157,12 @@ internal sealed class SettingsReconciler(NodeContext node)
         node.Reporter.ReportSoon();
         if (!_tracker.PendingRestart.IsEmpty && !_tracker.PendingRestart.SequenceEqual(pending))
         {
-            node.Out.Event("restart-pending", $"mysqld has to be restarted to apply {string.Join(", ", _tracker.PendingRestart)}");
+            node.Out.Event(EventCodes.RestartPending, $"mysqld has to be restarted to apply {string.Join(", ", _tracker.PendingRestart)}");
         }
 
         foreach (var problem in _tracker.Problems.Except(problems))
         {
-            node.Out.Event("effect-failed", $"changing a setting failed: {problem.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"changing a setting failed: {problem.Text}");
         }
 
         return true;
@@ -174,7 +174,8 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (node.Raft?.Leader != from || node.Mysqld is not { State: MysqldState.Running, Status: not null } || _trials.Count >= MaxTrials)
         {
             node.Send(from, new SettingsTrialResult(
-                ask.Token, [new Reason("not-tried", "the leader's mysqld does not run, or is checking other settings; try again")], []));
+                ask.Token, [new Reason(ReasonCodes.NotTried, "the leader's mysqld does not run, or is checking other settings; try again")],
+                []));
             return;
         }
 
@@ -189,7 +190,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (IsRefusedHere && !node.Mysqld.Starts.CannotStart)
         {
             yield return new Reason(
-                "configuration-refused",
+                ReasonCodes.ConfigurationRefused,
                 $"mysqld does not start with version {node.Local.Settings.Refused} of the configuration, so it runs with version "
                     + $"{node.Local.Settings.Begun.Version}: {node.Local.Settings.RefusedBecause}");
         }
@@ -206,7 +207,7 @@ internal sealed class SettingsReconciler(NodeContext node)
 
         if (PendingRestart is { IsEmpty: false } pending)
         {
-            yield return new Reason("restart-pending", $"a restart of mysqld is pending for {string.Join(", ", pending)}");
+            yield return new Reason(ReasonCodes.RestartPending, $"a restart of mysqld is pending for {string.Join(", ", pending)}");
         }
     }
 

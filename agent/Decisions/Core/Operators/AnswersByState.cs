@@ -11,15 +11,15 @@ internal static class AnswersByState
     public static OperatorAnswer? DoneBy(OperatorRequest request, ClusterState state) => request switch
     {
         VotersRequest voters when state.VotersTarget == voters.Count =>
-            Done("voters", $"the cluster will have {voters.Count} voters; 'mysqlha status' shows the progress"),
+            Done(ReasonCodes.Voters, $"the cluster will have {voters.Count} voters; 'mysqlha status' shows the progress"),
         RemoveRequest { DryRun: false } remove when state.Removed.TryGetValue(remove.Node, out var removed) =>
-            Done("removed", $"{removed.Name} ({removed.Host}) is no longer a member; its data is left alone"),
+            Done(ReasonCodes.Removed, $"{removed.Name} ({removed.Host}) is no longer a member; its data is left alone"),
         AddRequest add when state.Members.Values.FirstOrDefault(m => m.Address.Host == add.Host && m.Address.RingPort == add.Port)
             is { } member =>
-            Done("added", $"{member.Name} ({member.Address.Host}) is a member; it gets the data, then follows"
+            Done(ReasonCodes.Added, $"{member.Name} ({member.Address.Host}) is a member; it gets the data, then follows"
                 + (add.Votes == false ? " without a vote" : "")),
         VotingRequest vote when state.Members.GetValueOrDefault(vote.Node)?.Votes == vote.Votes =>
-            Done("vote-wished", $"{Name(state, vote.Node)}"
+            Done(ReasonCodes.VoteWished, $"{Name(state, vote.Node)}"
                 + $" {(vote.Votes ? "will vote as soon as it can" : "will stop voting as soon as it is not needed")}"),
         _ => null,
     };
@@ -35,7 +35,8 @@ internal static class AnswersByState
 
         var leads = $"{Name(state, current.Leader)} leads epoch {current.Number}";
         return request is SwitchoverRequest { To: { } to } && current.Leader != to
-            ? Refused("another-leads", $"{leads} instead: {Name(state, to)} did not promise in time, or the leader was lost meanwhile")
-            : Done("new-leader", leads);
+            ? Refused(
+                ReasonCodes.AnotherLeads, $"{leads} instead: {Name(state, to)} did not promise in time, or the leader was lost meanwhile")
+            : Done(ReasonCodes.NewLeader, leads);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class BusyClients(NodeContext node)
     {
         foreach (var session in _sessions)
         {
-            node.Out.Event("session-ended", $"{session}: ended, because {why}");
+            node.Out.Event(EventCodes.SessionEnded, $"{session}: ended, because {why}");
         }
     }
 
@@ -43,7 +43,7 @@ internal sealed class BusyClients(NodeContext node)
         }
 
         _waiting.Add((from, ask, target, node.Now + time));
-        node.Out.Event("clients-awaited", $"'{RequestText.Of(ask.Request, node.NameOf)}' waits for {atWork}", target);
+        node.Out.Event(EventCodes.ClientsAwaited, $"'{RequestText.Of(ask.Request, node.NameOf)}' waits for {atWork}", target);
         return true;
     }
 

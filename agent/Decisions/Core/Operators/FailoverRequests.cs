@@ -12,7 +12,7 @@ internal static class FailoverRequests
         {
             return request.AcceptDataLoss
                 ? new Reason(
-                    "no-target",
+                    ReasonCodes.NoTarget,
                     "data loss can be accepted only for a named node: name the node that should lead")
                 : null;
         }
@@ -22,18 +22,18 @@ internal static class FailoverRequests
         if (!input.Voters.Contains(to))
         {
             return new Reason(
-                "not-a-voter", $"{name} is not a voter of this cluster; choose a voter");
+                ReasonCodes.NotAVoter, $"{name} is not a voter of this cluster; choose a voter");
         }
 
         return (request.AcceptDataLoss, report) switch
         {
             (true, null) =>
-                new Reason("not-heard", $"{name} is not heard; start it, or choose another node"),
+                new Reason(ReasonCodes.NotHeard, $"{name} is not heard; start it, or choose another node"),
             (true, { CannotStart: true }) =>
                 new Reason(
-                    "mysqld-down", $"the mysqld of {name} does not start; choose another node"),
+                    ReasonCodes.MysqldDown, $"the mysqld of {name} does not start; choose another node"),
             (false, { Defect: { Differs: true } defect }) => new Reason(
-                "differs-from-leader",
+                ReasonCodes.DiffersFromLeader,
                 $"data would be lost if {name} led ({defect.What}); choose another node,"
                     + " or add --accept-data-loss"),
             _ => null,

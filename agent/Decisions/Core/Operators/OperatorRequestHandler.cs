@@ -29,7 +29,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         var epoch = input.State.Current?.Number ?? 0;
         if (request.SeenEpoch != 0 && request.SeenEpoch != epoch && rules.CheckSeenEpoch)
         {
-            return (Refused("other-epoch", $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}"), null);
+            return (Refused(ReasonCodes.OtherEpoch, $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}"), null);
         }
 
         if (SingleVoterRules.Against(input, request) is { } alone)
@@ -72,7 +72,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 var clients = leading?.Clients ?? [];
                 if (request is SwitchoverCheckRequest && clients.Any(c => c.KeepsWritable))
                 {
-                    return (Refused("clients-in-the-way", $"clients of the leader are busy: {BlockingSessions.Named(clients)}. A switchover"
+                    return (Refused(
+                        ReasonCodes.ClientsInTheWay, $"clients of the leader are busy: {BlockingSessions.Named(clients)}. A switchover"
                         + $" waits for them for {BlockingSessions.StatementTimeout.TotalSeconds:0} s and is then dropped;"
                         + " --grace gives them longer, --force ends them"), null);
                 }
@@ -82,7 +83,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                     var able = ControllerPolicy.SwitchoverTargets(input).Where(n => target is null || n == target);
                     var names = string.Join(" or ", able.Select(n => Name(input.State, n)));
                     var verdict = leading?.Pinned is null ? "nothing is in the way" : "possible, but clients would get errors";
-                    return (Done("can-switch-over", $"{verdict}: {names} would lead epoch {epoch + 1}. Nothing was changed"
+                    return (Done(ReasonCodes.CanSwitchOver, $"{verdict}: {names} would lead epoch {epoch + 1}. Nothing was changed"
                         + BlockingSessions.DescribeImpact(clients) + (leading?.Pinned is { } pinned ? $". {pinned}" : "")), null);
                 }
 
@@ -96,7 +97,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case MaintenanceRequest { ForMilliseconds: null } over:
                 if (!input.State.Maintenance.TryGetValue(over.Node, out var ending))
                 {
-                    return (Refused("not-in-maintenance", $"{Name(input.State, over.Node)} is not in maintenance"), null);
+                    return (Refused(ReasonCodes.NotInMaintenance, $"{Name(input.State, over.Node)} is not in maintenance"), null);
                 }
 
                 command = new EndMaintenance(over.Node, ending.Until, "an operator ended it");
@@ -117,7 +118,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 Failover = (epoch, "an operator asked for a failover", failover.To, failover.AcceptDataLoss ? failover.To : null);
                 break;
             case VotersRequest { Count: not (3 or 5 or 7) } voters:
-                return (Refused("bad-count", $"a cluster cannot have {voters.Count} voters; choose 3, 5 or 7"), null);
+                return (Refused(ReasonCodes.BadCount, $"a cluster cannot have {voters.Count} voters; choose 3, 5 or 7"), null);
             case VotersRequest voters:
                 command = new SetVotersTarget(voters.Count);
                 break;
@@ -135,7 +136,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                             + (input.Reports.GetValueOrDefault(remove.Node)?.Clients.RemoveAll(c => c.IsPrepared())
                                 is { IsEmpty: false } busy
                             ? $" and waits for clients: {BlockingSessions.Named(busy)}" : "");
-                    return (Done("can-remove", $"nothing is in the way: {Name(input.State, remove.Node)} would be removed{first}."
+                    return (Done(ReasonCodes.CanRemove, $"nothing is in the way: {Name(input.State, remove.Node)} would be removed{first}."
                         + " Nothing was changed"), null);
                 }
 
@@ -165,7 +166,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 (whenDone, command) = UpgradeRequests.Handle(upgrade, input);
                 break;
             default:
-                return (Refused("unknown-verb", $"the controller does not know the request {request.GetType().Name}"), null);
+                return (Refused(ReasonCodes.UnknownVerb, $"the controller does not know the request {request.GetType().Name}"), null);
         }
 
         if (whenDone is not null && command is null)
@@ -188,7 +189,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         var at = request.At?.ToUnixTimeMilliseconds()
             ?? (input.WallClock + Math.Clamp(request.InMilliseconds ?? 0, 0, furthest + 1));
         var refusals = PlanPolicy.Refusals(input, request.To, at);
-        var now = refusals.Any(r => r.Code == "no-leader") ? [] : ControllerPolicy.SwitchoverRefusals(input, request.To);
+        var now = refusals.Any(r => r.Is(ReasonCodes.NoLeader)) ? [] : ControllerPolicy.SwitchoverRefusals(input, request.To);
         if (!refusals.IsEmpty || (request.DryRun && !now.IsEmpty))
         {
             return (Refused(request.DryRun ? [.. refusals.Concat(now).DistinctBy(r => r.Code)] : refusals), null);
@@ -198,11 +199,11 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         var what = PlanPolicy.Describe(input.State, plan);
         if (request.DryRun)
         {
-            return (Done("can-be-planned", $"nothing is in the way of {what} now. Nothing was changed"), null);
+            return (Done(ReasonCodes.CanBePlanned, $"nothing is in the way of {what} now. Nothing was changed"), null);
         }
 
         var hint = now.IsEmpty ? "" : $". At this time it could not begin: {string.Join("; ", now.Select(r => r.Text))}";
-        return (Done("planned", $"{what} is planned{hint}"), new PlanSwitchover(plan));
+        return (Done(ReasonCodes.Planned, $"{what} is planned{hint}"), new PlanSwitchover(plan));
     }
 
     private static (OperatorAnswer Answer, ClusterCommand? Command) HandleCancel(ControllerInput input)
@@ -217,8 +218,9 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             }
 
             return begun.Target == current.Leader
-                ? (Refused("change-of-members", "the cluster only changes which followers' acknowledgements count; the leader stays"), null)
-                : (Done("cancelled", $"the switchover is cancelled; {Name(input.State, current.Leader)} remains leader"),
+                ? (Refused(ReasonCodes.ChangeOfMembers,
+                    "the cluster only changes which followers' acknowledgements count; the leader stays"), null)
+                : (Done(ReasonCodes.Cancelled, $"the switchover is cancelled; {Name(input.State, current.Leader)} remains leader"),
                     new DropSwitchover(begun.Epoch, Why) { When = input.WallClock, Cancelled = true });
         }
 
@@ -228,13 +230,13 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         }
 
         return input.State.Plan is { } plan
-            ? (Done("cancelled", $"{PlanPolicy.Describe(input.State, plan)} is cancelled"),
+            ? (Done(ReasonCodes.Cancelled, $"{PlanPolicy.Describe(input.State, plan)} is cancelled"),
                 new DropPlan(plan, Why, input.WallClock) { Cancelled = true })
-            : (Refused("nothing-to-cancel", "no switchover is planned or under way"), null);
+            : (Refused(ReasonCodes.NothingToCancel, "no switchover is planned or under way"), null);
     }
 
     private static OperatorAnswer TooLate() =>
-        Refused("too-late", "too late: the leader has already handed over; 'mysqlha status' shows who leads next");
+        Refused(ReasonCodes.TooLate, "too late: the leader has already handed over; 'mysqlha status' shows who leads next");
 
     /// <summary>Nodes that are being added and are not members yet.</summary>
     public IEnumerable<AddRequest> Invitations => _open.Select(c => c.Request).OfType<AddRequest>();
@@ -259,7 +261,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             var answer = Outcome(call, state, leaderLeadsOn)
                 ?? (call.Request is AddRequest add ? invited(add, now - (call.Deadline - Timeout)) : null)
                 ?? (now < call.Deadline ? null
-                    : new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", call.Request is FailoverRequest
+                    : new OperatorAnswer(OperatorOutcome.Unknown, new Reason(ReasonCodes.TimedOut, call.Request is FailoverRequest
                     ? "no new leader takes writes after 30 s, and the request has expired; see 'mysqlha status'"
                     : "still in progress after 30 s; see 'mysqlha status'")));
             if (answer is not null)
@@ -288,12 +290,11 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
 
     public Instant NextDeadline => _open.Count == 0 ? Instant.Never : _open.Min(c => c.Deadline);
 
-    public static OperatorAnswer Refused(string code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));
+    public static OperatorAnswer Refused(ReasonCode code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));
 
-    internal static OperatorAnswer Refused(ImmutableArray<Reason> reasons) =>
-        Refused(reasons[0].Code, string.Join("; ", reasons.Select(r => r.Text)));
+    internal static OperatorAnswer Refused(params ImmutableArray<Reason> reasons) => new(OperatorOutcome.Refused, Reason.Joined(reasons));
 
-    internal static OperatorAnswer Done(string code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
+    internal static OperatorAnswer Done(ReasonCode code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
 
     internal static string Name(ClusterState state, NodeId node) => state.Members.GetValueOrDefault(node)?.Name ?? node.Short;
 
@@ -305,25 +306,27 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         switch (request)
         {
             case PauseRequest pause when state.Paused == pause.Paused:
-                return pause.Paused ? Done("paused", "automatic failover is paused") : Done("resumed", "automatic failover is on");
+                return pause.Paused
+                    ? Done(ReasonCodes.Paused, "automatic failover is paused")
+                    : Done(ReasonCodes.Resumed, "automatic failover is on");
             case PauseRequest:
                 return null;
             case MaintenanceRequest { ForMilliseconds: null } over:
                 return state.Maintenance.ContainsKey(over.Node) ? null
-                    : Done("maintenance-over", $"the maintenance of {Name(state, over.Node)} is over");
+                    : Done(ReasonCodes.MaintenanceOver, $"the maintenance of {Name(state, over.Node)} is over");
             case MaintenanceRequest begin when call.Command is BeginMaintenance { Maintenance: var maintenance }:
                 return state.Maintenance.GetValueOrDefault(begin.Node) != maintenance ? null
                     : current is not { Closed: false } || current.Leader != begin.Node
                         ? Done(
-                            "maintenance", $"{Name(state, begin.Node)} is in maintenance until {TimeText.Of(maintenance.Until)}")
+                            ReasonCodes.Maintenance, $"{Name(state, begin.Node)} is in maintenance until {TimeText.Of(maintenance.Until)}")
                     : state.SwitchoverDropped.Length > 0
                         ? Refused(
-                            "leads-on", $"{Name(state, begin.Node)} is in maintenance, but still leads: {state.SwitchoverDropped}")
+                            ReasonCodes.LeadsOn, $"{Name(state, begin.Node)} is in maintenance, but still leads: {state.SwitchoverDropped}")
                     : null;
             case PlanSwitchoverRequest when call.Command is PlanSwitchover { Plan: var plan }:
                 return state.Plan == plan ? call.WhenDone
                     : current is not { Closed: false } || current.Leader != plan.From || state.Plan is not null
-                        ? Refused("not-planned", "the leader changed, or another switchover was planned, at the same moment;"
+                        ? Refused(ReasonCodes.NotPlanned, "the leader changed, or another switchover was planned, at the same moment;"
                             + " see 'mysqlha status' and try again")
                     : null;
             case CancelSwitchoverRequest when call.Command is DropPlan { Plan: var plan }:
@@ -334,12 +337,12 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case RollingRequest or RebootRequest or StopRollingRequest when call.Command is SetRolling { Next: var next }:
                 return !(state.Rolling?.Revision >= next.Revision) ? null
                     : state.Rolling.At == next.At && (state.Rolling.Stopping is null) == (next.Stopping is null) ? call.WhenDone
-                    : Refused("rolling-restart", "the next step, or another rolling restart, began at the same moment;"
+                    : Refused(ReasonCodes.RollingRestart, "the next step, or another rolling restart, began at the same moment;"
                         + " see 'mysqlha status' and try again");
             case UpgradeRequest when call.Command is SetUpgrade { Next: var next }:
                 return !(state.Upgrade?.Revision >= next.Revision) ? null
                     : (state.Upgrade.At, state.Upgrade.Asked) == (next.At, next.Asked) ? call.WhenDone
-                    : Refused("upgrade", "the next step of the upgrade began at the same moment; try again");
+                    : Refused(ReasonCodes.Upgrade, "the next step of the upgrade began at the same moment; try again");
             case CancelSwitchoverRequest:
                 return current is not { Closed: false } || current.Number != epoch ? TooLate()
                     : state.Switchover is null && leaderLeadsOn ? call.WhenDone
@@ -347,11 +350,11 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case VotersRequest or RemoveRequest or AddRequest or VotingRequest when AnswersByState.DoneBy(request, state) is { } done:
                 return done;
             case RemoveRequest when call.Begun && state is { Leaving: null, LeavingDropped.Length: > 0 }:
-                return Refused("leaving-dropped", state.LeavingDropped);
+                return Refused(ReasonCodes.LeavingDropped, state.LeavingDropped);
             case VotersRequest or RemoveRequest or AddRequest or VotingRequest:
                 return null;
             case SwitchoverRequest or StepDownRequest when call.Begun && current?.Number == epoch && state.SwitchoverDropped.Length > 0:
-                return Refused("switchover-dropped", state.SwitchoverDropped);
+                return Refused(ReasonCodes.SwitchoverDropped, state.SwitchoverDropped);
             default:
                 return AnswersByState.NextLeader(request, epoch, state);
         }

@@ -51,7 +51,7 @@ internal sealed class OperatorRequests(NodeContext node)
         var destination = call.Request is ReinitRequest reinit ? node.IsMember(reinit.Node) ? reinit.Node : null : node.Raft?.Leader;
         if (destination is not { } to || node.AddressOf(to) is null)
         {
-            node.Out.Reply(call.CallId, OperatorRequestHandler.Refused("no-controller", call.Request is ReinitRequest
+            node.Out.Reply(call.CallId, OperatorRequestHandler.Refused(ReasonCodes.NoController, call.Request is ReinitRequest
                 ? "no such member; 'mysqlha status' lists the members"
                 : "this node reaches no majority of the voters, so nothing can be decided; try again or ask another node"));
             return;
@@ -59,7 +59,7 @@ internal sealed class OperatorRequests(NodeContext node)
 
         if (NeedsReport(call.Request) && node.Reports.Of(to) is null)
         {
-            var unheard = OperatorRequestHandler.Refused("not-heard", $"{node.NameOf(to)} is not heard; see 'mysqlha status'");
+            var unheard = OperatorRequestHandler.Refused(ReasonCodes.NotHeard, $"{node.NameOf(to)} is not heard; see 'mysqlha status'");
             node.Audit.Send(node.Self, ask, unheard);
             node.Out.Reply(call.CallId, unheard);
             return;
@@ -102,7 +102,7 @@ internal sealed class OperatorRequests(NodeContext node)
         else if (!node.IsController)
         {
             node.Send(from, new ForwardedResponse(
-                ask.CallId, OperatorRequestHandler.Refused("not-controller", "the controller just changed; try again")));
+                ask.CallId, OperatorRequestHandler.Refused(ReasonCodes.NotController, "the controller just changed; try again")));
         }
         else if (ask.Request is ConfigRequest or RestartRequest)
         {
@@ -121,7 +121,7 @@ internal sealed class OperatorRequests(NodeContext node)
             && node.Mysqld.Role == MysqldRole.Leading && node.Mysqld.RoleEpoch == drill.Epoch)
         {
             DrilledEpoch = drill.Epoch;
-            _ = node.Mysql.Kill(new Reason("drill", "an operator asked for a drill"));
+            _ = node.Mysql.Kill(new Reason(ReasonCodes.Drill, "an operator asked for a drill"));
         }
     }
 
@@ -167,7 +167,7 @@ internal sealed class OperatorRequests(NodeContext node)
         foreach (var (callId, _) in _calls.Where(c => node.Now >= c.Value.Deadline).ToList())
         {
             Answered(callId, new OperatorAnswer(
-                OperatorOutcome.Unknown, new Reason("timed-out", "no answer from the controller; see 'mysqlha status'")));
+                OperatorOutcome.Unknown, new Reason(ReasonCodes.TimedOut, "no answer from the controller; see 'mysqlha status'")));
         }
     }
 
@@ -177,7 +177,7 @@ internal sealed class OperatorRequests(NodeContext node)
     private OperatorAnswer? ByState(Call call) => call.Request switch
     {
         RemoveRequest { Node: var removed } when removed == node.Self && node.Local.RemovedBecause.Length > 0 =>
-            OperatorRequestHandler.Done("removed", "this node is no longer a member; its data is left alone"),
+            OperatorRequestHandler.Done(ReasonCodes.Removed, "this node is no longer a member; its data is left alone"),
         VotersRequest or RemoveRequest or VotingRequest => AnswersByState.DoneBy(call.Request, node.State),
         SwitchoverRequest or StepDownRequest when node.Raft?.Term != call.Term && node.Options.Rules.AnswerFromState =>
             AnswersByState.NextLeader(call.Request, call.Epoch, node.State),
@@ -194,7 +194,7 @@ internal sealed class OperatorRequests(NodeContext node)
         }
         else if (!node.Audit.Propose(entry) || (command is not null && !node.Log.Propose(command)))
         {
-            answer = OperatorRequestHandler.Refused("not-controller", "the controller is changing; try again");
+            answer = OperatorRequestHandler.Refused(ReasonCodes.NotController, "the controller is changing; try again");
         }
 
         if (answer is not null)
@@ -205,7 +205,8 @@ internal sealed class OperatorRequests(NodeContext node)
         {
             var open = node.State.Current!;
             node.Out.Event(
-                "drill", $"an operator asked for a drill: {node.NameOf(open.Leader)} will kill its mysqld", open.Leader, open.Number);
+                EventCodes.Drill, $"an operator asked for a drill: {node.NameOf(open.Leader)} will kill its mysqld", open.Leader,
+                open.Number);
             node.Send(open.Leader, new DrillOrder(open.Number));
         }
     }
@@ -214,16 +215,16 @@ internal sealed class OperatorRequests(NodeContext node)
     {
         if (node.State.Current is not { Closed: false } current)
         {
-            return OperatorRequestHandler.Refused("no-leader", "there is no leader, and a clone needs one; try again later");
+            return OperatorRequestHandler.Refused(ReasonCodes.NoLeader, "there is no leader, and a clone needs one; try again later");
         }
 
         if (current.Leader == node.Self)
         {
-            return OperatorRequestHandler.Refused("leads", "this node leads; switch over first");
+            return OperatorRequestHandler.Refused(ReasonCodes.Leads, "this node leads; switch over first");
         }
 
         var against = ClonePolicy.AgainstReinit(node.Mysql.Observe());
-        return against.IsEmpty ? null : OperatorRequestHandler.Refused([.. against.Select(a => new Reason("not-cloneable", a))]);
+        return against.IsEmpty ? null : OperatorRequestHandler.Refused([.. against.Select(a => new Reason(ReasonCodes.NotCloneable, a))]);
     }
 
     private OperatorAnswer Reinit(ClientGrace grace)
@@ -237,7 +238,8 @@ internal sealed class OperatorRequests(NodeContext node)
         node.KeepLocal(node.Local with { ReinitAsked = true });
         node.Reporter.ReportSoon();
         return OperatorRequestHandler.Done(
-            "reinit", "the node's data will be cloned again from another member" + (atWork is null ? "" : $". That ends {atWork}"));
+            ReasonCodes.Reinit,
+            "the node's data will be cloned again from another member" + (atWork is null ? "" : $". That ends {atWork}"));
     }
 
     /// <param name="Term">That of the controller which got the request.</param>

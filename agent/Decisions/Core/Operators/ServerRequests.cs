@@ -28,7 +28,7 @@ internal sealed class ServerRequests(NodeContext node)
         };
         if (Obstacle(destination) is { } against)
         {
-            node.Out.Reply(call.CallId, OperatorRequestHandler.Refused(against.Code, against.Text));
+            node.Out.Reply(call.CallId, OperatorRequestHandler.Refused(against));
             return;
         }
 
@@ -70,16 +70,16 @@ internal sealed class ServerRequests(NodeContext node)
         }
 
         Answer(asked.From, asked.Ask, done.Result.Answer ?? new OperatorAnswer(
-            OperatorOutcome.Unknown, done.Result.Failure ?? new Reason("timed-out", "the server did not answer in time")));
+            OperatorOutcome.Unknown, done.Result.Failure ?? new Reason(ReasonCodes.TimedOut, "the server did not answer in time")));
         return true;
     }
 
     private Reason? Obstacle(NodeId? destination) =>
         destination is not { } there
-            ? new Reason("no-leader", "there is no leader, and only a leader can do that; try again when there is one")
-        : !node.IsMember(there) ? new Reason("no-member", $"{there} is not a member of this cluster; see 'mysqlha status'")
+            ? new Reason(ReasonCodes.NoLeader, "there is no leader, and only a leader can do that; try again when there is one")
+        : !node.IsMember(there) ? new Reason(ReasonCodes.NoMember, $"{there} is not a member of this cluster; see 'mysqlha status'")
         : node.Reports.Of(there) is null
-            ? new Reason("not-heard", $"{node.NameOf(there)} is not heard; start its agent, or see 'mysqlha status'")
+            ? new Reason(ReasonCodes.NotHeard, $"{node.NameOf(there)} is not heard; start its agent, or see 'mysqlha status'")
         : null;
 
     private OperatorAnswer? Refusal(ServerRequest request)
@@ -88,46 +88,48 @@ internal sealed class ServerRequests(NodeContext node)
         if (request.SeenEpoch != 0 && request.SeenEpoch != epoch)
         {
             return OperatorRequestHandler.Refused(
-                "other-epoch", $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}");
+                ReasonCodes.OtherEpoch, $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}");
         }
 
         if (request is BackupRequest or VerifyBackupsRequest && node.Local.Defect is { } defect && defect.SpoilsTables())
         {
-            return OperatorRequestHandler.Refused(defect.ToReason().Code, $"this node needs a repair ({defect.What}); choose another one");
+            return OperatorRequestHandler.Refused(
+                defect.ToReason() with { Text = $"this node needs a repair ({defect.What}); choose another one" });
         }
 
         if (request is BackupRequest && node.Host.Checks is { HasUnprovedIds: true })
         {
-            return OperatorRequestHandler.Refused("unproved-ids", "this node has not compared rows that it numbered; try again soon");
+            return OperatorRequestHandler.Refused(
+                ReasonCodes.UnprovedIds, "this node has not compared rows that it numbered; try again soon");
         }
 
         var writes = request is (UserRequest and not ListUsersRequest) or LinkRequest { Action: not LinkAction.End };
         if (writes && node.State.Standby is { } role && role.KeepsReadOnly())
         {
-            return OperatorRequestHandler.Refused("standby", $"{StandbyView.SummaryOf(role)}; run the command on the primary");
+            return OperatorRequestHandler.Refused(ReasonCodes.Standby, $"{StandbyView.SummaryOf(role)}; run the command on the primary");
         }
 
         if (request is not UserRequest)
         {
             return node.Mysqld.State == MysqldState.Running || request is CompareRequest ? null
-                : OperatorRequestHandler.Refused("mysqld-down", "the mysqld of this node does not run");
+                : OperatorRequestHandler.Refused(ReasonCodes.MysqldDown, "the mysqld of this node does not run");
         }
 
         if (!node.State.IsOpenFor(node.Self, epoch) || node.Mysqld.Role != MysqldRole.Leading || node.Effects.MarkerAcknowledged != epoch)
         {
-            return OperatorRequestHandler.Refused("no-leader", "the leader is changing; try again");
+            return OperatorRequestHandler.Refused(ReasonCodes.NoLeader, "the leader is changing; try again");
         }
 
         if (request is not ListUsersRequest && node.AccountHold.IsOn)
         {
             return OperatorRequestHandler.Refused(
-                "too-few-followers", "too few followers are connected to acknowledge a change of accounts; see 'mysqlha status'");
+                ReasonCodes.TooFewFollowers, "too few followers are connected to acknowledge a change of accounts; see 'mysqlha status'");
         }
 
         // A member that is not heard may have a server that stores the replication password, which an account for backups could read.
         return request is AddUserRequest { For: UserRules.Backup } && node.Reports.Unheard() is [_, ..] unheard
             ? OperatorRequestHandler.Refused(
-                "not-heard",
+                ReasonCodes.NotHeard,
                 $"an account for backups has to wait for members that are not heard: {string.Join(", ", unheard)}; start or remove them")
             : null;
     }

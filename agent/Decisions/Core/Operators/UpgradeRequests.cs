@@ -27,7 +27,7 @@ internal static class UpgradeRequests
     }
 
     private static (OperatorAnswer, SetUpgrade?) Continues =>
-        (OperatorRequestHandler.Done("upgrade-continues", "it is under way"), null);
+        (OperatorRequestHandler.Done(ReasonCodes.UpgradeContinues, "it is under way"), null);
 
     private static (OperatorAnswer, SetUpgrade?) Repeat(UpgradeRequest request, UpgradeRecord open)
     {
@@ -114,12 +114,12 @@ internal static class UpgradeRequests
         if (!UpgradeRequest.IsPath(request.Mysqld))
         {
             yield return new Reason(
-                "upgrade", $"'{request.Mysqld}' is no program; name {UpgradeRequest.Paths}");
+                ReasonCodes.Upgrade, $"'{request.Mysqld}' is no program; name {UpgradeRequest.Paths}");
         }
 
         if (input.State.Current is not { Closed: false })
         {
-            yield return new Reason("no-leader", "there is no leader; try again when there is one");
+            yield return new Reason(ReasonCodes.NoLeader, "there is no leader; try again when there is one");
         }
 
         var away = input.State.Members.Keys
@@ -130,7 +130,7 @@ internal static class UpgradeRequests
         if (away.Count > 0)
         {
             yield return new Reason(
-                "mysqld-down",
+                ReasonCodes.MysqldDown,
                 $"no mysqld is known to run on {string.Join(", ", away.Select(input.State.NameOf))}; start or remove these nodes first");
         }
 
@@ -142,26 +142,26 @@ internal static class UpgradeRequests
         if (input.State.Rolling is { EndedAt: 0 } rolling)
         {
             yield return new Reason(
-                "rolling-restart", $"a rolling {rolling.Verb()} is under way; wait for its end");
+                ReasonCodes.RollingRestart, $"a rolling {rolling.Verb()} is under way; wait for its end");
         }
 
         if (input.State.Link is { Phase: not LinkPhase.Ended })
         {
-            yield return new Reason("link", "a link is active; run 'mysqlha link end' first");
+            yield return new Reason(ReasonCodes.Link, "a link is active; run 'mysqlha link end' first");
         }
 
         if (input.Voters.Count == 1 && !request.InterruptWrites)
         {
             yield return new Reason(
-                "leads-alone",
+                ReasonCodes.LeadsAlone,
                 "the only voter takes no writes during its upgrade, and keeps no way back;"
                     + " make a backup, and pass --interrupt-writes");
         }
     }
 
     private static (OperatorAnswer, SetUpgrade?) Ask(UpgradeRecord next, string text) =>
-        (OperatorRequestHandler.Done("upgrade", text), (next with { Asked = next.Revision + 1, Notes = [] }).Next(text));
+        (OperatorRequestHandler.Done(ReasonCodes.Upgrade, text), (next with { Asked = next.Revision + 1, Notes = [] }).Next(text));
 
     private static (OperatorAnswer, SetUpgrade?) Refused(string why) =>
-        (OperatorRequestHandler.Refused("upgrade", why), null);
+        (OperatorRequestHandler.Refused(ReasonCodes.Upgrade, why), null);
 }

@@ -83,7 +83,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
 
         var controllers = raft.Leader is not { } leader ? [NoQuorum()] : node.Reports.Of(leader)?.ControllerReasons ?? [];
         var strangers = node.Gossip.Members.Where(node.Ring.IsOfAnotherCluster)
-            .Select(m => new Reason("other-cluster", node.Ring.DescribeStranger(m)));
+            .Select(m => new Reason(ReasonCodes.OtherCluster, node.Ring.DescribeStranger(m)));
         foreach (var reason in node.Older.Reasons.Concat(controllers).Concat(node.Removal.Distrusted).Concat(strangers))
         {
             yield return reason;
@@ -97,7 +97,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         // Shown for a day; later it is only in the history.
         if (node.State is { Current.PlansDropped: [.., { Cancelled: false } dropped], Plan: null } && IsInLastDay(dropped.When))
         {
-            yield return new Reason("plan-dropped", $"{PlanPolicy.Describe(node.State, dropped.Plan)} was dropped: {dropped.Reason}");
+            yield return new Reason(
+                ReasonCodes.PlanDropped, $"{PlanPolicy.Describe(node.State, dropped.Plan)} was dropped: {dropped.Reason}");
         }
 
         if (node.State.Rolling is { } rolling && ReasonOf(rolling) is { } progress)
@@ -107,7 +108,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
 
         if (node.State.Paused)
         {
-            yield return new Reason("paused", "automatic failover is paused");
+            yield return new Reason(ReasonCodes.Paused, "automatic failover is paused");
         }
     }
 
@@ -117,15 +118,15 @@ internal sealed class ClusterViewBuilder(NodeContext node)
     /// </summary>
     private Reason? UnacknowledgedCommits(ImmutableArray<Reason> controllers)
     {
-        if (controllers.Any(r => r.Code == ClusterView.WritesWait))
+        if (controllers.Any(r => r.Is(ReasonCodes.WaitingForAckers)))
         {
             return null;
         }
 
-        var isCutOff = controllers.Any(r => r.Code == "data-plane-cut");
+        var isCutOff = controllers.Any(r => r.Is(ReasonCodes.DataPlaneCut));
         var isStalled = node.Reports.Commits.StalledFor(node.CurrentEpoch) >= LongestCommit && node.Reports.Leader is not null;
         return isCutOff || isStalled
-            ? new Reason(ClusterView.WritesWait, "Writes wait: too few followers acknowledge; check their mysqld, disks and network")
+            ? new Reason(ReasonCodes.WaitingForAckers, "Writes wait: too few followers acknowledge; check their mysqld, disks and network")
             : null;
     }
 
@@ -134,23 +135,23 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var verb = rolling.Verb();
         if (rolling.End is not { } end)
         {
-            return new Reason("rolling-restart", $"a rolling {verb} is under way: {RollingPolicy.Describe(node.State, rolling)}");
+            return new Reason(ReasonCodes.RollingRestart, $"a rolling {verb} is under way: {RollingPolicy.Describe(node.State, rolling)}");
         }
 
         var stopped = $"the rolling {verb} stopped: {end.Reason.Text}";
         if (rolling.NotReturned() is { } late && node.IsMember(late.Node))
         {
-            return new Reason("reboot-stopped", stopped);
+            return new Reason(ReasonCodes.RebootStopped, stopped);
         }
 
         return end.Outcome != OperatorOutcome.Done && IsInLastDay(rolling.EndedAt)
-            ? new Reason("rolling-stopped", $"{stopped}; asked again, it {RollingView.AskedAgain(rolling.All, verb)}")
+            ? new Reason(ReasonCodes.RollingStopped, $"{stopped}; asked again, it {RollingView.AskedAgain(rolling.All, verb)}")
             : null;
     }
 
     private Reason? Versions(UpgradeView? upgrade, ImmutableArray<MemberView> members) =>
         upgrade is null || !node.State.Upgrade!.IsOpen() ? MixedSeries.Warning(members)
-            : new Reason("upgrade", $"upgrade: {upgrade.Doing}{(upgrade.Problem is { } problem ? $"; {problem}" : "")}");
+            : new Reason(ReasonCodes.Upgrade, $"upgrade: {upgrade.Doing}{(upgrade.Problem is { } problem ? $"; {problem}" : "")}");
 
     private static UpgradeView? Upgrade(ControllerInput? observed) => observed?.State.Upgrade is { } last
         && UpgradePolicy.Decide(observed, last) is var step
@@ -182,7 +183,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         });
 
         IEnumerable<Reason> TooOld(NodeId member) =>
-            members.Where(m => m.Id == member).SelectMany(m => m.Problems).Where(p => p.Code == MemberAlarms.OlderAgent);
+            members.Where(m => m.Id == member).SelectMany(m => m.Problems).Where(p => p.Is(ReasonCodes.OlderAgent));
     }
 
     private Reason NoQuorum()
@@ -191,7 +192,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         alive.IntersectWith(node.State.Members.Keys);
         var silent = node.State.Members.Keys.Where(m => !alive.Contains(m)).Select(node.NameOf).ToList();
         var counted = alive.Count(m => !node.Older.Has(m));
-        return new Reason("waiting-for-quorum", $"{counted} of {node.State.Members.Count}: waiting for a quorum"
+        return new Reason(ReasonCodes.WaitingForQuorum, $"{counted} of {node.State.Members.Count}: waiting for a quorum"
             + (silent.Count == 0 ? ""
                 : $". Not heard: {string.Join(", ", silent)}. Start their machines or agents, or check the network"));
     }

@@ -70,15 +70,18 @@ internal sealed class HostConditions(NodeContext node)
     {
         Reason[] problems =
         [
-            new("disk-full", _disk), new("disk-low", node.Binlogs.IsShort && _disk.Length == 0 ? node.Binlogs.Problem : ""),
-            new("unguarded", _guard), new("unsuitable", _suitability.Problem), new("api-access", _api), new("session-proxy", _sessionProxy),
-            new("backups", _backups.Problem), new("backup-gap", _backups.Gap), new("unverifiable", _certificate),
-            new("cannot-reboot", Machine is { Window: not null, CanReboot: false } ? WindowInVain : ""),
+            new(ReasonCodes.DiskFull, _disk),
+            new(ReasonCodes.DiskLow, node.Binlogs.IsShort && _disk.Length == 0 ? node.Binlogs.Problem : ""),
+            new(ReasonCodes.Unguarded, _guard), new(ReasonCodes.Unsuitable, _suitability.Problem), new(ReasonCodes.ApiAccess, _api),
+            new(ReasonCodes.SessionProxy, _sessionProxy),
+            new(ReasonCodes.Backups, _backups.Problem), new(ReasonCodes.BackupGap, _backups.Gap),
+            new(ReasonCodes.Unverifiable, _certificate),
+            new(ReasonCodes.CannotReboot, Machine is { Window: not null, CanReboot: false } ? WindowInVain : ""),
         ];
         return problems.Where(p => p.Text.Length > 0);
     }
 
-    public IEnumerable<Reason> KeyProblems() => _ringKeys.Problem.Length > 0 ? [new Reason("ring-key", _ringKeys.Problem)] : [];
+    public IEnumerable<Reason> KeyProblems() => _ringKeys.Problem.Length > 0 ? [new Reason(ReasonCodes.RingKey, _ringKeys.Problem)] : [];
 
     public void Measured(DataMeasured measured) => Size = new DataSize(measured.Data, measured.Room);
 
@@ -124,7 +127,7 @@ internal sealed class HostConditions(NodeContext node)
             _disk = disk.Problem;
             WaitsForRoom = _disk.Length == 0 && disk.RanOut
                 && node.Mysqld is { State: MysqldState.Running or MysqldState.Hung, Role: not (MysqldRole.Leading or MysqldRole.Demoted) };
-            node.Out.Event("disk-full", _disk.Length > 0 ? _disk : "the disk has room again");
+            node.Out.Event(EventCodes.DiskFull, _disk.Length > 0 ? _disk : "the disk has room again");
             node.Reporter.ReportSoon();
         }
     }
@@ -134,7 +137,7 @@ internal sealed class HostConditions(NodeContext node)
         if (guard.Problem != _guard)
         {
             _guard = guard.Problem;
-            node.Out.Event("unguarded", _guard.Length > 0 ? _guard : "the guard is running again");
+            node.Out.Event(EventCodes.Unguarded, _guard.Length > 0 ? _guard : "the guard is running again");
             node.Reporter.ReportSoon();
         }
     }
@@ -142,7 +145,7 @@ internal sealed class HostConditions(NodeContext node)
     private void Noted(SessionProxyNoted proxy)
     {
         _sessionProxy = proxy.Problem;
-        node.Out.Event("session-proxy", _sessionProxy.Length > 0 ? _sessionProxy : "the session proxy runs again");
+        node.Out.Event(EventCodes.SessionProxy, _sessionProxy.Length > 0 ? _sessionProxy : "the session proxy runs again");
         node.Reporter.ReportSoon();
     }
 
@@ -151,7 +154,7 @@ internal sealed class HostConditions(NodeContext node)
         if (access.Problem != _api)
         {
             _api = access.Problem;
-            node.Out.Event("api-access", _api.Length > 0 ? _api : "the API's tokens and certificate are valid again");
+            node.Out.Event(EventCodes.ApiAccess, _api.Length > 0 ? _api : "the API's tokens and certificate are valid again");
             node.Reporter.ReportSoon();
         }
     }
@@ -162,13 +165,13 @@ internal sealed class HostConditions(NodeContext node)
         _backups = backups; // the next report includes the new status
         if (backups.Problem != before.Problem)
         {
-            node.Out.Event("backups", backups.Problem.Length > 0 ? backups.Problem : "backups work again");
+            node.Out.Event(EventCodes.Backups, backups.Problem.Length > 0 ? backups.Problem : "backups work again");
             node.Reporter.ReportSoon();
         }
 
         if (backups.Gap != before.Gap)
         {
-            node.Out.Event("backup-gap", backups.Gap.Length > 0 ? backups.Gap
+            node.Out.Event(EventCodes.BackupGap, backups.Gap.Length > 0 ? backups.Gap
                 : node.Mysqld.Role == MysqldRole.Leading ? "a base copy holds what the archived log lacks"
                 : "this node no longer leads, so it reports no gap of the archived log");
             node.Reporter.ReportSoon();
@@ -180,7 +183,7 @@ internal sealed class HostConditions(NodeContext node)
         if (noted != _suitability)
         {
             _suitability = noted;
-            node.Out.Event("suitability", noted.Problem.Length > 0 ? noted.Problem
+            node.Out.Event(EventCodes.Suitability, noted.Problem.Length > 0 ? noted.Problem
                 : noted.Priority is { } priority ? $"this node may lead, with priority {priority}" : "this node may lead");
             node.Reporter.ReportSoon();
         }
@@ -209,7 +212,7 @@ internal sealed class HostConditions(NodeContext node)
         {
             var others = noted.Fingerprints.Length > 1 ? $", and accepts {string.Join(" and ", noted.Fingerprints.Skip(1))} too" : "";
             node.Out.Event(
-                "ring-key", noted.Problem.Length > 0 ? noted.Problem : $"this node uses ring key {noted.Fingerprints[0]}{others}");
+                EventCodes.RingKey, noted.Problem.Length > 0 ? noted.Problem : $"this node uses ring key {noted.Fingerprints[0]}{others}");
         }
 
         _ringKeys = noted;

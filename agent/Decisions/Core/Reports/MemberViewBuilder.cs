@@ -138,7 +138,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
     {
         if (known.LeaseMilliseconds is { } own && current?.LeaseMilliseconds is { } counts && own != counts)
         {
-            yield return new Reason("other-lease", string.Create(
+            yield return new Reason(ReasonCodes.OtherLease, string.Create(
                 CultureInfo.InvariantCulture, $"is configured with a lease of {own / 1000.0} s, but this epoch uses {counts / 1000.0} s"));
         }
     }
@@ -150,10 +150,11 @@ internal sealed class MemberViewBuilder(NodeContext node)
             yield break;
         }
 
-        yield return node.State.Removed.TryGetValue(member, out var removed) ? new Reason("removed", $"was removed: {removed.Reason}")
+        yield return node.State.Removed.TryGetValue(member, out var removed)
+            ? new Reason(ReasonCodes.Removed, $"was removed: {removed.Reason}")
             : gossip.Facts.ClusterId.Length > 0 && gossip.Facts.ClusterId != node.Local.ClusterId
-                ? new Reason("other-cluster", $"belongs to another cluster ({gossip.Facts.ClusterId}) and is not accepted")
-            : new Reason("stranger", "is in the ring, but not a member yet");
+                ? new Reason(ReasonCodes.OtherCluster, $"belongs to another cluster ({gossip.Facts.ClusterId}) and is not accepted")
+            : new Reason(ReasonCodes.Stranger, "is in the ring, but not a member yet");
     }
 
     public bool ServesReadOnly(MemberView member) => member.Role == MemberRole.Leader
@@ -165,7 +166,8 @@ internal sealed class MemberViewBuilder(NodeContext node)
         { Liveness: MemberLiveness.Dead or MemberLiveness.Departed } => MemberHealth.Critical,
         { Mysqld: MysqldState.Unknown } => MemberHealth.Unknown,
         { Defect.OnlyStopWords: false, Role: not MemberRole.Leader } => MemberHealth.Critical,
-        { Mysqld: MysqldState.Running } when member.Problems.Any(p => p.Code is "configuration-refused" or "damaged" or "slow-disk") =>
+        { Mysqld: MysqldState.Running } when member.Problems.Any(p =>
+            p.Is(ReasonCodes.ConfigurationRefused, ReasonCodes.Damaged, ReasonCodes.SlowDisk)) =>
             MemberHealth.Warning,
         { Role: MemberRole.Follower, Checks.HasUnprovedIds: true } => MemberHealth.Warning,
         { Role: MemberRole.Leader } when member.Writable || ServesReadOnly(member) => MemberHealth.Ok,

@@ -170,22 +170,22 @@ internal sealed class StatusReporter(NodeContext node)
 
         if (node.Link.Progress?.Problem is { } link)
         {
-            yield return new Reason("link", link);
+            yield return new Reason(ReasonCodes.Link, link);
         }
 
         if (node.Standby.Unrecorded is { } standby)
         {
-            yield return new Reason("standby", standby);
+            yield return new Reason(ReasonCodes.Standby, standby);
         }
 
         if (node.Receiver.Error is { } error)
         {
-            yield return new Reason("receiver-error", $"the receiver fails again and again: {error}");
+            yield return new Reason(ReasonCodes.ReceiverError, $"the receiver fails again and again: {error}");
         }
 
-        if (node.Local.ReinitAsked && node.Mysql.Reason.Code != "reinit")
+        if (node.Local.ReinitAsked && !node.Mysql.Reason.Is(ReasonCodes.Reinit))
         {
-            yield return new Reason("reinit", "a requested clone has not succeeded yet");
+            yield return new Reason(ReasonCodes.Reinit, "a requested clone has not succeeded yet");
         }
 
         if (node.Reports.Of(node.Self) is { } own && Soundness.DiskProblem(own, node.Reports.Fresh) is { } slow)
@@ -193,9 +193,7 @@ internal sealed class StatusReporter(NodeContext node)
             yield return slow;
         }
 
-        if (node.Mysql.Reason.Code is not
-            ("leading" or "following" or "busy" or "promised" or "promote" or "follow" or "marker" or "open" or "start" or "access"
-            or "promise" or "whole" or "checked"))
+        if (!node.Mysql.Reason.IsRoutine())
         {
             yield return node.Mysql.Reason;
         }
@@ -207,12 +205,13 @@ internal sealed class StatusReporter(NodeContext node)
 
         if (node.Mysql.Difference is { } difference)
         {
-            yield return new Reason("differs-from-leader", difference);
+            yield return new Reason(ReasonCodes.DiffersFromLeader, difference);
         }
 
         if (node.Mysqld.Role == MysqldRole.Following && node.Effects.IsCatchingUp)
         {
-            yield return new Reason("catching-up", "this node does not yet have everything that the leader had when it began to follow");
+            yield return new Reason(
+                ReasonCodes.CatchingUp, "this node does not yet have everything that the leader had when it began to follow");
         }
 
         if (node.Mysqld.Problem is { } problem)
@@ -223,18 +222,19 @@ internal sealed class StatusReporter(NodeContext node)
         if (node.Mysqld.Status is { } status && status.Executed.ToString().Length is > MemberReport.LongestSet and var length)
         {
             yield return new Reason(
-                "too-many-gaps",
+                ReasonCodes.TooManyGaps,
                 $"gtid_executed has {length} characters; only {MemberReport.LongestSet} can always be sent to the other nodes");
         }
 
         if (!node.Applier.Sessions.IsEmpty)
         {
-            yield return new Reason("applier-blocked", $"the applier waits for a lock of {BlockingSessions.Named(node.Applier.Sessions)}");
+            yield return new Reason(
+                ReasonCodes.ApplierBlocked, $"the applier waits for a lock of {BlockingSessions.Named(node.Applier.Sessions)}");
         }
 
         if (node.Mysqld.Status is { ApplierError.Length: > 0 } broken)
         {
-            yield return new Reason("applier-error", broken.ApplierError);
+            yield return new Reason(ReasonCodes.ApplierError, broken.ApplierError);
         }
     }
 }

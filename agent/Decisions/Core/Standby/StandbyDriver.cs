@@ -84,7 +84,7 @@ internal sealed class StandbyDriver(NodeContext node)
         var why = _caller is null
             ? "this cluster neither is a standby nor has one; create one with 'standby-of'"
             : $"another request is under way ({_caller.Value.Ask.Request}); wait for its end";
-        node.Server.Answer(from, ask, OperatorRequestHandler.Refused("standby", why));
+        node.Server.Answer(from, ask, OperatorRequestHandler.Refused(ReasonCodes.Standby, why));
     }
 
     /// <summary>On the controller.</summary>
@@ -190,7 +190,7 @@ internal sealed class StandbyDriver(NodeContext node)
     /// <summary>After a new copy of the primary's data, the cluster's own archive has a gap until its next base copy.</summary>
     private bool HasBaseCopy()
     {
-        var hasGap = node.Reports.Fresh.Values.Any(report => report.Problems.Any(problem => problem.Code == "backup-gap"));
+        var hasGap = node.Reports.Fresh.Values.Any(report => report.Problems.Any(problem => problem.Is(ReasonCodes.BackupGap)));
         return !hasGap && node.Reports.All.Values.Any(r => r.Report.SeenOfBackups?.Copied is not null);
     }
 
@@ -239,7 +239,7 @@ internal sealed class StandbyDriver(NodeContext node)
         if (isOver || (_answer is not null && !isOpening))
         {
             var why = new Reason(
-                "standby", "the leader is changing, lacks followers or waits for the backups; see 'mysqlha standby status'");
+                ReasonCodes.Standby, "the leader is changing, lacks followers or waits for the backups; see 'mysqlha standby status'");
             var answer = _answer is not null && !isOpening ? _answer : new OperatorAnswer(OperatorOutcome.Unknown, why);
             _caller = null;
             _call = null;

@@ -91,7 +91,7 @@ public static class ControllerPolicy
         if (ready.Count < input.Voters.Count && !majoritySuffices)
         {
             return ControllerDecision.Wait(new Reason(
-                "waiting-for-mysqld",
+                ReasonCodes.WaitingForMysqld,
                 $"{ready.Count} of {input.Voters.Count}: waiting for mysqld on the founding members"));
         }
 
@@ -114,11 +114,11 @@ public static class ControllerPolicy
     {
         var problem = input.ReportOf(adopter) is not { } report
             ? " (not heard)"
-            : report.Problems.Where(p => p.Code is "adopt-refused" or "effect-failed")
+            : report.Problems.Where(p => p.Is(ReasonCodes.AdoptRefused, ReasonCodes.EffectFailed))
                 .Select(p => $": {p.Text}")
                 .FirstOrDefault();
         return ControllerDecision.Wait(new Reason(
-            "waiting-for-adoption",
+            ReasonCodes.WaitingForAdoption,
             $"waiting for {input.NameOf(adopter)} to take over its existing data{problem}"));
     }
 
@@ -145,7 +145,7 @@ public static class ControllerPolicy
         var holders = ready.Where(r => !r.Status!.Executed.IsEmpty)
             .Select(r => $"{input.NameOf(r.Node)} holds {r.Status!.Executed}");
         return new Reason(
-            "data-differs",
+            ReasonCodes.DataDiffers,
             $"founding members hold different data: {string.Join("; ", holders)};"
                 + " empty the data directory of all but one");
     }
@@ -198,7 +198,7 @@ public static class ControllerPolicy
         }
 
         return switchover.Behind.IsEmpty
-            ? ControllerDecision.Wait(new Reason("switchover", "a switchover is under way"))
+            ? ControllerDecision.Wait(new Reason(ReasonCodes.Switchover, "a switchover is under way"))
             : SwitchoverPreparation.Watch(input, open, switchover);
     }
 
@@ -226,7 +226,7 @@ public static class ControllerPolicy
         {
             var missing =
                 open.Ackers.Where(a => input.ReportOf(a)?.Receives(open) != true).ToList();
-            yield return new Reason("waiting-for-ackers",
+            yield return new Reason(ReasonCodes.WaitingForAckers,
                 $"Writes wait: {attached} of {open.AcksNeeded} ackers attached"
                     + (missing.Count == 0 ? "" : $"; {MissingNodesText.Describe(input, missing)}"));
         }
@@ -250,24 +250,24 @@ public static class ControllerPolicy
     {
         if (input.State.Current is not { Closed: false } open)
         {
-            return [new Reason("no-leader", "there is no leader to switch from")];
+            return [new Reason(ReasonCodes.NoLeader, "there is no leader to switch from")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (input.State.Switchover is not null)
         {
-            reasons.Add(new Reason("switchover-under-way", "a switchover is under way already"));
+            reasons.Add(new Reason(ReasonCodes.SwitchoverUnderWay, "a switchover is under way already"));
         }
 
         if (!open.Established)
         {
             reasons.Add(new Reason(
-                "not-established", "no commit of the current epoch was acknowledged yet"));
+                ReasonCodes.NotEstablished, "no commit of the current epoch was acknowledged yet"));
         }
 
         if (target == open.Leader)
         {
-            reasons.Add(new Reason("leads-already", $"{input.NameOf(open.Leader)} leads already"));
+            reasons.Add(new Reason(ReasonCodes.LeadsAlready, $"{input.NameOf(open.Leader)} leads already"));
         }
         else if (target is { } node)
         {
@@ -280,7 +280,7 @@ public static class ControllerPolicy
             var why = open.Ackers.Where(a => a != target)
                 .SelectMany(a => FollowerRefusals(input, open, a).Take(1))
                 .Select(r => $"; {r.Text}");
-            reasons.Add(new Reason("no-candidate", $"{able} followers are attached and ready;"
+            reasons.Add(new Reason(ReasonCodes.NoCandidate, $"{able} followers are attached and ready;"
                 + $" a leader needs {Math.Max(1, open.AcksNeeded)} to acknowledge its commits{string.Concat(why)}"));
         }
         else if (SwitchoverTargets(input).IsEmpty)
@@ -289,7 +289,7 @@ public static class ControllerPolicy
                 .OfType<Reason>()
                 .Select(r => r.Text);
             reasons.Add(new Reason(
-                "no-candidate", $"nobody else may lead: {string.Join("; ", unwanted)}"));
+                ReasonCodes.NoCandidate, $"nobody else may lead: {string.Join("; ", unwanted)}"));
         }
 
         return reasons.ToImmutable();
@@ -323,11 +323,11 @@ public static class ControllerPolicy
         if (!open.Ackers.Contains(node))
         {
             return [new Reason(
-                "not-an-acker", $"{input.NameOf(node)} is not an acker of epoch {open.Number}")];
+                ReasonCodes.NotAnAcker, $"{input.NameOf(node)} is not an acker of epoch {open.Number}")];
         }
 
         return input.State.Leaving?.Node == node
-            ? [new Reason("leaving", $"{input.NameOf(node)} is leaving")]
+            ? [new Reason(ReasonCodes.Leaving, $"{input.NameOf(node)} is leaving")]
             : FollowerRefusals(input, open, node);
     }
 
@@ -338,13 +338,13 @@ public static class ControllerPolicy
         var name = input.NameOf(node);
         if (input.ReportOf(node) is not { } report)
         {
-            return [new Reason("not-heard", $"{name} is not heard")];
+            return [new Reason(ReasonCodes.NotHeard, $"{name} is not heard")];
         }
 
         if (report.Mysqld != MysqldState.Running)
         {
             return [new Reason(
-                "mysqld-down",
+                ReasonCodes.MysqldDown,
                 $"mysqld on {name} is {report.Mysqld.ToString().ToLowerInvariant()}")];
         }
 

@@ -16,7 +16,7 @@ internal static class EpochClosing
 
         return PauseBlocksClosing(input, open, leader)
             ? ControllerDecision.Wait(new Reason(
-                "paused", $"{why}, but automatic failover is paused"))
+                ReasonCodes.Paused, $"{why}, but automatic failover is paused"))
             : ControllerDecision.Propose(new CloseEpoch(open.Number, why, input.WallClock));
     }
 

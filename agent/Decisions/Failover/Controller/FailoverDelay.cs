@@ -18,7 +18,7 @@ internal static class FailoverDelay
         }
 
         var soonest = followers.MinBy(s => s.ApplyingSecondsLeft)!;
-        return new Reason("applying", $"a failover would wait for {soonest.ApplyingWithWait()}");
+        return new Reason(ReasonCodes.Applying, $"a failover would wait for {soonest.ApplyingWithWait()}");
     }
 
     /// <summary>Continues a sentence about a lag; empty: no statement is known to cause it.</summary>
@@ -28,13 +28,13 @@ internal static class FailoverDelay
     {
         if (status?.ApplyingWithWait() is { } statement)
         {
-            yield return new Reason("applying", $"{name} is applying {statement}, and can lead only after that");
+            yield return new Reason(ReasonCodes.Applying, $"{name} is applying {statement}, and can lead only after that");
         }
 
         if (acknowledges && status is { ReceiverRunning: true, LagSeconds: > LongWait })
         {
             yield return new Reason(
-                "applying",
+                ReasonCodes.Applying,
                 $"if only {name} has received a last commit of over {LastCommits.MostBytes >> 20} MiB,"
                     + " a failover waits until it has applied its whole backlog");
         }

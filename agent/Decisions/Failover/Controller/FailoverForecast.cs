@@ -10,7 +10,7 @@ namespace MySqlHa.Failover;
 public static class FailoverForecast
 {
     // Reasons that prevent a valid promise. Everything else that is wrong with a follower only delays it.
-    private static readonly string[] Blocking = ["not-heard", "mysqld-down", "in-doubt"];
+    private static readonly ReasonCode[] Blocking = [ReasonCodes.NotHeard, ReasonCodes.MysqldDown, ReasonCodes.InDoubt];
 
     /// <param name="input">The controller's observations. Other members can make them too, because they hear the same reports.</param>
     /// <param name="alone">Why this node's answer is incomplete: it reaches no controller. Null: it does.</param>
@@ -22,7 +22,7 @@ public static class FailoverForecast
             null => new Explanation
             {
                 Epoch = 0,
-                Why = new Reason("no-epoch", "no leader was chosen yet"),
+                Why = new Reason(ReasonCodes.NoEpoch, "no leader was chosen yet"),
                 Loss = Nothing(0),
                 Obstacles = [.. ownLimits, .. ControllerPolicy.Decide(input).Reasons],
             },
@@ -38,7 +38,7 @@ public static class FailoverForecast
         return judged with
         {
             Why = new Reason(
-                "no-leader",
+                ReasonCodes.NoLeader,
                 $"there is no leader: epoch {closed.Number} is closed ({closed.CloseReason})"),
             Obstacles = [.. ownLimits, .. judged.Obstacles],
         };
@@ -55,7 +55,7 @@ public static class FailoverForecast
             Loss = SingleVoterRules.Of(input) is null
                 ? judged.Loss
                 : new Reason(
-                    "loss-of-all",
+                    ReasonCodes.LossOfAll,
                     "nothing if it crashes: it leads again with all its data."
                         + " Everything if its disk is lost: no other node is certain to have the data"),
             Leader = open.Leader,
@@ -73,7 +73,7 @@ public static class FailoverForecast
         var obstacles = new List<Reason>();
         if (input.State.Paused)
         {
-            obstacles.Add(new Reason("paused", "automatic failover is paused"));
+            obstacles.Add(new Reason(ReasonCodes.Paused, "automatic failover is paused"));
         }
 
         var left = input.Voters.Count(lost.Reports.ContainsKey);
@@ -87,7 +87,7 @@ public static class FailoverForecast
             if (left < majority)
             {
                 obstacles.Add(new Reason(
-                    "no-quorum-left",
+                    ReasonCodes.NoQuorumLeft,
                     $"without {input.NameOf(open.Leader)}, {left} of {input.Voters.Count} voters"
                         + $" are reachable, and {majority} are needed to decide anything"));
             }
@@ -99,7 +99,7 @@ public static class FailoverForecast
         if (couldChooseLeader && !MissingNodesText.CouldFailOver(input, open))
         {
             obstacles.Add(new Reason(
-                "no-ackers-left",
+                ReasonCodes.NoAckersLeft,
                 "too few nodes could acknowledge the next leader's commits: "
                     + MissingNodesText.Describe(input, MissingNodesText.Unable(input, open))));
         }
@@ -109,7 +109,7 @@ public static class FailoverForecast
 
     /// <summary>While there is a leader, the text names only what the other nodes lack now.</summary>
     private static Reason WhileLeading(ControllerInput input, EpochRecord open, Reason obstacle) =>
-        obstacle.Code == "waiting-for-promises"
+        obstacle.Is(ReasonCodes.WaitingForPromises)
         && MissingNodesText.Unable(input, open) is { Count: > 0 } unable
             ? obstacle with { Text = MissingNodesText.Describe(input, unable) }
             : obstacle;
@@ -130,7 +130,7 @@ public static class FailoverForecast
         var doubt = alone ? "as far as this node knows " : "";
         var text = $"{doubt}{name} leads epoch {open.Number} since {since} ({open.OpenReason})";
         var unproven = open.Established ? "" : "; no commit of it was acknowledged yet";
-        return new Reason("leads", text + before + unproven);
+        return new Reason(ReasonCodes.Leads, text + before + unproven);
     }
 
     private static EpochRecord? Predecessor(ControllerInput input) =>
@@ -189,19 +189,19 @@ public static class FailoverForecast
         if (nextReport is { Unguarded: true })
         {
             obstacles = obstacles.Add(new Reason(
-                "unguarded",
+                ReasonCodes.Unguarded,
                 $"{known.NameOf(next!.Value)} has no guard, so it does not become leader"));
         }
 
         return new Explanation
         {
             Epoch = closed.Number,
-            Why = new Reason("no-leader", ""),
+            Why = new Reason(ReasonCodes.NoLeader, ""),
             Next = next,
             NextBehindSeconds = nextReport?.Status?.LagSeconds,
             Loss = next is null
                 ? new Reason(
-                    "loss-unknown",
+                    ReasonCodes.LossUnknown,
                     "nothing by itself, because the cluster would wait."
                         + " A node that is made leader all the same"
                         + " (failover --to N --accept-data-loss) leads without the commits that it lacks")
@@ -214,7 +214,7 @@ public static class FailoverForecast
     }
 
     private static Reason Nothing(int waiting) => new(
-        "nothing-acknowledged",
+        ReasonCodes.NothingAcknowledged,
         "no commit that was confirmed to a client" + waiting switch
         {
             0 => "",
@@ -239,19 +239,19 @@ public static class FailoverForecast
         var rank = leads ? 0 : judgement.InOrder.IndexOf(node) + 1;
         // A node that has promised receives nothing, as it should.
         var wrong = leads ? [] : ControllerPolicy.FollowerRefusals(known, closed, node)
-            .Where(r => !over || r.Code is not ("not-attached" or "not-receiving"))
+            .Where(r => !over || !r.Is(ReasonCodes.NotAttached, ReasonCodes.NotReceiving))
             .ToList();
         ImmutableArray<Reason> reasons = [];
         if (leads)
         {
-            reasons = [new Reason("leads", $"{name} leads")];
+            reasons = [new Reason(ReasonCodes.Leads, $"{name} leads")];
         }
         else if (rank == 0)
         {
             reasons = [.. WhyNot(known, judgement, node, wrong)];
         }
 
-        var delays = wrong.Where(r => !Blocking.Contains(r.Code));
+        var delays = wrong.Where(r => !r.Is(Blocking));
         return new ExplainedMember
         {
             Id = node,
@@ -274,7 +274,7 @@ public static class FailoverForecast
         if (BlockingSessions.InTheWayOf(report) is { Length: > 0 } blocking)
         {
             yield return new Reason(
-                "applier-blocked",
+                ReasonCodes.ApplierBlocked,
                 $"the applier of {name} is blocked by {blocking};"
                     + $" what blocks it is ended when {name} has to lead");
         }
@@ -291,14 +291,14 @@ public static class FailoverForecast
 
         if (known.State.Leaving?.Node == node)
         {
-            yield return new Reason("leaving", $"{name} is leaving");
+            yield return new Reason(ReasonCodes.Leaving, $"{name} is leaving");
         }
 
         var isVotingFollower = known.Voters.Contains(node) && node != closed.Leader;
         if (isVotingFollower && !closed.Ackers.Contains(node))
         {
             yield return new Reason(
-                "not-an-acker",
+                ReasonCodes.NotAnAcker,
                 $"{name} is not an acker of epoch {closed.Number},"
                     + " so its promise proves nothing about that epoch");
         }
@@ -311,11 +311,11 @@ public static class FailoverForecast
         IReadOnlyCollection<Reason> wrong)
     {
         var name = known.NameOf(node);
-        var blocking = wrong.Where(r => Blocking.Contains(r.Code)).ToList();
+        var blocking = wrong.Where(r => r.Is(Blocking)).ToList();
         if (!known.Voters.Contains(node))
         {
             yield return new Reason(
-                "not-a-voter", $"{name} does not vote, so its acknowledgements do not count");
+                ReasonCodes.NotAVoter, $"{name} does not vote, so its acknowledgements do not count");
         }
 
         foreach (var reason in blocking)
@@ -326,7 +326,7 @@ public static class FailoverForecast
         if (known.ReportOf(node) is { } report && report.Led > report.Released)
         {
             yield return new Reason(
-                "not-fenced",
+                ReasonCodes.NotFenced,
                 $"{name} led epoch {report.Led},"
                     + " and it is not certain that its mysqld of that time has ended");
         }
@@ -335,7 +335,7 @@ public static class FailoverForecast
         {
             if (blocking.Count == 0 && known.Voters.Contains(node) && known.State.Current!.Closed)
             {
-                yield return new Reason("no-promise", $"{name} has not promised yet");
+                yield return new Reason(ReasonCodes.NoPromise, $"{name} has not promised yet");
             }
 
             yield break;
@@ -348,7 +348,7 @@ public static class FailoverForecast
         {
             var what = count == 1 ? "1 transaction" : $"{count} transactions";
             yield return new Reason(
-                "holds-less", $"{known.NameOf(other)} holds {what} that {name} lacks");
+                ReasonCodes.HoldsLess, $"{known.NameOf(other)} holds {what} that {name} lacks");
         }
 
         if (fuller.Count == 0)

@@ -25,12 +25,12 @@ public static class HandOverPolicy
         if (!input.SuccessorIsKnown && input.Rules.AnnounceBeforeStop)
         {
             return Hold(
-                "announcing",
+                ReasonCodes.Announcing,
                 "this node is about to hand over; the others are notified first,"
                     + " so that their proxies can move clients");
         }
 
-        return new MysqldAction.Demote(epoch, new Reason("hand-over", own.CloseReason));
+        return new MysqldAction.Demote(epoch, new Reason(ReasonCodes.HandOver, own.CloseReason));
     }
 
     private static MysqldAction? Release(MysqldInput input, long epoch)
@@ -45,7 +45,7 @@ public static class HandOverPolicy
         if (!Leads(leader, open) && IsRecent(input, open))
         {
             return Hold(
-                "waiting-for-leader",
+                ReasonCodes.WaitingForLeader,
                 $"mysqld is read-only; {input.NameOf(open.Leader)} was sent this node's final GTID set,"
                     + " and does not lead yet");
         }
@@ -53,12 +53,12 @@ public static class HandOverPolicy
         if (YieldsToFirstCommit(input, open, leader))
         {
             return Hold(
-                "waiting-for-first-commit",
+                ReasonCodes.WaitingForFirstCommit,
                 $"mysqld is read-only; {input.NameOf(open.Leader)} leads epoch {open.Number}");
         }
 
         var why = new Reason(
-            "released",
+            ReasonCodes.Released,
             "mysqld is read-only, and the next leader was sent this node's final GTID set");
         return new MysqldAction.Release(epoch, why);
     }

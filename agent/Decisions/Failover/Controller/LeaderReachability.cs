@@ -53,7 +53,7 @@ public static class LeaderReachability
             ? $"{input.NameOf(better)} can take over"
             : $"no other node would be better: {string.Join("; ", obstacles)}";
         yield return new Reason(
-            "data-plane-cut",
+            ReasonCodes.DataPlaneCut,
             $"writes wait: the mysqld of {input.NameOf(open.Leader)} cannot be reached from {parted}; {what}");
     }
 

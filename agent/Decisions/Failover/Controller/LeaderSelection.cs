@@ -61,7 +61,7 @@ internal static class LeaderSelection
             var lacking = promises.Values.Where(p => !Covers(input, promises, p))
                 .Select(p => $"{input.NameOf(p.Node)} lacks commits that may have been acknowledged");
             return ControllerDecision.Wait(new Reason(
-                "applying", $"the next leader applies what it received: {string.Join("; ", behind.Concat(lacking))}"));
+                ReasonCodes.Applying, $"the next leader applies what it received: {string.Join("; ", behind.Concat(lacking))}"));
         }
 
         var best = Rank(input, closed, applied).First();
@@ -226,7 +226,7 @@ internal static class LeaderSelection
         foreach (var holder in promises.Values.Where(p => Covers(input, promises, p)))
         {
             yield return new Reason(
-                "only-differing",
+                ReasonCodes.OnlyDiffering,
                 $"{input.NameOf(holder.Node)} has received every commit, but data would be"
                     + $" lost if it led: {input.Reports[holder.Node].Defect?.What}");
         }
@@ -276,7 +276,7 @@ internal static class LeaderSelection
             .FirstOrDefault();
         return late is { } node
             ? new Reason(
-                "waiting-for-wanted", $"{input.NameOf(node)} should lead, but has not promised yet")
+                ReasonCodes.WaitingForWanted, $"{input.NameOf(node)} should lead, but has not promised yet")
             : null;
     }
 
@@ -315,7 +315,7 @@ internal static class LeaderSelection
             candidates.Find(c => Unwanted(input, c.Node) is null && c.Status!.ApplierRunning);
         return better is not null
             ? new Reason(
-                "applying",
+                ReasonCodes.Applying,
                 $"{input.NameOf(better.Node)} should lead,"
                     + $" but still applies what it received; {why.Text}")
             : null;
@@ -364,7 +364,7 @@ internal static class LeaderSelection
         if (report is null || !CanLeadWithLoss(report, closed))
         {
             return ControllerDecision.Wait(new Reason(
-                "waiting-for-chosen",
+                ReasonCodes.WaitingForChosen,
                 $"{input.NameOf(chosen)}, chosen by an operator, cannot lead yet:"
                     + $" {WhyNotReady(input, chosen)}"));
         }

@@ -11,7 +11,7 @@ internal static class MissingNodesText
     /// <summary>There is a leader, but too few other nodes could promise if it were lost.</summary>
     public static Reason NoFailover(ControllerInput input, EpochRecord open) =>
         new(
-            "no-failover-possible",
+            ReasonCodes.NoFailoverPossible,
             $"No failover is possible now: {Describe(input, Unable(input, open))}");
 
     /// <summary>The voters besides the leader that could not help in a failover: they cannot promise, lead or acknowledge.</summary>
@@ -45,7 +45,7 @@ internal static class MissingNodesText
             _ => $"{needed} of {string.Join(", ", names)}, or ",
         };
         return new Reason(
-            "waiting-for-promises",
+            ReasonCodes.WaitingForPromises,
             $"No node can lead until {some}{Name(input, closed.Leader)},"
                 + $" which led epoch {closed.Number}, is back:"
                 + " the last commits may exist only there. "
@@ -131,7 +131,7 @@ internal static class MissingNodesText
             { CannotReceive: { } error } => ($"{name} cannot receive ({error})", repair),
             var r when r.ApplierHasFailed() => ($"{name} cannot apply what it received", repair),
             var r when leader is not null
-                && (r.NeedsClone || r.Problems.Any(p => p.Code == "paused")) =>
+                && (r.NeedsClone || r.Problems.Any(p => p.Is(ReasonCodes.Paused))) =>
                 ($"{name} has to be cloned", repair),
             { AckHistoryInDoubt: true } or { Promise.AckHistory: AckHistory.InDoubt } =>
                 ($"{name} was rebooted and may have lost the last transactions that it received",

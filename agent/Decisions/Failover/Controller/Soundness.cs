@@ -49,7 +49,7 @@ public static class Soundness
         }
 
         return new Reason(
-            "slow-disk",
+            ReasonCodes.SlowDisk,
             $"{EpochCause.SlowDisk.Phrase}: a sync takes {own} ms instead of {best} ms");
     }
 
@@ -57,7 +57,7 @@ public static class Soundness
     /// If the leader's load makes its disk slow, the next leader's becomes slow too. So it hands over once an hour at most.
     /// </summary>
     public static bool WouldFlap(ControllerInput input, Reason why) =>
-        why.Code == "slow-disk"
+        why.Is(ReasonCodes.SlowDisk)
         && input.Rules.LeaveSlowDisksRarely
         && ClosedLately(input, EpochCause.SlowDisk, TimeSpan.FromHours(1));
 

@@ -45,11 +45,11 @@ internal static class StoppedLeader
         {
             return running.TrueForAll(c => c.Status!.LagSeconds > FarBehind)
                 ? null
-                : new Reason("applying", $"other nodes apply what they received; {otherwise}");
+                : new Reason(ReasonCodes.Applying, $"other nodes apply what they received; {otherwise}");
         }
 
         return input.State.EpochsToCover().All(epoch => AckersMayCover(input, epoch))
-            ? new Reason("waiting-for-promises", $"other nodes are about to promise; {otherwise}")
+            ? new Reason(ReasonCodes.WaitingForPromises, $"other nodes are about to promise; {otherwise}")
             : null;
     }
 

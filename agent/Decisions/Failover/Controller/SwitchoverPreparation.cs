@@ -86,7 +86,7 @@ public static class SwitchoverPreparation
         var leader = input.ReportOf(open.Leader);
         if (leader?.ClearFor < input.PreparationIndex)
         {
-            var clients = new Reason("clients-in-the-way", WhyNotClear(leader));
+            var clients = new Reason(ReasonCodes.ClientsInTheWay, WhyNotClear(leader));
             return ControllerDecision.Wait([clients, .. missing]);
         }
 
@@ -114,12 +114,12 @@ public static class SwitchoverPreparation
         if (!input.ClientsTold)
         {
             return ControllerDecision.Wait(new Reason(
-                "announcing", "clients begin to log in to the next leader"));
+                ReasonCodes.Announcing, "clients begin to log in to the next leader"));
         }
 
         if (input.Reports[open.Leader].Draining)
         {
-            return ControllerDecision.Wait(new Reason("clients-in-the-way", Draining));
+            return ControllerDecision.Wait(new Reason(ReasonCodes.ClientsInTheWay, Draining));
         }
 
         var why = switchover.Reason;
@@ -206,7 +206,7 @@ public static class SwitchoverPreparation
             if (!follows || input.Reports[node].Status?.SourceHost != place)
             {
                 yield return new Reason(
-                    "placing", $"{input.NameOf(node)} does not follow {input.NameOf(next)} yet");
+                    ReasonCodes.Placing, $"{input.NameOf(node)} does not follow {input.NameOf(next)} yet");
             }
         }
 
@@ -218,14 +218,14 @@ public static class SwitchoverPreparation
         {
             // Clients would wait until it has applied the rest.
             yield return new Reason(
-                "placing", $"{input.NameOf(next)} has not applied everything yet");
+                ReasonCodes.Placing, $"{input.NameOf(next)} has not applied everything yet");
         }
 
         if (input.ReportOf(open.Leader) is not { Leading: true, Status: { Writable: true } status }
             || status.AttachedAckers < open.AcksNeeded)
         {
             yield return new Reason(
-                "placing",
+                ReasonCodes.Placing,
                 "too few followers are attached to the leader to acknowledge its commits until the switchover");
         }
     }

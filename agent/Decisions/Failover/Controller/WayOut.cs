@@ -9,13 +9,13 @@ internal static class WayOut
     public static ControllerDecision Advise(
         ControllerInput input, EpochRecord current, ControllerDecision decision) =>
         decision.Proposal is null && Command(input, current, decision) is { } advice
-            ? decision with { Reasons = decision.Reasons.Add(new Reason("way-out", advice)) }
+            ? decision with { Reasons = decision.Reasons.Add(new Reason(ReasonCodes.WayOut, advice)) }
             : decision;
 
     private static string? Command(
         ControllerInput input, EpochRecord current, ControllerDecision decision)
     {
-        var waitsForResume = input.State.Paused && decision.Reasons.Any(r => r.Code == "paused");
+        var waitsForResume = input.State.Paused && decision.Reasons.Any(r => r.Is(ReasonCodes.Paused));
         if (waitsForResume && (input.LeaseLapsed || !IsWritable(input, current)))
         {
             return "To let the cluster choose a leader, run 'mysqlha resume'";

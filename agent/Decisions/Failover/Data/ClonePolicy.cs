@@ -33,13 +33,13 @@ public static class ClonePolicy
         if (input.State.Maintenance.ContainsKey(input.Self) && !input.ReinitAsked)
         {
             return Hold(
-                "maintenance", $"{why.Text}; the data is not cloned again during maintenance");
+                ReasonCodes.Maintenance, $"{why.Text}; the data is not cloned again during maintenance");
         }
 
         if (input.State.Paused && !input.ReinitAsked && input.Rules.KeepDataWhilePaused)
         {
             return Hold(
-                "paused", $"{why.Text}; the data is not cloned again while the cluster is paused");
+                ReasonCodes.Paused, $"{why.Text}; the data is not cloned again while the cluster is paused");
         }
 
         return null;
@@ -52,7 +52,7 @@ public static class ClonePolicy
         if (input.Local.Archived is not null)
         {
             return Hold(
-                "archive-unnamed",
+                ReasonCodes.ArchiveUnnamed,
                 $"{why.Text}; waiting until the cluster's history names the last archive of this node");
         }
 
@@ -63,19 +63,19 @@ public static class ClonePolicy
         {
             var text = $"{why.Text}, as far as is known;"
                 + $" {input.NameOf(open.Leader)} may have them by now, and is asked again";
-            return Hold("surplus-seen", text) with { Surplus = extra };
+            return Hold(ReasonCodes.SurplusSeen, text) with { Surplus = extra };
         }
 
         if (Errants.AreCommittedSoon(input, open))
         {
             return Hold(
-                "errant",
+                ReasonCodes.Errant,
                 $"{why.Text}; the leader first has to learn how an XA transaction ended here");
         }
 
         if (Errants.MayBeNowhereElse(input, open) && input.Rules.CloneOnlyBesideLeader)
         {
-            return Hold("errant", $"{why.Text}; {input.NameOf(open.Leader)} is not heard,"
+            return Hold(ReasonCodes.Errant, $"{why.Text}; {input.NameOf(open.Leader)} is not heard,"
                 + " and may lack errant transactions that this server wrote");
         }
 
@@ -102,7 +102,7 @@ public static class ClonePolicy
         if (all.Count > 0 && donors.Count == 0)
         {
             return Hold(
-                "not-cloneable",
+                ReasonCodes.NotCloneable,
                 $"{why.Text}; this node keeps its data, because MySQL would refuse the clone:"
                     + $" {string.Join("; ", against.SelectMany(a => a).Distinct())}");
         }
@@ -114,7 +114,7 @@ public static class ClonePolicy
         if (donors.Count <= cloning)
         {
             var idle = donors.Count > 0 ? " that is not busy with another clone" : "";
-            return Hold("no-donor", $"{why.Text}; waiting for a sound member to clone from{idle}");
+            return Hold(ReasonCodes.NoDonor, $"{why.Text}; waiting for a sound member to clone from{idle}");
         }
 
         // A leader whose commits wait is passed over, because it ends that wait only if it is the only possible donor.
@@ -123,7 +123,7 @@ public static class ClonePolicy
         if (donors.Count <= cloning)
         {
             return Hold(
-                "donor-commits",
+                ReasonCodes.DonorCommits,
                 $"{why.Text}; a clone from {input.NameOf(open.Leader)} would wait for its commits,"
                     + " and these wait for an acknowledgement");
         }
@@ -154,7 +154,7 @@ public static class ClonePolicy
         }
 
         return new MysqldAction.AbandonClone(new Reason(
-            "clone-abandoned",
+            ReasonCodes.CloneAbandoned,
             $"the clone from {input.NameOf(open.Leader)} is ended,"
                 + " because it waits for commits that no follower"
                 + " acknowledges; a follower can be the donor"));

@@ -30,7 +30,7 @@ public static class DataCheck
         }
 
         return new MysqldAction.NoteChecked(new Reason(
-            "checked",
+            ReasonCodes.Checked,
             $"this node was {input.Local.Unchecked}:"
                 + " gtid_executed and the markers match the leader's"));
     }

@@ -21,7 +21,7 @@ internal static class ErrantPolicy
         if (stoppedAtXaEnd && input.Mysqld.Role != MysqldRole.Following)
         {
             return Hold(
-                "errant",
+                ReasonCodes.Errant,
                 "the applier stopped at the end of an XA transaction that has already ended here:"
                     + " this event is skipped first");
         }
@@ -32,7 +32,7 @@ internal static class ErrantPolicy
         }
 
         return Hold(
-            "errant",
+            ReasonCodes.Errant,
             $"{input.NameOf(open.Leader)} has purged the logs of errant transactions that changed nothing:"
                 + " this node commits them as empty ones first");
     }
@@ -43,7 +43,7 @@ internal static class ErrantPolicy
     {
         if (input.EndedOtherwise.Length > 0)
         {
-            var conflict = new Reason("xa-ended-otherwise", input.EndedOtherwise);
+            var conflict = new Reason(ReasonCodes.XaEndedOtherwise, input.EndedOtherwise);
             return ClonePolicy.Reseed(input, open, GtidSet.Empty, conflict);
         }
 
@@ -59,7 +59,7 @@ internal static class ErrantPolicy
         }
 
         var why = new Reason(
-            "surplus", $"this node holds transactions that the leader never had: {extra}");
+            ReasonCodes.Surplus, $"this node holds transactions that the leader never had: {extra}");
         return ClonePolicy.Reseed(input, open, extra, why);
     }
 }

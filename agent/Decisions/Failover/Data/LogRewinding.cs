@@ -61,7 +61,7 @@ internal static class LogRewinding
         MysqldInput input, EpochRecord own, EpochRecord next)
     {
         var why = new Reason(
-            "rewind",
+            ReasonCodes.Rewind,
             $"transactions that are not part of epoch {next.Number} are removed from the binary log");
         var keep = next.FirstSet.Union(input.Local.Errant);
         return new MysqldAction.Rewind(own.Number, own.ServerUuid, own.FirstSet, keep, why);
@@ -76,7 +76,7 @@ internal static class LogRewinding
         }
 
         return Hold(
-            "waiting-for-successor",
+            ReasonCodes.WaitingForSuccessor,
             $"mysqld is started when the successor of epoch {epoch} is known");
     }
 
@@ -99,7 +99,7 @@ internal static class LogRewinding
         }
 
         return Hold(
-            "waiting-for-first-commit",
+            ReasonCodes.WaitingForFirstCommit,
             $"mysqld is started after the first commit of epoch {next.Number}");
     }
 
@@ -124,19 +124,19 @@ internal static class LogRewinding
         if (!current.Closed)
         {
             return input.SuccessorMayCome
-                ? Hold("waiting-for-successor", $"epoch {current.Number} is about to be closed")
+                ? Hold(ReasonCodes.WaitingForSuccessor, $"epoch {current.Number} is about to be closed")
                 : null;
         }
 
         if (input.AtRest >= current.Number)
         {
-            return Hold("waiting-for-successor", "this node has promised while mysqld is stopped;"
+            return Hold(ReasonCodes.WaitingForSuccessor, "this node has promised while mysqld is stopped;"
                 + $" mysqld is started when the successor of epoch {current.Number} is known");
         }
 
         return new MysqldAction.PromiseAtRest(
             current.Number, AckHistoryPolicy.HistoryNow(input), own.FirstSet,
-            new Reason("promise", $"epoch {current.Number} is closed: {current.CloseReason}"));
+            new Reason(ReasonCodes.Promise, $"epoch {current.Number} is closed: {current.CloseReason}"));
     }
 
     /// <summary>Semi-synchronous replication is off on this leader, so commits complete without an acknowledgement.</summary>

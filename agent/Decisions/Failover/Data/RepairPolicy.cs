@@ -75,7 +75,7 @@ public static class RepairPolicy
             return null;
         }
 
-        var why = new Reason("discard", "mysqld cannot run on this data, so it is replaced");
+        var why = new Reason(ReasonCodes.Discard, "mysqld cannot run on this data, so it is replaced");
         return new MysqldAction.Discard(Keep: status.Executed, why);
     }
 
@@ -122,7 +122,7 @@ public static class RepairPolicy
             return Waits("the repair waits until this node follows an established leader");
         }
 
-        if (defect.Differs && RightIds.Keep(input, open, new Reason("repair", "this node needs a repair")) is { } kept)
+        if (defect.Differs && RightIds.Keep(input, open, new Reason(ReasonCodes.Repair, "this node needs a repair")) is { } kept)
         {
             return kept;
         }
@@ -130,7 +130,7 @@ public static class RepairPolicy
         if (CanCopyTables(input))
         {
             var tables = defect.Tables.Union(defect.StopWords ?? []).Take(5).ToList();
-            return new MysqldAction.RepairTables(new Reason("repair", tables.Count == 0
+            return new MysqldAction.RepairTables(new Reason(ReasonCodes.Repair, tables.Count == 0
                 ? "the binary logs are purged"
                 : $"tables are repaired from the leader: {string.Join(", ", tables)}"));
         }
@@ -142,7 +142,7 @@ public static class RepairPolicy
         }
 
         var why = input.State.Paused ? "this node needs a repair" : "this node has to be cloned";
-        return ClonePolicy.Reseed(input, open, GtidSet.Empty, new Reason("repair", why));
+        return ClonePolicy.Reseed(input, open, GtidSet.Empty, new Reason(ReasonCodes.Repair, why));
     }
 
     private static bool FollowsStableLeader(MysqldInput input, EpochRecord open)
@@ -193,5 +193,5 @@ public static class RepairPolicy
         return other.Node != input.Self && (isRepairing || checksClone || isEarlierInLine);
     }
 
-    private static MysqldAction.Hold Waits(string why) => Holding.Hold("repair-waits", why);
+    private static MysqldAction.Hold Waits(string why) => Holding.Hold(ReasonCodes.RepairWaits, why);
 }

@@ -18,7 +18,7 @@ internal static class RightIds
             where other is { Mysqld: MysqldState.Running, Defect: null, Checks.Unproved: null }
             from held in other.Checks!.Held ?? []
             where unproved.Any(one => one.Table == held.Table)
-            select new Reason("unproved-ids", PlainText.OneLine(
+            select new Reason(ReasonCodes.UnprovedIds, PlainText.OneLine(
                 $"{input.NameOf(node.Node)} may have other ids in {held.Former}, and {input.NameOf(other.Node)} has the right ones"));
         return reasons.FirstOrDefault();
     }
@@ -34,7 +34,7 @@ internal static class RightIds
         var own = (input.ReportOf(input.Self)?.Checks?.Unproved ?? []).Select(one => one.Transaction);
         var kept = (input.ReportOf(open.Leader)?.Checks?.Unproved ?? [])
             .FirstOrDefault(one => one.Transaction is { } numbering && status.Executed.Contains(numbering) && !own.Contains(numbering));
-        return kept is null ? null : Holding.Hold("unproved-ids", PlainText.OneLine(
+        return kept is null ? null : Holding.Hold(ReasonCodes.UnprovedIds, PlainText.OneLine(
             $"{why.Text}; it keeps its data, because it has the right ids of {kept.Table}:"
             + " dump that table here, and load it into the cluster"));
     }

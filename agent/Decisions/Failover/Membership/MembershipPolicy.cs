@@ -41,7 +41,7 @@ internal static class MembershipPolicy
         if (input.State.Removed.TryGetValue(id, out var removed))
         {
             return new Reason(
-                "removed",
+                ReasonCodes.Removed,
                 $"{name} ({address.Host}) was removed from the cluster ({removed.Reason}); "
                     + "empty its data directory, and it can join as a new node");
         }
@@ -54,14 +54,15 @@ internal static class MembershipPolicy
         if (newcomer.HasData)
         {
             return new Reason(
-                "foreign-data",
+                ReasonCodes.ForeignData,
                 $"{name} ({address.Host}) may not join: its data directory holds data of its own;"
                     + " start it with an empty one");
         }
 
         return newcomer.IsOlder()
             ? new Reason(
-                "older-agent", $"{name} ({address.Host}) may not join: its agent {newcomer.AgentVersion} is too old; upgrade it first")
+                ReasonCodes.OlderAgent,
+                $"{name} ({address.Host}) may not join: its agent {newcomer.AgentVersion} is too old; upgrade it first")
             : null;
     }
 
@@ -103,7 +104,7 @@ internal static class MembershipPolicy
         }
 
         return Change(
-            input.Voters, input.Learners.Add(member.Id), "learner",
+            input.Voters, input.Learners.Add(member.Id), ReasonCodes.Learner,
             $"{input.NameOf(member.Id)} joins: it gets the log and has no vote yet");
     }
 
@@ -146,7 +147,7 @@ internal static class MembershipPolicy
     {
         if (input.ReportOf(open.Leader) is not { Leading: true })
         {
-            return new Reason("voters-wait", "the set of acknowledging followers must change;"
+            return new Reason(ReasonCodes.VotersWait, "the set of acknowledging followers must change;"
                 + $" this waits for the leader {input.NameOf(open.Leader)}");
         }
 
@@ -159,7 +160,7 @@ internal static class MembershipPolicy
             return null;
         }
 
-        return new Reason("voters-wait", "the set of acknowledging followers must change;"
+        return new Reason(ReasonCodes.VotersWait, "the set of acknowledging followers must change;"
             + $" this waits: {string.Join("; ", refusals.Select(r => r.Text))}");
     }
 
@@ -219,7 +220,7 @@ internal static class MembershipPolicy
         if (DeparturePolicy.TooFewAlive(input, victim) is { } few)
         {
             return ControllerDecision.Wait(new Reason(
-                "voters-wait",
+                ReasonCodes.VotersWait,
                 $"there are {input.Voters.Count} voters instead of {input.State.VotersTarget}: {few.Text}"));
         }
 
@@ -257,13 +258,13 @@ internal static class MembershipPolicy
         if (input.Rules.CatchUpBeforeVoting && AwaitedBeforeVote(input, ready.Count) is { } awaited)
         {
             var text = $"{name} is ready to vote, and waits until {awaited}";
-            return ControllerDecision.Wait(new Reason("voters-wait", text));
+            return ControllerDecision.Wait(new Reason(ReasonCodes.VotersWait, text));
         }
 
         return Change(
             input.Voters.Add(next),
             input.Learners.Remove(next),
-            "voter",
+            ReasonCodes.Voter,
             $"{name} votes from now on");
     }
 
@@ -296,17 +297,17 @@ internal static class MembershipPolicy
         var name = input.NameOf(learner);
         if (report is { Activity.Length: > 0 })
         {
-            return new Reason("joining", $"{name} joins: {report.Activity}");
+            return new Reason(ReasonCodes.Joining, $"{name} joins: {report.Activity}");
         }
 
         if (ControllerPolicy.FollowerRefusals(input, open, learner) is [var first, ..])
         {
-            return new Reason("joining", $"{name} joins: {first.Text}");
+            return new Reason(ReasonCodes.Joining, $"{name} joins: {first.Text}");
         }
 
         return input.CaughtUp.Contains(learner)
             ? null
-            : new Reason("joining", $"{name} joins: it does not have the whole Raft log yet");
+            : new Reason(ReasonCodes.Joining, $"{name} joins: it does not have the whole Raft log yet");
     }
 
     internal static bool IsAlive(ControllerInput input, NodeId node)
@@ -328,7 +329,7 @@ internal static class MembershipPolicy
     internal static ControllerDecision Change(
         ImmutableSortedSet<NodeId> voters,
         ImmutableSortedSet<NodeId> learners,
-        string code,
+        ReasonCode code,
         string why) =>
         ControllerDecision.Wait() with
         {

@@ -17,23 +17,23 @@ internal static class Removal
         {
             if (runs)
             {
-                return Fencing.Kill(code, $"the other members no longer accept this node: {why}");
+                return new MysqldAction.Kill(Reason.Received(code, $"the other members no longer accept this node: {why}"));
             }
 
-            return Hold(
+            return new MysqldAction.Hold(Reason.Received(
                 code,
                 $"this node is no longer accepted: {why}. mysqld stays down, and its data is kept."
                     + " Stop the agent, empty its data directory, including node-id, and start it:"
-                    + " it joins as a new node");
+                    + " it joins as a new node"));
         }
 
         if (runs)
         {
-            return Fencing.Kill("removed", $"this node was removed from the cluster: {why}");
+            return Fencing.Kill(ReasonCodes.Removed, $"this node was removed from the cluster: {why}");
         }
 
         var command = input.Host.Length > 0 ? $" (mysqlha add {input.Host})" : "";
-        return Hold("removed", $"this node was removed from the cluster ({why});"
+        return Hold(ReasonCodes.Removed, $"this node was removed from the cluster ({why});"
             + " mysqld stays down, and its data is kept. "
             + "With an empty data directory the machine can join as a new node"
             + command);

@@ -22,13 +22,13 @@ public static class SingleVoterRules
         if (input.Standalone)
         {
             return new Reason(
-                "no-failover-possible",
+                ReasonCodes.NoFailoverPossible,
                 $"{name} is the only node (topology standalone): no failover is possible."
                     + " To add nodes, restart its agent with topology leader,"
                     + $" then start two more agents with --peer {host}");
         }
 
-        return new Reason("no-failover-possible", input.State.Members.Count == 1
+        return new Reason(ReasonCodes.NoFailoverPossible, input.State.Members.Count == 1
             ? $"{name} is the only member: no failover is possible."
                 + $" Start two more agents with --peer {host}, or 'mysqlha add' them"
             : $"{name} is the only voter so far:"
@@ -47,7 +47,7 @@ public static class SingleVoterRules
     };
 
     public static Reason RefuseGrowth(ControllerInput input) => new(
-        "standalone",
+        ReasonCodes.Standalone,
         $"{input.NameOf(input.Self)} is the only node (topology standalone) and accepts no others:"
             + " to add nodes, restart its agent with topology leader first");
 

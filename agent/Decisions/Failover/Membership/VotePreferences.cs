@@ -83,7 +83,7 @@ public static class VotePreferences
         if (member is not null)
         {
             reasons.Add(new Reason(
-                "already-member",
+                ReasonCodes.AlreadyMember,
                 $"{member.Name} ({member.Address.Host}) is a member already; to change whether it"
                     + $" votes, name it with --voter or --follower (mysqlha add {member.Name} --voter)"));
         }
@@ -91,14 +91,14 @@ public static class VotePreferences
         if (input.State.Current is not { Closed: false, Established: true })
         {
             reasons.Add(new Reason(
-                "not-established",
+                ReasonCodes.NotEstablished,
                 "there is no leader, or none of its commits was acknowledged yet"));
         }
 
         if (input.State.Paused)
         {
             reasons.Add(new Reason(
-                "paused", "the cluster is paused: no member is added until it is resumed"));
+                ReasonCodes.Paused, "the cluster is paused: no member is added until it is resumed"));
         }
 
         return reasons.ToImmutable();
@@ -110,27 +110,27 @@ public static class VotePreferences
         if (!input.State.Members.ContainsKey(node))
         {
             return [new Reason(
-                "no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
+                ReasonCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var name = input.NameOf(node);
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (input.State.Leaving is { Node: var leaving, Stays: false } && leaving == node)
         {
-            reasons.Add(new Reason("change-under-way", $"{name} is leaving for good"));
+            reasons.Add(new Reason(ReasonCodes.ChangeUnderWay, $"{name} is leaving for good"));
         }
 
         var voting = input.Voters.Contains(node);
         if (input.State.Current is not { Closed: false, Established: true } open)
         {
             reasons.Add(new Reason(
-                "not-established",
+                ReasonCodes.NotEstablished,
                 "there is no leader, or none of its commits was acknowledged yet"));
         }
         else if (votes && !voting && !HasRoomForVoter(input, open))
         {
             reasons.Add(new Reason(
-                "no-room",
+                ReasonCodes.NoRoom,
                 $"{input.State.VotersTarget} members vote,"
                     + " and operators asked for all of them except the"
                     + " leader: make one of them a follower (mysqlha add N --follower),"
@@ -157,7 +157,7 @@ public static class VotePreferences
         if (needsSubstitute && Substitute(input, open, l => l != node) is null)
         {
             reasons.Add(new Reason(
-                "no-substitute",
+                ReasonCodes.NoSubstitute,
                 $"{input.Voters.Count} members vote, and no other member is ready to replace"
                     + $" {name}; an even number of voters survives no more failures than one voter less. Add a member first, or let"
                     + " fewer vote (mysqlha voters)"));
@@ -170,7 +170,7 @@ public static class VotePreferences
 
         if (open.Leader == node && DeparturePolicy.Successor(input, open, node) is null)
         {
-            reasons.Add(new Reason("no-candidate", $"{name} leads, and no follower can take over"));
+            reasons.Add(new Reason(ReasonCodes.NoCandidate, $"{name} leads, and no follower can take over"));
         }
 
         return reasons;

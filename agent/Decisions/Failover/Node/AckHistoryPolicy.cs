@@ -51,7 +51,7 @@ internal static class AckHistoryPolicy
             return new MysqldAction.ConfirmAckHistory(
                 mine with { AckHistory = AckHistory.Complete },
                 new Reason(
-                    "whole", "no epoch that still matters depends on what this node acknowledged"));
+                    ReasonCodes.Whole, "no epoch that still matters depends on what this node acknowledged"));
         }
 
         if (leader is not { Leading: true, Status: { } theirs } || leader.RoleEpoch != open.Number)
@@ -70,6 +70,6 @@ internal static class AckHistoryPolicy
 
         return new MysqldAction.ConfirmAckHistory(
             mine with { AckHistory = AckHistory.Complete },
-            new Reason("whole", "this node holds everything that it ever acknowledged"));
+            new Reason(ReasonCodes.Whole, "this node holds everything that it ever acknowledged"));
     }
 }

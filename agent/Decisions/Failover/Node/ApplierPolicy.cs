@@ -42,7 +42,7 @@ public static class ApplierPolicy
         }
 
         var why =
-            new Reason("surplus", $"transactions that cannot be applied are archived: {extra}");
+            new Reason(ReasonCodes.Surplus, $"transactions that cannot be applied are archived: {extra}");
         return new MysqldAction.DropRelayLog(why) { Extra = extra };
     }
 
@@ -62,7 +62,7 @@ public static class ApplierPolicy
         }
 
         var error = status.ApplierError.Length > 0 ? $" ({status.ApplierError})" : "";
-        var why = new Reason("applier-off", $"the applier is off: it is started again{error}");
+        var why = new Reason(ReasonCodes.ApplierOff, $"the applier is off: it is started again{error}");
         return new MysqldAction.StartApplier(why);
     }
 
@@ -108,7 +108,7 @@ public static class ApplierPolicy
         }
 
         return Holding.Hold(
-            "applier-failed", "nothing is received until the applier has applied something");
+            ReasonCodes.ApplierFailed, "nothing is received until the applier has applied something");
     }
 
     private static bool MustNotReceive(MysqldInput input) =>
@@ -151,7 +151,7 @@ public static class ApplierPolicy
         input.Mysqld.Status is { } status && HasFailed(status);
 
     private static Reason Failure(MysqldInput input) => new(
-        "applier-failed",
+        ReasonCodes.ApplierFailed,
         "this node acknowledges nothing, because it cannot apply what it received:"
             + $" {input.Mysqld.Status!.ApplierError}");
 

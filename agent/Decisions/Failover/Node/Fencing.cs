@@ -39,7 +39,7 @@ public static class Fencing
         var epoch = leads ? mysqld.RoleEpoch : input.Local.Led;
         if (!input.LeaseHeld)
         {
-            return Kill("lease-lapsed", $"the lease for epoch {epoch} ran out");
+            return Kill(ReasonCodes.LeaseLapsed, $"the lease for epoch {epoch} ran out");
         }
 
         // In a hand-over, the next leader waits until this one is read-only.
@@ -53,11 +53,11 @@ public static class Fencing
 
         if (current.Number > epoch)
         {
-            return Kill("epoch-over", $"epoch {epoch} is over: epoch {current.Number} was opened");
+            return Kill(ReasonCodes.EpochOver, $"epoch {epoch} is over: epoch {current.Number} was opened");
         }
 
         var isOver = current.Number == epoch && (current.Closed || current.Leader != input.Self);
-        return isOver ? Kill("epoch-over", $"epoch {epoch} is over: {current.CloseReason}") : null;
+        return isOver ? Kill(ReasonCodes.EpochOver, $"epoch {epoch} is over: {current.CloseReason}") : null;
     }
 
     private static MysqldAction.Kill? DemotionIsUnproven(MysqldInput input)
@@ -71,7 +71,7 @@ public static class Fencing
             return null;
         }
 
-        return Kill("demotion-unproven", $"mysqld led epoch {input.Local.Led} and is read-only,"
+        return Kill(ReasonCodes.DemotionUnproven, $"mysqld led epoch {input.Local.Led} and is read-only,"
             + " but this agent did not see the change to read-only complete");
     }
 
@@ -88,9 +88,9 @@ public static class Fencing
         }
 
         return staysFull
-            ? Kill("disk-full", "the disk is full, and a follower with free space can lead")
+            ? Kill(ReasonCodes.DiskFull, "the disk is full, and a follower with free space can lead")
             : Kill(
-                "unguarded", "this node's guard is missing, and a follower that has one can lead");
+                ReasonCodes.Unguarded, "this node's guard is missing, and a follower that has one can lead");
     }
 
     private static MysqldAction.Kill? WaitsForRoom(MysqldInput input)
@@ -103,7 +103,7 @@ public static class Fencing
         }
 
         return Kill(
-            "waits-for-room",
+            ReasonCodes.WaitsForRoom,
             "the disk has room again; mysqld is restarted, because it could take a minute to notice");
     }
 
@@ -123,7 +123,7 @@ public static class Fencing
             return null;
         }
 
-        return Kill("logins-wait", "a statement like CREATE USER waits for an acknowledgement,"
+        return Kill(ReasonCodes.LoginsWait, "a statement like CREATE USER waits for an acknowledgement,"
             + " and holds a lock that followers need to log in and acknowledge it");
     }
 
@@ -142,7 +142,7 @@ public static class Fencing
         }
 
         return Kill(
-            "acknowledgements-lost",
+            ReasonCodes.AcknowledgementsLost,
             "commits wait for acknowledgements that were lost, and new ones do not arrive."
                 + " Enough followers hold these commits, so one of them takes over");
     }
@@ -156,7 +156,7 @@ public static class Fencing
         }
 
         return Kill(
-            "reinit",
+            ReasonCodes.Reinit,
             "mysqld does not answer, and an operator asked to clone this node's data again");
     }
 
@@ -165,7 +165,7 @@ public static class Fencing
         var mysqld = input.Mysqld;
         var hangsTooLong = mysqld.Hung && (mysqld.HungForLong || IsWaitedFor(input));
         return hangsTooLong
-            ? Kill("mysqld-hangs", "mysqld answers nothing and accepts no connection")
+            ? Kill(ReasonCodes.MysqldHangs, "mysqld answers nothing and accepts no connection")
             : null;
     }
 
@@ -234,5 +234,5 @@ public static class Fencing
             .Where(r => !r.DiskFull && !r.Unguarded)
             .Any(r => r is { Mysqld: MysqldState.Running, Status.ReceiverRunning: true });
 
-    internal static MysqldAction.Kill Kill(string code, string text) => new(new Reason(code, text));
+    internal static MysqldAction.Kill Kill(ReasonCode code, string text) => new(new Reason(code, text));
 }

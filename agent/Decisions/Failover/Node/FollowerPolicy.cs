@@ -26,7 +26,7 @@ internal static class FollowerPolicy
         }
 
         return new MysqldAction.DropRelayLog(new Reason(
-            "relay-log-unreadable",
+            ReasonCodes.RelayLogUnreadable,
             $"the relay log cannot be read ({problem}): it is deleted,"
                 + " and its content is fetched again"));
     }
@@ -43,7 +43,7 @@ internal static class FollowerPolicy
         if (input.Local.Promise is { } promise && promise.Epoch >= open.Number)
         {
             return Hold(
-                "promised", $"this node promised to accept nothing from epoch {open.Number}");
+                ReasonCodes.Promised, $"this node promised to accept nothing from epoch {open.Number}");
         }
 
         if (LeaveEarlierEpoch(input, open, status, leader) is { } step)
@@ -83,14 +83,14 @@ internal static class FollowerPolicy
             return new MysqldAction.MakePromise(
                 open.Number - 1, AckHistoryPolicy.HistoryNow(input),
                 new Reason(
-                    "promise",
+                    ReasonCodes.Promise,
                     $"epoch {open.Number} is open; nothing more is accepted from earlier ones"));
         }
 
         if (open.FirstSetUnknown && !HandOverPolicy.Leads(leader, open))
         {
             return Hold(
-                "waiting-for-leader",
+                ReasonCodes.WaitingForLeader,
                 $"{input.NameOf(open.Leader)} takes over epoch {open.Number} and does not lead yet");
         }
 
@@ -100,7 +100,7 @@ internal static class FollowerPolicy
             // Others acknowledge the first commit. MySQL counts a receiver as attached as long as TCP believes in its connection, so that
             // may turn out wrong, and then this node follows at once.
             return Hold(
-                "waiting-for-first-commit",
+                ReasonCodes.WaitingForFirstCommit,
                 $"{input.NameOf(open.Leader)} leads epoch {open.Number}"
                     + " and has enough followers; this node follows after its first commit");
         }
@@ -117,7 +117,7 @@ internal static class FollowerPolicy
         }
 
         var why = new Reason(
-            "surplus", $"this node holds transactions that the leader never had: {extra}");
+            ReasonCodes.Surplus, $"this node holds transactions that the leader never had: {extra}");
         return ApplierPolicy.DropInapplicable(input, extra)
             ?? ClonePolicy.Reseed(input, open, extra, why);
     }
@@ -130,13 +130,13 @@ internal static class FollowerPolicy
             if (input.Local.Joined)
             {
                 return Clone(input, open, new Reason(
-                    "new", "a new node starts with a copy of the cluster's data"));
+                    ReasonCodes.New, "a new node starts with a copy of the cluster's data"));
             }
 
             if (ClonePolicy.MayWaitForAClone(input, open, leader))
             {
                 return Clone(input, open, new Reason(
-                    "lost",
+                    ReasonCodes.Lost,
                     "this node's data was lost, or cloning it was interrupted:"
                         + " it starts with a copy of the cluster's data"));
             }
@@ -145,7 +145,7 @@ internal static class FollowerPolicy
         if (LacksPurgedLogs(open, status, leader) && input.Rules.CloneWhenPurged)
         {
             return Clone(input, open, new Reason(
-                "purged", "the leader no longer has the binary logs that this node needs"));
+                ReasonCodes.Purged, "the leader no longer has the binary logs that this node needs"));
         }
 
         // This comes before the applier starts, because a clone has to stop it, and it may hang at a damaged page.
@@ -163,7 +163,7 @@ internal static class FollowerPolicy
             // A receiver that tries to connect to a dead host cannot be stopped at once, and the next leader would have to wait for this
             // node's promise.
             return Hold(
-                "waiting-for-leader",
+                ReasonCodes.WaitingForLeader,
                 $"{input.NameOf(open.Leader)} leads epoch {open.Number},"
                     + " but neither its agent nor its mysqld answers");
         }
@@ -171,7 +171,7 @@ internal static class FollowerPolicy
         var acknowledges = Acknowledges(input, open);
         var attachment = AckHistoryPolicy.NextAttachment(input, open);
         var why =
-            new Reason("follow", $"epoch {open.Number} is led by {input.NameOf(open.Leader)}");
+            new Reason(ReasonCodes.Follow, $"epoch {open.Number} is led by {input.NameOf(open.Leader)}");
         return new MysqldAction.Follow(open.Number, open.Leader, acknowledges, attachment, why)
         {
             Written = Errants.Written(input, first),
@@ -196,7 +196,7 @@ internal static class FollowerPolicy
         if (maintenance is not null && !status.ReceiverRunning && input.Rules.StayDownInMaintenance)
         {
             return Hold(
-                "maintenance",
+                ReasonCodes.Maintenance,
                 $"this node is in maintenance until {TimeText.Of(maintenance.Until)}:"
                     + " replication is left as it is");
         }
@@ -210,7 +210,7 @@ internal static class FollowerPolicy
             ?? CloneIfRewindFailed(input, open)
             ?? Reconnect(input, open, status, from)
             ?? RepairPolicy.Decide(input)
-            ?? Hold("following", keepsEnds
+            ?? Hold(ReasonCodes.Following, keepsEnds
                 ? "this node's data is cloned again when the leader has learned how an XA transaction ended here"
                 : $"this node is following {input.NameOf(from)} in epoch {open.Number}");
     }
@@ -230,7 +230,7 @@ internal static class FollowerPolicy
         if (purged && asksLeader && input.Rules.CloneWhenPurged)
         {
             return Clone(input, open, new Reason(
-                "purged", $"the leader cannot serve what this node needs: {status.ReceiverError}"));
+                ReasonCodes.Purged, $"the leader cannot serve what this node needs: {status.ReceiverError}"));
         }
 
         var failsForGood = input.CannotReceiveForLong && !status.ReceiverConnecting;
@@ -239,7 +239,7 @@ internal static class FollowerPolicy
             return null;
         }
 
-        return Clone(input, open, new Reason("receiver-error", "the receiver fails at each start"));
+        return Clone(input, open, new Reason(ReasonCodes.ReceiverError, "the receiver fails at each start"));
     }
 
     private static MysqldAction? CloneIfRewindFailed(MysqldInput input, EpochRecord open)
@@ -251,7 +251,7 @@ internal static class FollowerPolicy
         }
 
         return Clone(input, open, new Reason(
-            "differs",
+            ReasonCodes.Differs,
             "this node's data differs from the leader's, although the transactions are the same"));
     }
 
@@ -271,9 +271,9 @@ internal static class FollowerPolicy
             ? $"the receiver was connected to {status.SourceHost}"
             : $"the receiver stopped: {status.ReceiverError}";
         var why = from == open.Leader
-            ? new Reason("receiver-stopped", fault)
+            ? new Reason(ReasonCodes.ReceiverStopped, fault)
             : new Reason(
-                "behind", $"{input.NameOf(from)} will lead next, and this node already follows it");
+                ReasonCodes.Behind, $"{input.NameOf(from)} will lead next, and this node already follows it");
         return new MysqldAction.Follow(
             open.Number, from, Acknowledges(input, open), input.Local.Attachment!, why);
     }
@@ -289,7 +289,7 @@ internal static class FollowerPolicy
 
     private static MysqldAction Reinit(MysqldInput input, EpochRecord open) =>
         Clone(input, open, new Reason(
-            "reinit", "an operator asked to clone this node's data again"));
+            ReasonCodes.Reinit, "an operator asked to clone this node's data again"));
 
     private static MysqldAction Clone(MysqldInput input, EpochRecord open, Reason why) =>
         ClonePolicy.Reseed(input, open, extra: GtidSet.Empty, why);

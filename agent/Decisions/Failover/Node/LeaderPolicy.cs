@@ -13,7 +13,7 @@ internal static class LeaderPolicy
     internal static MysqldAction? AheadOfLog(MysqldInput input) =>
         input.Local.Led > Math.Max(input.Local.Released, input.State.Current?.Number ?? 0)
         ? Hold(
-            "log-behind",
+            ReasonCodes.LogBehind,
             $"the Raft log does not contain epoch {input.Local.Led} yet, which this node leads")
         : null;
 
@@ -31,7 +31,7 @@ internal static class LeaderPolicy
         }
 
         return new MysqldAction.Release(open.Number, new Reason(
-            "first-set-lost",
+            ReasonCodes.FirstSetLost,
             $"this node was chosen to lead epoch {open.Number} for the data that it held,"
             + " and has lost some of it: it gives up the epoch"));
     }
@@ -78,16 +78,16 @@ internal static class LeaderPolicy
         if (status.Writable && (input.State.Standby is not null || StandbyGate.MustClose(input)))
         {
             var role = KeepsReadOnly(input) ? "another cluster takes the writes" : "this cluster takes the writes";
-            return Promote(input, open, new Reason("promote", role));
+            return Promote(input, open, new Reason(ReasonCodes.Promote, role));
         }
 
         if (status.Writable && input.State.Link is { } link)
         {
-            return Promote(input, open, new Reason("promote", LinkView.SummaryOf(link)));
+            return Promote(input, open, new Reason(ReasonCodes.Promote, LinkView.SummaryOf(link)));
         }
 
         var why =
-            new Reason("read-only", $"somebody made the leader of epoch {open.Number} read-only");
+            new Reason(ReasonCodes.ReadOnly, $"somebody made the leader of epoch {open.Number} read-only");
         return input.State.Paused ? null : Promote(input, open, why);
     }
 
@@ -118,7 +118,7 @@ internal static class LeaderPolicy
         if (input.Local.Released >= open.Number)
         {
             return Hold(
-                "released",
+                ReasonCodes.Released,
                 $"this node led epoch {open.Number} and gave it up; waiting for it to be closed");
         }
 
@@ -144,7 +144,7 @@ internal static class LeaderPolicy
             if (final is null || final.Epoch != before.Number)
             {
                 return Hold(
-                    "waiting-for-last-word",
+                    ReasonCodes.WaitingForLastWord,
                     $"{input.NameOf(before.Leader)} has not sent its final GTID set of epoch {before.Number} yet");
             }
 
@@ -166,7 +166,7 @@ internal static class LeaderPolicy
             return null;
         }
 
-        var why = new Reason("applying", "the old leader's last transactions are still being applied");
+        var why = new Reason(ReasonCodes.Applying, "the old leader's last transactions are still being applied");
         return ApplierPolicy.Restart(input) ?? (MysqldAction)new MysqldAction.AwaitApplied(final, why);
     }
 
@@ -180,7 +180,7 @@ internal static class LeaderPolicy
 
         return ApplierPolicy.DropInapplicable(input, status.Received.Minus(status.Executed))
             ?? ApplierPolicy.Restart(input)
-            ?? (MysqldAction)Hold("applying", "received transactions are still being applied");
+            ?? (MysqldAction)Hold(ReasonCodes.Applying, "received transactions are still being applied");
     }
 
     /// <param name="last">In a hand-over: the old leader's final GTID set.</param>
@@ -189,7 +189,7 @@ internal static class LeaderPolicy
         if (input.Unguarded)
         {
             return Hold(
-                "unguarded",
+                ReasonCodes.Unguarded,
                 $"epoch {open.Number} is open for this node, but its guard is missing,"
                     + " so it does not become leader");
         }
@@ -197,12 +197,12 @@ internal static class LeaderPolicy
         if (!input.LeaseHeld)
         {
             return Hold(
-                "waiting-for-lease",
+                ReasonCodes.WaitingForLease,
                 $"epoch {open.Number} is open for this node; waiting for the lease");
         }
 
         var why = new Reason(
-            "promote", $"epoch {open.Number} is open for this node and the lease is held");
+            ReasonCodes.Promote, $"epoch {open.Number} is open for this node and the lease is held");
         var held = input.Mysqld.Status!.Holds.Union(last ?? GtidSet.Empty);
         return Promote(input, open, why) with
         {
@@ -217,11 +217,11 @@ internal static class LeaderPolicy
         if (input.State.Switchover is not { } switchover || switchover.Epoch != open.Number)
         {
             var why = new Reason(
-                "switchover-dropped",
+                ReasonCodes.SwitchoverDropped,
                 "the switchover was dropped, and this node continues to lead");
             return input.LeaseHeld
                 ? Promote(input, open, why)
-                : Hold("waiting-for-lease", "the switchover was dropped; waiting for the lease");
+                : Hold(ReasonCodes.WaitingForLease, "the switchover was dropped; waiting for the lease");
         }
 
         if (switchover.Target == input.Self)
@@ -230,7 +230,7 @@ internal static class LeaderPolicy
             return new MysqldAction.Release(
                 open.Number,
                 new Reason(
-                    "released",
+                    ReasonCodes.Released,
                     "mysqld is read-only, so that this node can lead the next epoch with other ackers"));
         }
 
@@ -245,12 +245,12 @@ internal static class LeaderPolicy
         if (!successorIsReady)
         {
             return Hold(
-                "switchover-catching-up",
+                ReasonCodes.SwitchoverCatchingUp,
                 "mysqld is read-only for the switchover;"
                     + " waiting until the next leader holds every commit");
         }
 
         return new MysqldAction.Release(open.Number, new Reason(
-            "released", "mysqld is read-only, and the next leader holds every commit"));
+            ReasonCodes.Released, "mysqld is read-only, and the next leader holds every commit"));
     }
 }

@@ -31,14 +31,14 @@ public static class MysqldPolicy
         {
             { Busy: true } =>
                 ClonePolicy.Abandon(input)
-                ?? (MysqldAction)Hold("busy", "an earlier step on mysqld is under way"),
+                ?? (MysqldAction)Hold(ReasonCodes.Busy, "an earlier step on mysqld is under way"),
             { State: MysqldState.Absent } when input.State.Members.ContainsKey(input.Self) =>
                 ProgramPolicy.BeforeInitialising(input) ?? Initialise(input),
             { State: MysqldState.Stopped } => StartIfAllowed(input),
             { State: MysqldState.Running, Status: not null } =>
                 LeaderPolicy.AheadOfLog(input) ?? CopyPolicy.Stop(input) ?? ProgramPolicy.End(input) ?? Serve(input),
             _ => Hold(
-                "mysqld-not-running",
+                ReasonCodes.MysqldNotRunning,
                 $"mysqld is {input.Mysqld.State.ToString().ToLowerInvariant()}"),
         };
     }
@@ -49,7 +49,7 @@ public static class MysqldPolicy
         var why = adopts
             ? "this node's existing data is not taken over yet"
             : "there is no data directory yet";
-        return new MysqldAction.Initialise(new Reason("initialise", why));
+        return new MysqldAction.Initialise(new Reason(ReasonCodes.Initialise, why));
     }
 
     private static MysqldAction? ReleaseIfGone(MysqldInput input)
@@ -66,7 +66,7 @@ public static class MysqldPolicy
             return null;
         }
 
-        var why = new Reason("released", $"the mysqld that led epoch {led} is gone");
+        var why = new Reason(ReasonCodes.Released, $"the mysqld that led epoch {led} is gone");
         return new MysqldAction.Release(led, why);
     }
 
@@ -75,7 +75,7 @@ public static class MysqldPolicy
         if (!input.Fresh)
         {
             return Hold(
-                "waiting-for-quorum",
+                ReasonCodes.WaitingForQuorum,
                 "mysqld stays down until a majority of the voters has confirmed the current epoch");
         }
 
@@ -85,27 +85,27 @@ public static class MysqldPolicy
             ?? LogRewinding.Decide(input)
             ?? ProgramPolicy.BeforeStart(input)
             ?? new MysqldAction.Start(new Reason(
-                "start", "a majority of the voters confirmed the current epoch"));
+                ReasonCodes.Start, "a majority of the voters confirmed the current epoch"));
     }
 
     private static MysqldAction.Hold? StayDown(MysqldInput input)
     {
         if (input.DiskFull)
         {
-            return Hold("disk-full", "mysqld stays down until the disk has room");
+            return Hold(ReasonCodes.DiskFull, "mysqld stays down until the disk has room");
         }
 
         var maintenance = input.State.Maintenance.GetValueOrDefault(input.Self);
         if (maintenance is not null && !input.ReinitAsked && input.Rules.StayDownInMaintenance)
         {
             return Hold(
-                "maintenance",
+                ReasonCodes.Maintenance,
                 $"this node is in maintenance until {TimeText.Of(maintenance.Until)}:"
                     + " mysqld is left down");
         }
 
         return input.Mysqld.HeldDown
-            ? Hold("held-down", "mysqld died again soon after its start; the next start is delayed")
+            ? Hold(ReasonCodes.HeldDown, "mysqld died again soon after its start; the next start is delayed")
             : null;
     }
 
@@ -113,7 +113,7 @@ public static class MysqldPolicy
     {
         if (input.State.Current is not { } epoch)
         {
-            return Hold("no-epoch", "no leader was chosen yet");
+            return Hold(ReasonCodes.NoEpoch, "no leader was chosen yet");
         }
 
         if (FollowerPolicy.DropRelayLog(input) is { } drop)
@@ -144,7 +144,7 @@ public static class MysqldPolicy
         if (promiseStands && role == MysqldRole.Promised)
         {
             return ApplierPolicy.Restart(input) ?? (MysqldAction)Hold(
-                "promised",
+                ReasonCodes.Promised,
                 $"this node promised to accept nothing more from epochs up to {closed.Number};"
                     + " waiting for the next leader");
         }
@@ -152,11 +152,11 @@ public static class MysqldPolicy
         if (role == MysqldRole.Demoted && input.Local.Released < closed.Number)
         {
             return new MysqldAction.Release(
-                closed.Number, new Reason("released", "mysqld is read-only for the switchover"));
+                closed.Number, new Reason(ReasonCodes.Released, "mysqld is read-only for the switchover"));
         }
 
         return new MysqldAction.MakePromise(
             closed.Number, AckHistoryPolicy.HistoryNow(input),
-            new Reason("promise", $"epoch {closed.Number} is closed: {closed.CloseReason}"));
+            new Reason(ReasonCodes.Promise, $"epoch {closed.Number} is closed: {closed.CloseReason}"));
     }
 }

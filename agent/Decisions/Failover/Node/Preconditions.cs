@@ -13,7 +13,7 @@ public static class Preconditions
 
     /// <summary>The action, or a <see cref="MysqldAction.Hold"/> that says why it is unsafe.</summary>
     public static MysqldAction Checked(MysqldAction action, MysqldInput input) => Violation(action, input) is { } why
-        ? new MysqldAction.Hold(new Reason("effect-broke", $"{Refusal} ({action.Why.Text}), because {why}; report this as a bug"))
+        ? new MysqldAction.Hold(new Reason(ReasonCodes.EffectBroke, $"{Refusal} ({action.Why.Text}), because {why}; report this as a bug"))
         : action;
 
     private static string? Violation(MysqldAction action, MysqldInput input) => action switch

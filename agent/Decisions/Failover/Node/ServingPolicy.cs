@@ -13,8 +13,8 @@ internal static class ServingPolicy
             && switchover.Epoch == open.Number)
         {
             return input.ClientsInTheWay
-                ? Hold("clients-in-the-way", "a switchover waits for clients of this leader")
-                : new MysqldAction.Demote(open.Number, new Reason("switchover", switchover.Reason));
+                ? Hold(ReasonCodes.ClientsInTheWay, "a switchover waits for clients of this leader")
+                : new MysqldAction.Demote(open.Number, new Reason(ReasonCodes.Switchover, switchover.Reason));
         }
 
         return KeepSemiSync(input, open, status)
@@ -33,7 +33,7 @@ internal static class ServingPolicy
         if (LogRewinding.IsOver(input, status))
         {
             return new MysqldAction.ForgoRewind(new Reason(
-                "semi-sync-off",
+                ReasonCodes.SemiSyncOff,
                 "semi-synchronous replication is off here,"
                     + " so commits did not wait for acknowledgements"));
         }
@@ -41,7 +41,7 @@ internal static class ServingPolicy
         if (open.AcksNeeded > 0 && !status.SemiSyncSource && input.Rules.RestoreSemiSync)
         {
             return new MysqldAction.RequireAcks(open.Number, open.AcksNeeded, new Reason(
-                "semi-sync-off",
+                ReasonCodes.SemiSyncOff,
                 "semi-synchronous replication was off here, and is switched on again"));
         }
 
@@ -60,7 +60,7 @@ internal static class ServingPolicy
             return null;
         }
 
-        var why = new Reason("access", $"{access.LetIn.Count} members may replicate from here");
+        var why = new Reason(ReasonCodes.Access, $"{access.LetIn.Count} members may replicate from here");
         return new MysqldAction.SetAccess(access, why);
     }
 
@@ -69,13 +69,13 @@ internal static class ServingPolicy
         if (!input.MarkerAcknowledged && !input.Mysqld.MarkerUnderWay)
         {
             return new MysqldAction.Mark(open.Number, new Reason(
-                "marker", "the epoch is not established yet"));
+                ReasonCodes.Marker, "the epoch is not established yet"));
         }
 
         if ((input.MarkerAcknowledged || !input.Rules.MarkBeforeOpening) && status.OfflineMode)
         {
             return new MysqldAction.OpenToClients(new Reason(
-                "open",
+                ReasonCodes.Open,
                 $"a commit of epoch {open.Number} has the acknowledgements that it needs ({open.AcksNeeded})"));
         }
 
@@ -94,14 +94,14 @@ internal static class ServingPolicy
         if (!input.Mysqld.EventsHandled && !eventsWait && input.Rules.EnableEventsAlways)
         {
             return new MysqldAction.EnableEvents(new Reason(
-                "events", "the scheduled events of the previous leader run here from now on"));
+                ReasonCodes.Events, "the scheduled events of the previous leader run here from now on"));
         }
 
         var hasSource = status.SourceHost.Length > 0;
         if (hasSource && !input.Mysqld.SourceHeldBack && input.Rules.ForgetOldSource)
         {
             return new MysqldAction.ForgetSource(new Reason(
-                "forget-source",
+                ReasonCodes.ForgetSource,
                 $"the replication settings for the former source {status.SourceHost} are removed"));
         }
 
@@ -115,7 +115,7 @@ internal static class ServingPolicy
         if (doubtful is not null && !input.Mysqld.MarkerUnderWay)
         {
             return new MysqldAction.Mark(open.Number, new Reason(
-                "marker",
+                ReasonCodes.Marker,
                 $"{input.NameOf(doubtful.Node)} may lack commits that it acknowledged;"
                     + " a new commit settles this"));
         }
@@ -129,7 +129,7 @@ internal static class ServingPolicy
             return new MysqldAction.Mark(
                 open.Number,
                 new Reason(
-                    "marker", $"{status.WaitingSessions} sessions wait for an acknowledgement"));
+                    ReasonCodes.Marker, $"{status.WaitingSessions} sessions wait for an acknowledgement"));
         }
 
         return null;
@@ -143,7 +143,7 @@ internal static class ServingPolicy
             text += $"; writes wait: {status.AttachedAckers} of {open.AcksNeeded} ackers attached";
         }
 
-        return Hold("leading", text);
+        return Hold(ReasonCodes.Leading, text);
     }
 
     /// <summary>
@@ -162,7 +162,7 @@ internal static class ServingPolicy
         if (status.WaitingSessions == 0 && !input.Mysqld.MarkerUnderWay)
         {
             return Hold(
-                "leading",
+                ReasonCodes.Leading,
                 $"this node is leading epoch {open.Number}; other nodes are cloned first:"
                     + $" {status.AttachedAckers} of {open.AcksNeeded} ackers attached");
         }
@@ -173,7 +173,7 @@ internal static class ServingPolicy
         }
 
         return Fencing.Kill(
-            "clones-first",
+            ReasonCodes.ClonesFirst,
             $"{Math.Max(1, status.WaitingSessions)} commits wait for members that have to be cloned"
                 + " from this node, and a clone waits for these commits");
     }

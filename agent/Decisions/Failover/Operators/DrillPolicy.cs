@@ -11,7 +11,7 @@ public static class DrillPolicy
     {
         if (input.State.Current is not { Closed: false } open)
         {
-            return [new Reason("no-leader", "there is no leader whose mysqld could be killed")];
+            return [new Reason(ReasonCodes.NoLeader, "there is no leader whose mysqld could be killed")];
         }
 
         var explained = FailoverForecast.Of(input);
@@ -20,30 +20,30 @@ public static class DrillPolicy
         if (!open.Established)
         {
             reasons.Add(new Reason(
-                "not-established", "no commit of the current epoch was acknowledged yet"));
+                ReasonCodes.NotEstablished, "no commit of the current epoch was acknowledged yet"));
         }
 
         if (input.State.Switchover is not null)
         {
-            reasons.Add(new Reason("switchover-under-way", "a switchover is under way already"));
+            reasons.Add(new Reason(ReasonCodes.SwitchoverUnderWay, "a switchover is under way already"));
         }
 
         if (input.State.Plan is { } plan)
         {
             reasons.Add(new Reason(
-                "planned",
+                ReasonCodes.Planned,
                 $"{PlanPolicy.Describe(input.State, plan)} is planned; cancel it first"));
         }
 
         if (input.State.Leaving is { } leaving)
         {
-            reasons.Add(new Reason("leaving", $"{input.NameOf(leaving.Node)} is leaving"));
+            reasons.Add(new Reason(ReasonCodes.Leaving, $"{input.NameOf(leaving.Node)} is leaving"));
         }
 
         var leader = input.ReportOf(open.Leader);
         if (leader is not { Mysqld: MysqldState.Running, Leading: true })
         {
-            reasons.Add(new Reason("leader-not-ready", $"{input.NameOf(open.Leader)} does not lead with a running mysqld"));
+            reasons.Add(new Reason(ReasonCodes.LeaderNotReady, $"{input.NameOf(open.Leader)} does not lead with a running mysqld"));
         }
 
         var targets = ControllerPolicy.SwitchoverTargets(input);
@@ -54,7 +54,7 @@ public static class DrillPolicy
                 .SelectMany(a => ControllerPolicy.FollowerRefusals(input, open, a))
                 .Select(r => r.Text);
             reasons.Add(new Reason(
-                "too-few-followers",
+                ReasonCodes.TooFewFollowers,
                 $"{targets.Length} followers are attached and ready; {open.AcksNeeded + 1} are needed,"
                 + " one to lead and the others to acknowledge"
                     + string.Concat(unable.Select(u => $"; {u}"))));
@@ -62,7 +62,7 @@ public static class DrillPolicy
 
         if (reasons.Count == 0 && !explained.FailoverPossible)
         {
-            reasons.Add(new Reason("nobody-next", "no member could become the next leader"));
+            reasons.Add(new Reason(ReasonCodes.NobodyNext, "no member could become the next leader"));
         }
 
         return reasons.ToImmutable();
@@ -76,7 +76,7 @@ public static class DrillPolicy
             ? $"; {input.NameOf(node)} would lead next"
             : "";
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(
-            "can-drill",
+            ReasonCodes.CanDrill,
             $"nothing is in the way: mysqld of {input.NameOf(open.Leader)} would be killed{next}."
                 + " Nothing was changed"));
     }

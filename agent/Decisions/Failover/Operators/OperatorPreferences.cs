@@ -30,24 +30,24 @@ public static class OperatorPreferences
 
         if (input.State.Maintenance.ContainsKey(node))
         {
-            return new Reason("maintenance", $"{input.NameOf(node)} is in maintenance");
+            return new Reason(ReasonCodes.Maintenance, $"{input.NameOf(node)} is in maintenance");
         }
 
         if (input.Voters.Count > 1 && input.State.Rolling?.RebootOf(node) is not null)
         {
-            return new Reason("rebooting", $"{input.NameOf(node)} is being rebooted");
+            return new Reason(ReasonCodes.Rebooting, $"{input.NameOf(node)} is being rebooted");
         }
 
         if (Tags(input.State, node).NoFailover)
         {
-            return new Reason("nofailover", $"{input.NameOf(node)} is tagged nofailover");
+            return new Reason(ReasonCodes.Nofailover, $"{input.NameOf(node)} is tagged nofailover");
         }
 
         var lacksSettings = input.ReportOf(node)?.Settings?.AreLacking() == true || ZoneRestarts.SharesOtherZone(input, node);
         if (lacksSettings && input.Rules.RequireClusterSettings)
         {
             return new Reason(
-                "configuration-refused",
+                ReasonCodes.ConfigurationRefused,
                 $"{input.NameOf(node)} runs without the cluster's settings (see 'mysqlha config')");
         }
 
@@ -62,11 +62,11 @@ public static class OperatorPreferences
     /// moment.
     /// </summary>
     public static int Rank(ControllerInput input, NodeId node) =>
-        AgainstLeading(input, node)?.Code switch
+        AgainstLeading(input, node) switch
         {
             null => 0,
-            "nofailover" or "slow-disk" or "newer-series" => 1,
-            "damaged" => 3,
+            var why when why.Is(ReasonCodes.Nofailover, ReasonCodes.SlowDisk, ReasonCodes.NewerSeries) => 1,
+            var why when why.Is(ReasonCodes.Damaged) => 3,
             _ => 2,
         };
 
@@ -182,7 +182,7 @@ public static class OperatorPreferences
     {
         if (MovesAway(input, open) is { } why)
         {
-            yield return new Reason("hands-over", $"{why.Text}, but still leads: "
+            yield return new Reason(ReasonCodes.HandsOver, $"{why.Text}, but still leads: "
                 + (input.State.SwitchoverDropped.Length > 0
                     ? $"the last switchover was dropped ({input.State.SwitchoverDropped})"
                     : "no other node can lead"));
@@ -208,13 +208,13 @@ public static class OperatorPreferences
         if (!input.State.Members.ContainsKey(node))
         {
             return [new Reason(
-                "no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
+                ReasonCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (milliseconds < Shortest.TotalMilliseconds || milliseconds > Longest.TotalMilliseconds)
         {
-            reasons.Add(new Reason("bad-time", string.Create(
+            reasons.Add(new Reason(ReasonCodes.BadTime, string.Create(
                 CultureInfo.InvariantCulture,
                 $"{milliseconds} ms is out of range; choose {Shortest.TotalSeconds:0} s to {Longest.TotalDays:0} days")));
         }
@@ -228,7 +228,7 @@ public static class OperatorPreferences
                 ? $"{string.Join(", ", others)} in maintenance already: without {name} too, "
                 : $"without {name}, ";
             reasons.Add(new Reason(
-                "too-many-away",
+                ReasonCodes.TooManyAway,
                 without
                     + $"{input.Voters.Count - away} of {input.Voters.Count} voters would be left,"
                     + $" and {majority} are needed"));
@@ -239,11 +239,11 @@ public static class OperatorPreferences
             if (input.State.Paused)
             {
                 reasons.Add(new Reason(
-                    "paused", $"{name} leads and the cluster is paused: switch over first"));
+                    ReasonCodes.Paused, $"{name} leads and the cluster is paused: switch over first"));
             }
             else if (!ControllerPolicy.SwitchoverTargets(input).Any(n => n != node))
             {
-                reasons.Add(new Reason("no-candidate", $"{name} leads and no other node can"));
+                reasons.Add(new Reason(ReasonCodes.NoCandidate, $"{name} leads and no other node can"));
             }
         }
 

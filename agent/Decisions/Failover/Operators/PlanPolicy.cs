@@ -24,39 +24,39 @@ public static class PlanPolicy
     {
         if (input.State.Current is not { Closed: false } open)
         {
-            return [new Reason("no-leader", "there is no leader to switch from")];
+            return [new Reason(ReasonCodes.NoLeader, "there is no leader to switch from")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (at <= input.WallClock)
         {
             reasons.Add(new Reason(
-                "in-the-past",
+                ReasonCodes.InThePast,
                 $"{TimeText.Of(at)} is past: by the controller's clock it is {TimeText.Of(input.WallClock)};"
                     + " choose a later time"));
         }
         else if (at - input.WallClock > Furthest.TotalMilliseconds)
         {
             reasons.Add(new Reason(
-                "too-far",
+                ReasonCodes.TooFar,
                 $"{TimeText.Of(at)} is more than {Furthest.TotalDays:0} days ahead; choose an earlier time"));
         }
 
         if (input.State.Plan is { } plan)
         {
             reasons.Add(new Reason(
-                "planned-already",
+                ReasonCodes.PlannedAlready,
                 $"{Describe(input.State, plan)} is planned already; cancel it first"));
         }
 
         if (target == open.Leader)
         {
-            reasons.Add(new Reason("leads-already", $"{input.NameOf(open.Leader)} leads already"));
+            reasons.Add(new Reason(ReasonCodes.LeadsAlready, $"{input.NameOf(open.Leader)} leads already"));
         }
         else if (target is { } node && !input.Voters.Contains(node))
         {
             reasons.Add(new Reason(
-                "not-a-voter", $"{input.NameOf(node)} does not vote, so it cannot lead"));
+                ReasonCodes.NotAVoter, $"{input.NameOf(node)} does not vote, so it cannot lead"));
         }
 
         return reasons.ToImmutable();
@@ -99,7 +99,7 @@ public static class PlanPolicy
             };
         }
 
-        var mayStillBegin = due <= TriedFor && refusals.All(r => r.Code != "leads-already");
+        var mayStillBegin = due <= TriedFor && refusals.All(r => !r.Is(ReasonCodes.LeadsAlready));
         if (mayStillBegin)
         {
             return null;
@@ -118,7 +118,7 @@ public static class PlanPolicy
             && Against(input, plan) is { IsEmpty: false } refusals)
         {
             yield return new Reason(
-                "plan-waits",
+                ReasonCodes.PlanWaits,
                 $"{Describe(input.State, plan)} cannot begin yet,"
                 + $" and is tried for up to {TimeText.Rounded(TriedFor)}: "
                 + string.Join("; ", refusals.Select(r => r.Text)));
@@ -130,7 +130,7 @@ public static class PlanPolicy
     {
         var refusals = ControllerPolicy.SwitchoverRefusals(input, plan.Target);
         var isPaused = input.State.Paused && input.Rules.HonourPause;
-        return isPaused ? refusals.Add(new Reason("paused", "the cluster is paused")) : refusals;
+        return isPaused ? refusals.Add(new Reason(ReasonCodes.Paused, "the cluster is paused")) : refusals;
     }
 
     /// <summary>"the switchover to n2 (10.0.0.2) at 2026-03-01 14:00:00Z".</summary>

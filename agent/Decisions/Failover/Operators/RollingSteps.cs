@@ -8,10 +8,10 @@ namespace MySqlHa.Failover;
 internal static class RollingSteps
 {
     // Reasons that usually pass by themselves shortly after the previous step.
-    private static readonly string[] Passing =
+    private static readonly ReasonCode[] Passing =
     [
-        "no-leader", "no-majority", "switchover-under-way", "too-few-followers", "not-established",
-        "no-candidate",
+        ReasonCodes.NoLeader, ReasonCodes.NoMajority, ReasonCodes.SwitchoverUnderWay, ReasonCodes.TooFewFollowers,
+        ReasonCodes.NotEstablished, ReasonCodes.NoCandidate,
     ];
 
     /// <summary>A follower that still loads its cache would be a slow leader.</summary>
@@ -53,7 +53,7 @@ internal static class RollingSteps
         if (isLate && !IsComingBack(input, rolling, progress))
         {
             return End(input, rolling, OperatorOutcome.Unknown, new Reason(
-                "not-handed-over",
+                ReasonCodes.NotHandedOver,
                 $"{name} was to hand over, but does not follow another leader yet"));
         }
 
@@ -72,7 +72,7 @@ internal static class RollingSteps
         if (step.Token == open.Number)
         {
             return End(input, rolling, OperatorOutcome.Refused, new Reason(
-                "switchover-dropped",
+                ReasonCodes.SwitchoverDropped,
                 $"{name} leads and cannot hand over: {input.State.SwitchoverDropped}"));
         }
 
@@ -117,9 +117,8 @@ internal static class RollingSteps
         string what)
     {
         var told = rolling.UnderWay is { HandsOver: false, Token: > 0 };
-        var why = new Reason(
-            against[0].Code, $"{what}: {string.Join("; ", against.Select(r => r.Text))}");
-        var mayPass = against.All(r => Passing.Contains(r.Code));
+        var why = against[0] with { Text = $"{what}: {Reason.Joined(against)}" };
+        var mayPass = against.All(r => r.Is(Passing));
         return mayPass && progress.For < RollingPolicy.PassingTimeout
             ? RollingAct.Wait
             : End(input, rolling, told ? OperatorOutcome.Unknown : OperatorOutcome.Refused, why);

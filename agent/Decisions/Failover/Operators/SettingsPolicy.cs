@@ -16,45 +16,45 @@ public static class SettingsPolicy
         var unset = request.Unset ?? [];
         if (request.IfVersion is { } version && version != known.Version)
         {
-            return [new Reason("other-version", $"the request names version {version},"
+            return [new Reason(ReasonCodes.OtherVersion, $"the request names version {version},"
                 + $" but the configuration is at version {known.Version}; read it and try again")];
         }
 
         if (TrialNode(input) is null)
         {
             return [new Reason(
-                "no-leader",
+                ReasonCodes.NoLeader,
                 "there is no leader and no member's mysqld runs, so no server can check the values")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         reasons.AddRange(set.Keys.Where(k => !IsName(k)).Select(odd => new Reason(
-            "bad-name",
+            ReasonCodes.BadName,
             $"'{odd}' is not a valid setting name; use lower-case letters, digits and _,"
                 + " like max_connections")));
         reasons.AddRange(set.Where(s => !IsValue(s.Value)).Select(wide => new Reason(
-            "bad-value",
+            ReasonCodes.BadValue,
             $"{wide.Key}: invalid value;"
                 + $" use one line of at most {ClusterSettings.LongestValue} characters")));
         reasons.AddRange(set.Select(s => CloneRules.Against(s.Key, s.Value)).OfType<string>()
-            .Select(why => new Reason("not-cloneable", why)));
+            .Select(why => new Reason(ReasonCodes.NotCloneable, why)));
         reasons.AddRange(unset.Where(set.ContainsKey)
             .Select(both =>
-                new Reason("set-and-unset", $"{both} cannot be set and unset at once")));
+                new Reason(ReasonCodes.SetAndUnset, $"{both} cannot be set and unset at once")));
         var there = known.Values.IsEmpty ? "nothing" : string.Join(", ", known.Values.Keys);
         reasons.AddRange(unset.Where(u => !known.Values.ContainsKey(u)).Select(absent => new Reason(
-            "not-set", $"{absent} is not set for the cluster; set: {there}")));
+            ReasonCodes.NotSet, $"{absent} is not set for the cluster; set: {there}")));
         var then = known.Values.RemoveRange(unset).SetItems(set);
         if (then.Count > ClusterSettings.MaxKeys)
         {
             reasons.Add(new Reason(
-                "too-many",
+                ReasonCodes.TooMany,
                 $"{then.Count} settings are too many; set at most {ClusterSettings.MaxKeys}"));
         }
         else if (reasons.Count == 0 && SettingValues.Same(then, known.Values))
         {
             reasons.Add(new Reason(
-                "nothing-changes",
+                ReasonCodes.NothingChanges,
                 set.IsEmpty
                     ? "nothing to set or unset"
                     : "all settings have these values already"));
@@ -81,12 +81,12 @@ public static class SettingsPolicy
             : against;
         return all.IsEmpty
             ? new OperatorAnswer(OperatorOutcome.Done, new Reason(
-                "can-be-set",
+                ReasonCodes.CanBeSet,
                 $"the rules allow version {input.State.Settings.Version + 1} of the configuration;"
                     + " mysqld checks the values only for requests with a token. Nothing was changed"))
             : new OperatorAnswer(
                 OperatorOutcome.Refused,
-                new Reason(all[0].Code, string.Join("; ", all.Select(r => r.Text))));
+                Reason.Joined(all));
     }
 
     /// <summary>
@@ -125,7 +125,7 @@ public static class SettingsPolicy
     }
 
     private static bool IsAboutOneSetting(Reason reason) =>
-        reason.Code is "bad-name" or "bad-value" or "not-cloneable" or "set-and-unset" or "not-set";
+        reason.Is(ReasonCodes.BadName, ReasonCodes.BadValue, ReasonCodes.NotCloneable, ReasonCodes.SetAndUnset, ReasonCodes.NotSet);
 
     private static bool IsAllowed(string name, string value) =>
         IsName(name) && IsValue(value) && CloneRules.Against(name, value) is null;
@@ -148,13 +148,13 @@ public static class SettingsPolicy
         if (!input.State.Members.ContainsKey(node))
         {
             return [new Reason(
-                "no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
+                ReasonCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         if (input.State.Current is not { Closed: false, Established: true } open)
         {
             return [new Reason(
-                "no-leader",
+                ReasonCodes.NoLeader,
                 "there is no leader, or none of its commits was acknowledged yet,"
                     + " so nothing is restarted")];
         }
@@ -162,7 +162,7 @@ public static class SettingsPolicy
         var leads = open.Leader == node;
         if (leads && input.Voters.Count > 1)
         {
-            return [new Reason("leads", $"{name} leads; switch over first, then restart it")];
+            return [new Reason(ReasonCodes.Leads, $"{name} leads; switch over first, then restart it")];
         }
 
         if (leads != interruptWrites)
@@ -171,12 +171,12 @@ public static class SettingsPolicy
             [
                 leads
                     ? new Reason(
-                        "leads-alone",
+                        ReasonCodes.LeadsAlone,
                         $"{name} leads and no other node can:"
                             + " a restart stops all writes until it leads again;"
                             + " use --interrupt-writes if you accept that")
                     : new Reason(
-                        "follows",
+                        ReasonCodes.Follows,
                         $"{name} does not lead, so its restart interrupts no writes;"
                             + " try again without --interrupt-writes"),
             ];
@@ -204,24 +204,24 @@ public static class SettingsPolicy
         reasons.AddRange(Paused(input));
         if (input.State.Switchover is not null)
         {
-            reasons.Add(new Reason("switchover-under-way", "a switchover is under way"));
+            reasons.Add(new Reason(ReasonCodes.SwitchoverUnderWay, "a switchover is under way"));
         }
 
         if (input.State.Maintenance.ContainsKey(node))
         {
             reasons.Add(new Reason(
-                "maintenance", $"{name} is in maintenance: its mysqld would stay down"));
+                ReasonCodes.Maintenance, $"{name} is in maintenance: its mysqld would stay down"));
         }
 
         if (leads && input.State.Leaving is not null)
         {
-            reasons.Add(new Reason("leaving", "the voters are being changed"));
+            reasons.Add(new Reason(ReasonCodes.Leaving, "the voters are being changed"));
         }
 
         if (!input.IsRunning(node))
         {
             reasons.Add(new Reason(
-                "mysqld-down", $"the mysqld of {name} does not run, or {name} is not heard"));
+                ReasonCodes.MysqldDown, $"the mysqld of {name} does not run, or {name} is not heard"));
         }
 
         return reasons;
@@ -233,7 +233,7 @@ public static class SettingsPolicy
         var others = open.Ackers.Where(a => a != node).ToList();
         var away = Away(input, besides: node);
         var unable = others.SelectMany(a => away.Contains(a)
-            ? [new Reason("restarting", $"{input.NameOf(a)} is being restarted")]
+            ? [new Reason(ReasonCodes.Restarting, $"{input.NameOf(a)} is being restarted")]
             : ControllerPolicy.FollowerRefusals(input, open, a).Take(1)).ToList();
         var left = others.Count - unable.Count;
         if (!open.Ackers.Contains(node) || left >= open.AcksNeeded)
@@ -242,7 +242,7 @@ public static class SettingsPolicy
         }
 
         return new Reason(
-            "too-few-followers",
+            ReasonCodes.TooFewFollowers,
             $"without {input.NameOf(node)}, {left} followers would be left to acknowledge commits,"
                 + $" and {open.AcksNeeded} are needed"
                 + string.Concat(unable.Select(u => $"; {u.Text}")));
@@ -260,7 +260,7 @@ public static class SettingsPolicy
 
         var name = input.NameOf(node);
         return new Reason(
-            "no-majority",
+            ReasonCodes.NoMajority,
             $"without {name}, {up} of {input.Voters.Count} voters would be up,"
                 + $" and {majority} are needed");
     }
@@ -302,7 +302,7 @@ public static class SettingsPolicy
 
     internal static IEnumerable<Reason> Paused(ControllerInput input) => input.State.Paused
         ? [new Reason(
-            "paused",
+            ReasonCodes.Paused,
             "the cluster is paused, so a failure during the restart would not be repaired;"
                 + " resume it first")]
         : [];

@@ -312,7 +312,7 @@ public static class UpgradePolicy
             return $"{name} runs MySQL {status.Version}, so its program has changed since the check";
         }
 
-        return report.Problems.FirstOrDefault(p => p.Code == "not-cloneable")?.Text;
+        return report.Problems.FirstOrDefault(p => p.Is(ReasonCodes.NotCloneable))?.Text;
     }
 
     /// <summary>A node that stopped at a statement of the new series may be cloned as soon as it has the leader's series.</summary>
@@ -323,7 +323,7 @@ public static class UpgradePolicy
             && !input.State.Maintenance.ContainsKey(report.Node);
         var hasDonor = input.ReportOf(open.Leader) is { Defect: null } leader
             && MysqlVersions.CompareSeries(report.Status?.Version, leader.Status?.Version) == 0;
-        var canBeCloned = report.Problems.All(p => p.Code != "not-cloneable");
+        var canBeCloned = report.Problems.All(p => !p.Is(ReasonCodes.NotCloneable));
         return repairsItself && hasDonor && canBeCloned && input.Rules.UpgradeAwaitsRepair;
     }
 
@@ -376,7 +376,7 @@ public static class UpgradePolicy
         input.ReportOf(node) is { } report
         && (report.CannotStart
             || report.ApplierHasFailed()
-            || report.Problems.Any(p => p.Code == "not-cloneable"));
+            || report.Problems.Any(p => p.Is(ReasonCodes.NotCloneable)));
 
     private static IEnumerable<NodeId> Members(ControllerInput input) =>
         MemberOrder.ByAddress(input.State.Members.Values)

@@ -76,10 +76,10 @@ public static class RebootConditions
             .Where(m => HasNotReportedMachine(input.ReportOf(m)))
             .Select(m =>
                 new Reason(
-                    "not-heard", $"{input.NameOf(m)} is not heard; start it or remove it first"));
+                    ReasonCodes.NotHeard, $"{input.NameOf(m)} is not heard; start it or remove it first"));
         Reason[] leaving = input.State.Leaving is null
             ? []
-            : [new Reason("leaving", "the members are being changed; wait for the end")];
+            : [new Reason(ReasonCodes.Leaving, "the members are being changed; wait for the end")];
         return [.. silent, .. leaving, .. SettingsPolicy.Paused(input)];
     }
 
@@ -122,20 +122,20 @@ public static class RebootConditions
         if (input.ReportOf(node) is { Machine.CanReboot: false })
         {
             yield return new Reason(
-                "cannot-reboot",
+                ReasonCodes.CannotReboot,
                 $"the agent of {name} cannot reboot its machine;"
                     + " run it with the package's systemd unit");
         }
 
         if (input.State.Maintenance.ContainsKey(node))
         {
-            yield return new Reason("maintenance", $"{name} is in maintenance; end that first");
+            yield return new Reason(ReasonCodes.Maintenance, $"{name} is in maintenance; end that first");
         }
 
         if (LeadsAlone(input, node) && !rolling.Reboot!.InterruptWrites)
         {
             yield return new Reason(
-                "leads-alone",
+                ReasonCodes.LeadsAlone,
                 $"{name} is the only voter, so its reboot stops all writes;"
                     + " use --interrupt-writes if you accept that");
         }

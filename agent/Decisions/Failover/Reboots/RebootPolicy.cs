@@ -57,7 +57,7 @@ internal sealed class RebootPolicy(
         {
             null => Next(),
             var step when !input.State.Members.ContainsKey(step.Node) =>
-                Stop(new("no-member", $"{Name(step.Node)} is no longer a member")),
+                Stop(new(ReasonCodes.NoMember, $"{Name(step.Node)} is no longer a member")),
             { Reboot: null } step => WatchHandOver(input, rolling, step, progress),
             { Reboot.Stage: RebootStage.Ordered } step => WatchReturn(step, step.Reboot),
             var step => WatchDrain(step, step.Reboot),
@@ -196,10 +196,10 @@ internal sealed class RebootPolicy(
             var time = $"{Run.TimeoutMilliseconds / 1000} s";
             var why = isSameBoot
                 ? new Reason(
-                    "not-rebooted",
+                    ReasonCodes.NotRebooted,
                     $"{name} has not rebooted within {time}; check 'journalctl -u mysqlha' there")
                 : new Reason(
-                    "not-back",
+                    ReasonCodes.NotBack,
                     Standstill(name, progress) is { } standstill
                         ? $"{standstill}; check 'mysqlha status'"
                         : $"{name} has not returned within {time}; check its machine's console");
@@ -234,7 +234,7 @@ internal sealed class RebootPolicy(
             input,
             rolling,
             OperatorOutcome.Done,
-            new Reason("rebooted", $"{rolling.Done.Count()} rebooted; {rest}"));
+            new Reason(ReasonCodes.Rebooted, $"{rolling.Done.Count()} rebooted; {rest}"));
     }
 
     private RollingAct WaitOrStop(ImmutableArray<Reason> against)
@@ -247,7 +247,7 @@ internal sealed class RebootPolicy(
 
         return progress.For < ObstacleTime
             ? RollingAct.Wait
-            : Stop(new Reason(against[0].Code, string.Join("; ", against)));
+            : Stop(Reason.Joined(against));
     }
 
     private RollingAct Stop(Reason why) => End(input, rolling, OperatorOutcome.Refused, why);

@@ -88,7 +88,7 @@ public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
         }
 
         return [new Reason(
-            "clients-in-the-way",
+            ReasonCodes.ClientsInTheWay,
             $"clients are busy: {atWork}. A longer --grace gives them more time, --force ends them")];
     }
 

@@ -160,7 +160,7 @@ public sealed class AccountGate(ServerAccess access) : IAsyncDisposable
     {
         var account = PlainText.OneLine(client.Text("account"));
         return new Reason(
-            "statement-ended",
+            EventCodes.StatementEnded,
             $"an account statement of session {client.Number("id")} of {account} was ended"
             + " before it changed anything: it waited for followers, and kept them from connecting");
     }

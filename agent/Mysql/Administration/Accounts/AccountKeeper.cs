@@ -129,14 +129,14 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
             await connection.ExecuteAsync(AccountStatements.InForce(agent));
             return default(Nothing);
         }, cancellation);
-        return [new Reason("rights-renewed", "the accounts of the cluster have the rights of this version now")];
+        return [new Reason(EventCodes.RightsRenewed, "the accounts of the cluster have the rights of this version now")];
     }
 
     private ImmutableArray<Reason> ReportOnce(string problem)
     {
         var before = _problem;
         _problem = problem;
-        return before == problem ? [] : [new Reason("rights-pending", problem)];
+        return before == problem ? [] : [new Reason(EventCodes.RightsPending, problem)];
     }
 
     private static async Task<List<string>> StatementsAsync(DbConnection connection, AccountOrder order)
@@ -219,7 +219,7 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
         if (acknowledged && !order.OwnsRoot && !_hasReducedAdopted)
         {
             var notes = await AdoptedRights.CatchUpAsync(connection, order.Accounts);
-            notices = notices.AddRange(notes.Select(note => new Reason("adopt-note", $"{note}. Remedy: {AdoptedRights.Remedy}")));
+            notices = notices.AddRange(notes.Select(note => new Reason(EventCodes.AdoptNote, $"{note}. Remedy: {AdoptedRights.Remedy}")));
             _hasReducedAdopted = true;
         }
 
@@ -228,7 +228,7 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
         if (patterns is not null)
         {
             notices = notices.Add(new Reason(
-                "grant-pattern",
+                EventCodes.GrantPattern,
                 $"names of schemas are taken literally, so these grants match no others: {patterns}."
                 + @" Run GRANT … ON `NAME`.* for each schema, without \ and %, and revoke the pattern"));
         }
@@ -275,7 +275,7 @@ public sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : 
             }
 
             notices.Add(new Reason(
-                "account-dropped",
+                EventCodes.AccountDropped,
                 $"the account {PlainText.OneLine(account)} was dropped: it would match members when they log in, and lock them out"));
         }
 

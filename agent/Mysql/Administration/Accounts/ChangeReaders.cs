@@ -76,7 +76,7 @@ public sealed class ChangeReaders
         {
             var who = $"{PlainText.OneLine(reader.Text("user"))}@{reader.Text("host")}";
             _notices.Enqueue(new Reason(
-                "reader-ended",
+                EventCodes.ReaderEnded,
                 $"{who} read the binary log and {did} commits as if it were a member: its connection"
                 + " was ended, and its account lost REPLICATION SLAVE. Switch its semi-sync off,"
                 + " and give it a new account with 'mysqlha user add'"));

@@ -41,7 +41,7 @@ internal static class ToolAccounts
             text += string.Create(CultureInfo.InvariantCulture, $", and {users.Length - count} others");
         }
 
-        return Done("users", text) with { Users = users };
+        return Done(ReasonCodes.Users, text) with { Users = users };
     }
 
     /// <summary>Restores the account in client.cnf. A client may have replaced its password because that has leaked.</summary>
@@ -64,7 +64,7 @@ internal static class ToolAccounts
             ? $"the account {Shown(name)} has its rights again, and keeps its password."
                 + " If that in client.cnf is refused, run 'mysqlha user rotate'"
             : $"the account {Shown(name)} has its rights and the password in client.cnf again";
-        return Done("user-repaired", text) with { User = name };
+        return Done(ReasonCodes.UserRepaired, text) with { User = name };
     }
 
     /// <summary>In a cluster of an earlier version, the agent can grant these rights after the next start of its mysqld.</summary>
@@ -85,7 +85,7 @@ internal static class ToolAccounts
         var wrong = UserRules.AgainstName(add.Name) ?? UserRules.AgainstSchema(add.Schema, add.For);
         if (wrong is not null)
         {
-            return Refused("bad-user", wrong);
+            return Refused(ReasonCodes.BadUser, wrong);
         }
 
         await RequireAcknowledgementsAsync(connection);
@@ -97,7 +97,7 @@ internal static class ToolAccounts
             if (!isIncomplete)
             {
                 var purpose = IsOurs(there) ? $", for {there.Text("purpose")}" : "";
-                return Refused("user-exists", $"there is an account {Shown(add.Name)} already{purpose}; nothing was changed");
+                return Refused(ReasonCodes.UserExists, $"there is an account {Shown(add.Name)} already{purpose}; nothing was changed");
             }
 
             await connection.ExecuteAsync(AccountStatements.Drop(user));
@@ -106,7 +106,7 @@ internal static class ToolAccounts
         if (await connection.QueryAsync(AccountStatements.DefinedBy(add.Name)) is [var first, ..])
         {
             return Refused(
-                "user-is-definer",
+                ReasonCodes.UserIsDefiner,
                 $"{first.Text("name")} names {Shown(add.Name)} as its definer and would run with its rights; choose another name");
         }
 
@@ -123,7 +123,7 @@ internal static class ToolAccounts
 
         await connection.ExecuteAsync($"ALTER USER {user} ACCOUNT UNLOCK");
         var text = $"the account {Shown(add.Name)} for {add.For} was created; it may {UserRules.RightsOf(add.For, add.Schema)}";
-        return Done("user-added", text) with { User = add.Name, Password = password };
+        return Done(ReasonCodes.UserAdded, text) with { User = add.Name, Password = password };
     }
 
     public static async Task<OperatorAnswer> RemoveAsync(DbConnection connection, string name)
@@ -136,7 +136,7 @@ internal static class ToolAccounts
 
         await connection.ExecuteAsync(AccountStatements.Drop(AccountStatements.Account(name, "%")));
         var text = $"the account {Shown(name)} was removed";
-        return Done("user-removed", text) with { User = name, ToolLogins = await DigestAsync(connection) };
+        return Done(ReasonCodes.UserRemoved, text) with { User = name, ToolLogins = await DigestAsync(connection) };
     }
 
     public static async Task<OperatorAnswer> ChangePasswordAsync(DbConnection connection, string name, string password)
@@ -150,7 +150,7 @@ internal static class ToolAccounts
         var user = AccountStatements.Account(name, "%");
         await connection.ExecuteAsync($"ALTER USER {user} IDENTIFIED BY {Sql.Quoted(password)}");
         var text = $"the account {Shown(name)} has a new password; the old one is refused";
-        return Done("user-password", text) with { User = name, Password = password, ToolLogins = await DigestAsync(connection) };
+        return Done(ReasonCodes.UserPassword, text) with { User = name, Password = password, ToolLogins = await DigestAsync(connection) };
     }
 
     /// <summary>The statements that grant an account the privileges for its tool.</summary>
@@ -205,7 +205,7 @@ internal static class ToolAccounts
 
         var there = all.IsEmpty ? "none" : string.Join(", ", all.Select(u => Shown(u.Name)));
         return Refused(
-            "no-such-user",
+            ReasonCodes.NoSuchUser,
             $"no tool has an account {Shown(name)}; there are: {there}."
             + " For the application's password use 'mysqlha user rotate'");
     }
@@ -232,9 +232,9 @@ internal static class ToolAccounts
 
     private static string Shown(string name) => $"'{PlainText.OneLine(name)}'";
 
-    private static OperatorAnswer Done(string code, string text) =>
+    private static OperatorAnswer Done(ReasonCode code, string text) =>
         new(OperatorOutcome.Done, new Reason(code, text));
 
-    private static OperatorAnswer Refused(string code, string text) =>
+    private static OperatorAnswer Refused(ReasonCode code, string text) =>
         new(OperatorOutcome.Refused, new Reason(code, text));
 }

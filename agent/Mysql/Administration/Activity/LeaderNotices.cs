@@ -50,7 +50,7 @@ public static class LeaderNotices
     }
 
     public static Reason EventOf(BlockedTable blocked) =>
-        new Reason("table-blocked", blocked.Describe());
+        new Reason(EventCodes.TableBlocked, blocked.Describe());
 
     private static string WithoutPort(string host)
     {

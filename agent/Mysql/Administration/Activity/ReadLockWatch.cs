@@ -41,7 +41,7 @@ public sealed class ReadLockWatch
             _ = _since.Remove(id);
             var who = $"{PlainText.OneLine(holder.Text("user"))}@{holder.Text("host")}";
             notices.Add(new Reason(
-                "session-ended",
+                EventCodes.SessionEnded,
                 $"session {id} of {who} was ended: its global read lock was older than {limit.TotalSeconds:0} s"
                 + " and blocked all writes. Dump from a follower, or with --single-transaction"));
         }

@@ -31,7 +31,7 @@ public sealed class RefusedReaders
     private long? _readAt;
 
     public static Reason EventOf(string readers) => new Reason(
-        "reader-refused",
+        EventCodes.ReaderRefused,
         $"{readers} may not read the leader's binary log, because a failover may undo its commits. Connect such readers to port 6451");
 
     /// <summary>Thread-safe.</summary>

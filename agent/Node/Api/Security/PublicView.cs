@@ -39,7 +39,7 @@ internal static class PublicView
 
     /// <summary>Each code stands in for its sentence.</summary>
     public static ImmutableArray<Reason> Of(ImmutableArray<Reason> reasons) =>
-        [.. reasons.Select(reason => new Reason(reason.Code, reason.Code))];
+        [.. reasons.Select(reason => reason with { Text = reason.Code })];
 
     private static StandbyView Of(StandbyView standby) => new(
         standby.Phase, standby.Primary, standby.ReadOnly, Alarm.Standby)

@@ -8,7 +8,7 @@ namespace MySqlHa.Api;
 internal static class HealthChecks
 {
     private static readonly Reason Rebooting =
-        new("rebooting", "a rolling reboot has taken this node out of service");
+        new(ReasonCodes.Rebooting, "a rolling reboot has taken this node out of service");
 
     /// <summary>
     /// Empty: this node leads with a lease, or follows. A node that does neither is of no use to clients, whatever the cause.
@@ -26,13 +26,13 @@ internal static class HealthChecks
             return FollowingFailures(view, maxLag: null);
         }
 
-        return WithCauses(new Reason("no-role", "this node neither leads nor follows"), view);
+        return WithCauses(new Reason(ReasonCodes.NoRole, "this node neither leads nor follows"), view);
     }
 
     /// <summary>Empty: this node leads, and its cluster is the primary. So a load balancer for several regions finds one node.</summary>
     public static ImmutableArray<Reason> LeaderCheckFailures(ClusterView view, TimeSpan leaseLeft) =>
         view.Standby is { ReadOnly: true } standby
-            ? LeadingFailures(view, leaseLeft).Add(new Reason("standby", standby.Summary))
+            ? LeadingFailures(view, leaseLeft).Add(new Reason(ReasonCodes.Standby, standby.Summary))
             : LeadingFailures(view, leaseLeft);
 
     /// <summary>Empty: this node is the leader, is writable unless a link or the cluster's role forbids it, and has a lease.</summary>
@@ -42,22 +42,22 @@ internal static class HealthChecks
         if (view.Leader != view.Self || !view.EpochOpen || me is null)
         {
             return view.Leader is { } leader && view.EpochOpen
-                ? [new Reason("not-the-leader", $"the leader is {Named(view, leader)}")]
-                : [new Reason("no-leader", "there is no leader"), .. view.Reasons];
+                ? [new Reason(ReasonCodes.NotTheLeader, $"the leader is {Named(view, leader)}")]
+                : [new Reason(ReasonCodes.NoLeader, "there is no leader"), .. view.Reasons];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (leaseLeft <= TimeSpan.Zero)
         {
             reasons.Add(new Reason(
-                "no-lease", "this node leads the epoch, but its lease has run out"));
+                ReasonCodes.NoLease, "this node leads the epoch, but its lease has run out"));
         }
 
         var mayBeReadOnly = view is { Link: not null } or { Standby.ReadOnly: true };
         if (!me.Writable && !(mayBeReadOnly && view.LeaderServes))
         {
             reasons.Add(new Reason(
-                "not-writable", "this node leads the epoch, but is not writable"));
+                ReasonCodes.NotWritable, "this node leads the epoch, but is not writable"));
         }
 
         return reasons.ToImmutable();
@@ -102,7 +102,7 @@ internal static class HealthChecks
 
         var text = $"the agent's loop ended its last step {Seconds(sinceStep.TotalSeconds)} ago; "
             + $"{Seconds(allowed.TotalSeconds)} are allowed";
-        return [new Reason("loop-held-up", text)];
+        return [new Reason(ReasonCodes.LoopHeldUp, text)];
     }
 
     /// <summary>Empty: this node's session proxy should get new clients. It needs neither this node's mysqld nor a leader.</summary>
@@ -110,7 +110,7 @@ internal static class HealthChecks
     {
         _ when view.Member(view.Self) is { Rebooting: true } => [Rebooting],
         { Proxy.Sessions: not null } => [],
-        _ => [new Reason("session-proxy", "this node's session proxy does not run")],
+        _ => [new Reason(ReasonCodes.SessionProxy, "this node's session proxy does not run")],
     };
 
     public static string Named(ClusterView view, NodeId id) =>
@@ -136,7 +136,7 @@ internal static class HealthChecks
 
     private static ImmutableArray<Reason> RequireData(ClusterView view, ImmutableArray<Reason> failures) =>
         view.Standby is { HasData: false }
-            ? failures.Add(new Reason("standby", "this standby has no copy of the primary's data yet"))
+            ? failures.Add(new Reason(ReasonCodes.Standby, "this standby has no copy of the primary's data yet"))
             : failures;
 
     private static ImmutableArray<Reason> FollowingFailures(ClusterView view, TimeSpan? maxLag)
@@ -151,20 +151,20 @@ internal static class HealthChecks
         if (view.Member(view.Self) is not { } me || !Follows(view, me))
         {
             return view.Leader == view.Self
-                ? [new Reason("not-a-follower", "this node is the leader")]
-                : WithCauses(new Reason("not-a-follower", "this node does not follow"), view);
+                ? [new Reason(ReasonCodes.NotAFollower, "this node is the leader")]
+                : WithCauses(new Reason(ReasonCodes.NotAFollower, "this node does not follow"), view);
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         reasons.AddRange(MemberFailures(me));
         if (!me.Readable)
         {
-            reasons.Add(new Reason("closed", "mysqld does not accept clients yet"));
+            reasons.Add(new Reason(ReasonCodes.Closed, "mysqld does not accept clients yet"));
         }
 
         if (me.Checks?.MayShowOtherIds(view.Leader is { } leader ? view.Member(leader)?.Checks : null) == true)
         {
-            reasons.Add(new Reason("unproved-ids", "this node has not compared the rows that it numbered yet"));
+            reasons.Add(new Reason(ReasonCodes.UnprovedIds, "this node has not compared the rows that it numbered yet"));
         }
 
         if (me.Defect is { OnlyStopWords: true } defect)
@@ -175,16 +175,16 @@ internal static class HealthChecks
         if (receives && !me.ReceiverRunning)
         {
             reasons.Add(new Reason(
-                "receiver-stopped", "this node is not receiving from the leader"));
+                ReasonCodes.ReceiverStopped, "this node is not receiving from the leader"));
         }
 
         if (!me.ApplierRunning)
         {
             reasons.Add(new Reason(
-                "applier-stopped", "this node is not applying received transactions"));
+                ReasonCodes.ApplierStopped, "this node is not applying received transactions"));
         }
 
-        reasons.AddRange(me.Problems.Where(p => p.Code is "catching-up" or "configuration-refused"));
+        reasons.AddRange(me.Problems.Where(p => p.Is(ReasonCodes.CatchingUp, ReasonCodes.ConfigurationRefused)));
         if (me.Rebooting)
         {
             reasons.Add(Rebooting);
@@ -193,11 +193,11 @@ internal static class HealthChecks
         if (me.Maintenance is { } maintenance)
         {
             var until = maintenance.Until.UtcDateTime.ToString("s", CultureInfo.InvariantCulture);
-            reasons.Add(new Reason("maintenance", $"in maintenance until {until}Z"));
+            reasons.Add(new Reason(ReasonCodes.Maintenance, $"in maintenance until {until}Z"));
         }
         else if (me.Tags.Contains("noload"))
         {
-            reasons.Add(new Reason("noload", "this node is tagged noload"));
+            reasons.Add(new Reason(ReasonCodes.Noload, "this node is tagged noload"));
         }
 
         if (maxLag is { } limit)
@@ -212,12 +212,12 @@ internal static class HealthChecks
     {
         if (lag is not { } seconds)
         {
-            reasons.Add(new Reason("lag-unknown", "this node's replication lag is unknown"));
+            reasons.Add(new Reason(ReasonCodes.LagUnknown, "this node's replication lag is unknown"));
         }
         else if (seconds > limit.TotalSeconds)
         {
             var text = $"{Seconds(seconds)} behind, {Seconds(limit.TotalSeconds)} are allowed";
-            reasons.Add(new Reason("lag-too-high", text));
+            reasons.Add(new Reason(ReasonCodes.LagTooHigh, text));
         }
     }
 
@@ -226,7 +226,7 @@ internal static class HealthChecks
         if (me.Mysqld != MysqldState.Running)
         {
             var state = me.Mysqld.ToString().ToLowerInvariant();
-            yield return new Reason("mysqld-not-running", $"mysqld is {state}");
+            yield return new Reason(ReasonCodes.MysqldNotRunning, $"mysqld is {state}");
         }
 
         if (me.Health is MemberHealth.Ok or MemberHealth.Warning)
@@ -235,8 +235,8 @@ internal static class HealthChecks
         }
 
         yield return me.Health == MemberHealth.Critical
-            ? new Reason("health-critical", "this node's health is critical")
-            : new Reason("health-unknown", "this node's health is not known");
+            ? new Reason(ReasonCodes.HealthCritical, "this node's health is critical")
+            : new Reason(ReasonCodes.HealthUnknown, "this node's health is not known");
         foreach (var problem in me.Problems)
         {
             yield return problem;

@@ -16,12 +16,12 @@ internal static class StandbyLag
 
         if (standby is not { Phase: not StandbyPhase.Fenced, Standbys: [{ Until: { } until } status] })
         {
-            return [new Reason("lag-unknown", "it is unknown how far this cluster is behind the primary")];
+            return [new Reason(ReasonCodes.LagUnknown, "it is unknown how far this cluster is behind the primary")];
         }
 
         var behindPrimary = status.Idle && now - until <= StandbyStatus.Late ? TimeSpan.Zero : now - until;
         var seconds = behindPrimary.TotalSeconds + (view.Member(view.Self)?.LagSeconds ?? 0);
         var text = FormattableString.Invariant($"{seconds:0.###} s behind the primary, {limit.TotalSeconds:0.###} s are allowed");
-        return seconds > limit.TotalSeconds ? [new Reason("lag-too-high", text)] : [];
+        return seconds > limit.TotalSeconds ? [new Reason(ReasonCodes.LagTooHigh, text)] : [];
     }
 }

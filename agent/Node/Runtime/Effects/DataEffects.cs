@@ -44,7 +44,7 @@ internal sealed class DataEffects(
         if (ownership.Adopts)
         {
             return EffectResults.Failed(
-                "foreign-data", $"adopt: '{Directory}' holds data that no agent made, and this cluster began without it;"
+                ReasonCodes.ForeignData, $"adopt: '{Directory}' holds data that no agent made, and this cluster began without it;"
                 + " it is left alone. Move it away, and this node is cloned from the others");
         }
 
@@ -62,7 +62,7 @@ internal sealed class DataEffects(
         var mysqld = await PrivateMysqld.StartAsync(setup.WithCluster(), host.AgentEnded);
         mysqld.ShutDown();
         var exit = await mysqld.Exited;
-        return exit.ExitCode != 0 ? EffectResults.Failed("effect-failed", exit.Sentence) : new EffectResult();
+        return exit.ExitCode != 0 ? EffectResults.Failed(ReasonCodes.EffectFailed, exit.Sentence) : new EffectResult();
     }
 
     /// <summary>R10: reads which transactions a stopped mysqld holds.</summary>
@@ -71,7 +71,7 @@ internal sealed class DataEffects(
         var held = BinlogHeld.Read(Directory);
         return held.Refusal is null
             ? new EffectResult { Set = held.Transactions.Union(read.Began), ServerUuid = held.ServerUuid }
-            : EffectResults.Failed("log-unread", $"this node's transactions are known only when its mysqld runs: {held.Refusal}");
+            : EffectResults.Failed(ReasonCodes.LogUnread, $"this node's transactions are known only when its mysqld runs: {held.Refusal}");
     }
 
     /// <summary>
@@ -87,7 +87,7 @@ internal sealed class DataEffects(
                 EffectLog.Archived(logger, cut.Transactions.ToString(), cut.Archive);
                 return new EffectResult { Archived = new ArchivedTail(self, cut.Transactions, cut.Archive, now) };
             case RewindOutcome.Refused refused:
-                return EffectResults.Failed("not-rewound", refused.Sentence);
+                return EffectResults.Failed(ReasonCodes.NotRewound, refused.Sentence);
             default:
                 return new EffectResult();
         }
@@ -99,7 +99,8 @@ internal sealed class DataEffects(
         if (reseed.Donor.Id == self)
         {
             await host.KillExpectedlyAsync(); // the core takes mysqld for stopped after each clone
-            return EffectResults.Failed("clone-failed", $"clone from {reseed.Donor.Address.Host} refused: the donor is this node itself");
+            return EffectResults.Failed(
+                ReasonCodes.CloneFailed, $"clone from {reseed.Donor.Address.Host} refused: the donor is this node itself");
         }
 
         ArchivedTail? archived = null;
@@ -152,7 +153,7 @@ internal sealed class DataEffects(
         // If the directory is marked as incomplete, it is never served and has to be created again. If it could not be marked, or the clone
         // was refused before, the old data is unchanged.
         var lost = DataDirectory.Inspect(Directory) == DataDirectoryState.HalfInitialised;
-        return EffectResults.Failed("clone-failed", $"clone from {reseed.Donor.Address.Host} failed: {problem}") with
+        return EffectResults.Failed(ReasonCodes.CloneFailed, $"clone from {reseed.Donor.Address.Host} failed: {problem}") with
         {
             DataLost = lost,
             Archived = archived,
@@ -181,7 +182,7 @@ internal sealed class DataEffects(
         await KillStartingAsync();
         if (ownership.AgainstReplacing(local().ClusterId) is { } why)
         {
-            return EffectResults.Failed("foreign-data", why);
+            return EffectResults.Failed(ReasonCodes.ForeignData, why);
         }
 
         if (DataDirectory.Inspect(Directory) != DataDirectoryState.OurData)
@@ -201,7 +202,7 @@ internal sealed class DataEffects(
         // What is exchanged for the copy gets deleted later.
         if (ownership.AgainstReplacing(local().ClusterId) is { } why)
         {
-            return EffectResults.Failed("foreign-data", why);
+            return EffectResults.Failed(ReasonCodes.ForeignData, why);
         }
 
         var archived = Staged.Has(install.Mark) ? await ArchiveAsync(install.Lost.Common(Logged())) : null;
@@ -261,7 +262,7 @@ internal sealed class DataEffects(
         if (outcome is not Outcome<Nothing>.Done || exit.ExitCode != 0)
         {
             var why = outcome is Outcome<Nothing>.Done ? exit.Sentence : ServerCalls.Sentence(outcome);
-            return EffectResults.Failed("adopt-refused", $"adopt: '{Directory}' cannot be taken over: {why}");
+            return EffectResults.Failed(ReasonCodes.AdoptRefused, $"adopt: '{Directory}' cannot be taken over: {why}");
         }
 
         // The donor may still be running with this server_uuid, and the old data's uuid may belong to lost transactions. No GTID may be
@@ -272,7 +273,7 @@ internal sealed class DataEffects(
         EffectLog.TakenOver(logger, Directory);
         return new EffectResult();
 
-        void Note(string note) => loop.PostOrWait(new AccountsNoted(new Reason("adopt-note", PlainText.OneLine(note))));
+        void Note(string note) => loop.PostOrWait(new AccountsNoted(new Reason(EventCodes.AdoptNote, PlainText.OneLine(note))));
     }
 
     /// <summary>Null: the clone is complete, and mysqld is down. Otherwise the reason.</summary>

@@ -169,12 +169,12 @@ internal sealed class EffectRunner : IAsyncDisposable
             catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException or InvalidOperationException
                 or OperationCanceledException)
             {
-                result = EffectResults.Failed("effect-failed", e.Message) with { DataLost = effect is RepairTables };
+                result = EffectResults.Failed(ReasonCodes.EffectFailed, e.Message) with { DataLost = effect is RepairTables };
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
                 EffectLog.Broke(_logger, effect.GetType().Name, e);
-                result = EffectResults.Failed("effect-broke", e.Message) with { DataLost = effect is RepairTables };
+                result = EffectResults.Failed(ReasonCodes.EffectBroke, e.Message) with { DataLost = effect is RepairTables };
             }
 
             _loop.PostOrWait(new EffectDone(effect.Id, result));
@@ -254,7 +254,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         await _host.Adopted;
         if (_host.Server is not { } server)
         {
-            return EffectResults.Failed("mysqld-down", "mysqld does not run");
+            return EffectResults.Failed(ReasonCodes.MysqldDown, "mysqld does not run");
         }
 
         var needsTwoFlushes = effect is RepairTables or ReseedServer or RunLinkStep or ApplySettings or CheckSettings
@@ -270,7 +270,7 @@ internal sealed class EffectRunner : IAsyncDisposable
                 await _host.KillExpectedlyAsync(); // the core takes mysqld for stopped after each clone
             }
 
-            return EffectResults.Failed("effect-failed", $"mysqld did not return to two flushes: {why}");
+            return EffectResults.Failed(ReasonCodes.EffectFailed, $"mysqld did not return to two flushes: {why}");
         }
     }
 

@@ -193,7 +193,7 @@ internal sealed class ServerEffects(
         var outcome = await PatientlyAsync(server, Lease * 3, limit => server.PromoteAsync(order, limit), life);
         if (!await guarded)
         {
-            return Failed("unguarded", "the guard of this node does not answer, so this node does not become leader");
+            return Failed(ReasonCodes.Unguarded, "the guard of this node does not answer, so this node does not become leader");
         }
 
         // No status query follows, because clients wait, and the promotion has read the result back.
@@ -317,7 +317,7 @@ internal sealed class ServerEffects(
         return await server.PassKnownEndAsync(EndOf, pass.Force, Within(Lease * 10, life)) switch
         {
             Outcome<bool>.Done { Value: false } =>
-                Failed("ended-otherwise", $"the XA transaction {ended} ended differently here than on the leader"),
+                Failed(ReasonCodes.EndedOtherwise, $"the XA transaction {ended} ended differently here than on the leader"),
             var outcome => Of(outcome),
         };
     }

@@ -133,7 +133,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             var lockTaken = await server.TakeLockAsync(timeout.Token);
             var failure = lockTaken is Outcome<Nothing>.Done
                 ? await PrepareAsync(server, _ended.Token)
-                : EffectResults.Failed("no-access", ServerCalls.Sentence(lockTaken));
+                : EffectResults.Failed(ReasonCodes.NoAccess, ServerCalls.Sentence(lockTaken));
             if (failure is not null)
             {
                 running.Kill();
@@ -152,7 +152,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         }
         catch (SupervisionException e) when (e.Error == SupervisionError.ExitedDuringStart && !_startUnwanted)
         {
-            return EffectResults.Failed("effect-failed", e.Message) with { EndedInStart = true };
+            return EffectResults.Failed(ReasonCodes.EffectFailed, e.Message) with { EndedInStart = true };
         }
         catch (OperationCanceledException) when (_startUnwanted)
         {
@@ -162,7 +162,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
                 _ = await unwanted.Exited;
             }
 
-            return EffectResults.Failed("killed", "mysqld was killed during startup");
+            return EffectResults.Failed(ReasonCodes.Killed, "mysqld was killed during startup");
         }
         finally
         {
@@ -193,7 +193,8 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         var replayed = await Flushes.RecoverAsync(wanted, cancellation);
         if (replayed is { } count)
         {
-            loop.PostOrWait(new AccountsNoted(new Reason("log-replayed", $"{count} transactions were replayed from the binary log")));
+            loop.PostOrWait(
+                new AccountsNoted(new Reason(EventCodes.LogReplayed, $"{count} transactions were replayed from the binary log")));
         }
     }
 
@@ -345,7 +346,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         cancellation.ThrowIfCancellationRequested(); // an agent that ends leaves its mysqld to the next one
         if (loaded is not Outcome<ImmutableArray<string>>.Done { Value: var broken })
         {
-            return EffectResults.Failed("effect-failed", $"the foreign keys were not loaded: {ServerCalls.Sentence(loaded)}");
+            return EffectResults.Failed(ReasonCodes.EffectFailed, $"the foreign keys were not loaded: {ServerCalls.Sentence(loaded)}");
         }
 
         if (!broken.IsEmpty)

@@ -1,6 +1,7 @@
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
@@ -29,9 +30,9 @@ internal sealed class ServerProbe(AgentOptions options, string socket, DeferredL
                     Status = SeenServer.StatusOf(BesideRepair(status)) with { RelayLogProblem = RelayLogProblem(status) },
                     MysqldPid = pid,
                 },
-            ProbeOutcome.TurnedAway turned => EffectResults.Failed("turned-away", turned.Sentence),
-            ProbeOutcome.Unreachable gone => EffectResults.Failed("unreachable", gone.Sentence),
-            ProbeOutcome.Hangs hangs => EffectResults.Failed("hangs", hangs.Sentence),
+            ProbeOutcome.TurnedAway turned => EffectResults.Failed(ReasonCodes.TurnedAway, turned.Sentence),
+            ProbeOutcome.Unreachable gone => EffectResults.Failed(ReasonCodes.Unreachable, gone.Sentence),
+            ProbeOutcome.Hangs hangs => EffectResults.Failed(ReasonCodes.Hangs, hangs.Sentence),
         };
 
         // A repair switches super_read_only off for itself, which is no reason to fence the server.

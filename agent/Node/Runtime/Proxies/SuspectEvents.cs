@@ -27,7 +27,7 @@ internal sealed class SuspectEvents
 
         var origin = $"{Quoted.Of(account)} from {Quoted.Of(Cut(suspect.Client))}";
         return new Reason(
-            "statement-suspected",
+            EventCodes.StatementSuspected,
             $"a statement of {origin} may have killed {Cut(suspect.Server)}, because {Cut(suspect.Why)}: {Quoted.Of(shape)}");
     }
 

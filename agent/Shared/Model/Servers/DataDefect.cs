@@ -52,7 +52,8 @@ public sealed record DataDefect(string What)
     /// <summary>Whether the node's tables must be neither read nor copied.</summary>
     public bool SpoilsTables() => Differs || Damaged;
 
-    public Reason ToReason() => Differs || OnlyStopWords ? new Reason("differs-from-leader", What) : new Reason("damaged", What);
+    public Reason ToReason() =>
+        Differs || OnlyStopWords ? new Reason(ReasonCodes.DiffersFromLeader, What) : new Reason(ReasonCodes.Damaged, What);
 
     /// <summary>Both defects; this instance if the other one adds nothing.</summary>
     public DataDefect With(DataDefect other)

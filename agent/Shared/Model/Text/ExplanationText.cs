@@ -41,7 +41,7 @@ public static class ExplanationText
         foreach (var member in explained.Members)
         {
             Line(1, $"{Name(member)}: {Standing(explained, member)}");
-            foreach (var reason in member.Reasons.Concat(member.Remarks).Where(r => r.Code != "leads"))
+            foreach (var reason in member.Reasons.Concat(member.Remarks).Where(r => !r.Is(ReasonCodes.Leads)))
             {
                 Line(2, $"- {reason.Text}");
             }

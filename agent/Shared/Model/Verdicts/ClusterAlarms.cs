@@ -27,7 +27,7 @@ internal static class ClusterAlarms
             yield return new Alarm(Alarm.Standby, ofStandby);
         }
 
-        if (view.Reasons.FirstOrDefault(r => r.Code == Alarm.RebootStopped) is { } stopped)
+        if (view.Reasons.FirstOrDefault(r => r.Is(ReasonCodes.RebootStopped)) is { } stopped)
         {
             yield return new Alarm(Alarm.RebootStopped, stopped.Text);
         }
@@ -84,7 +84,7 @@ internal static class ClusterAlarms
     };
 
     /// <summary>Monitors take the best of all nodes' verdicts on the leader, so an old good one would hide an outage.</summary>
-    private static bool IsOutdated(ClusterView view) => view.Reasons.Any(r => r.Code == "loop-held-up");
+    private static bool IsOutdated(ClusterView view) => view.Reasons.Any(r => r.Is(ReasonCodes.LoopHeldUp));
 
     private static bool CanFailOver(ClusterView view) => view.Explanation is { FailoverPossible: true };
 

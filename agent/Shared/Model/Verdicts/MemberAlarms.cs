@@ -3,12 +3,6 @@ namespace MySqlHa.Model;
 /// <summary>The part of the <see cref="ClusterVerdict"/> that concerns one member.</summary>
 public static class MemberAlarms
 {
-    /// <summary>The code of a member's problem with its port for sessions.</summary>
-    public const string SessionProxy = "session-proxy";
-
-    /// <summary>The code of a member's problem if its agent is too old for the ring. Its reports are then ignored.</summary>
-    public const string OlderAgent = "older-agent";
-
     private const string LateChecks = "a check of its data takes more than half a week; raise 'check-percent', or use faster machines";
 
     private const long MiB = 1024 * 1024;
@@ -20,18 +14,18 @@ public static class MemberAlarms
     {
         var isInPlannedWork = PlannedWork.On(view, member) is not null;
         var failsToFollow = !isInPlannedWork && FailsToFollow(view, member);
-        var gap = view.Standby?.AwaitsData() == true ? null : Problem(member, "backup-gap");
-        var silence = Problem(member, OlderAgent) ?? "does not report; check its machine, agent and network";
+        var gap = view.Standby?.AwaitsData() == true ? null : Problem(member, ReasonCodes.BackupGap);
+        var silence = Problem(member, ReasonCodes.OlderAgent) ?? "does not report; check its machine, agent and network";
         (string Code, string? Text)[] checks =
         [
             (Alarm.MemberGone, IsGone(member) && !member.Rebooting ? silence : null),
             (Alarm.NotFollowing, failsToFollow ? "does not follow the leader; see 'mysqlha explain'" : null),
             (Alarm.Lagging, isInPlannedWork ? null : Lag(member)),
-            (Alarm.Unguarded, Problem(member, "unguarded")),
-            (Alarm.Sessions, member.Rebooting ? null : Problem(member, SessionProxy)),
+            (Alarm.Unguarded, Problem(member, ReasonCodes.Unguarded)),
+            (Alarm.Sessions, member.Rebooting ? null : Problem(member, ReasonCodes.SessionProxy)),
             (Alarm.Defect, member.Defect?.What ?? SetAside(member)),
-            (Alarm.Backups, Problem(member, "backups") ?? gap),
-            (Alarm.DiskFull, Problem(member, "disk-full")),
+            (Alarm.Backups, Problem(member, ReasonCodes.Backups) ?? gap),
+            (Alarm.DiskFull, Problem(member, ReasonCodes.DiskFull)),
             (Alarm.SlowDisk, SlowSync(member)),
             (Alarm.RootDisk, RootDiskShortage(member.Usage)),
             (Alarm.Memory, MemoryShortage(member.Usage)),
@@ -57,7 +51,7 @@ public static class MemberAlarms
         return hasOtherLeader && !IsGone(member) && member.Maintenance is null && !follows;
     }
 
-    private static string? Problem(MemberView member, string code) => member.Problems.FirstOrDefault(p => p.Code == code)?.Text;
+    private static string? Problem(MemberView member, ReasonCode code) => member.Problems.FirstOrDefault(p => p.Is(code))?.Text;
 
     private static string? Lag(MemberView member) => member switch
     {

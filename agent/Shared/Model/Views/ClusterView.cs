@@ -3,13 +3,6 @@ using System.Text.Json.Serialization;
 
 namespace MySqlHa.Model;
 
-/// <summary>A message for people and programs: a code that never changes, and one sentence.</summary>
-/// <param name="Code">Lower-case words joined by hyphens, never changed once published: <c>waiting-for-quorum</c>.</param>
-public sealed record Reason(string Code, string Text)
-{
-    public override string ToString() => Text;
-}
-
 /// <summary>The state of a service group's election, in Habitat's terms.</summary>
 public enum ElectionStatus
 {
@@ -134,8 +127,6 @@ public sealed record ArchivedTail(NodeId Node, GtidSet Transactions, string Path
 /// </summary>
 public sealed record ClusterView
 {
-    public const string WritesWait = "waiting-for-ackers";
-
     private readonly Lazy<Explanation?>? _explanation;
     private readonly Lazy<ImmutableArray<GroupView>>? _groups;
 
@@ -175,7 +166,7 @@ public sealed record ClusterView
     public bool LeaderServes { get => field || LeaderWritable; init; }
 
     /// <summary>The leader serves, and no reason says that its commits wait.</summary>
-    public bool LeaderCommits => LeaderServes && !Reasons.Any(r => r.Code is WritesWait or "data-plane-cut");
+    public bool LeaderCommits => LeaderServes && !Reasons.Any(r => r.Is(ReasonCodes.WaitingForAckers, ReasonCodes.DataPlaneCut));
 
     /// <summary>Computed at each reading, and never taken from JSON.</summary>
     public ClusterVerdict Verdict => ClusterVerdict.Of(this);

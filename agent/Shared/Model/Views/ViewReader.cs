@@ -38,7 +38,7 @@ public static class ViewReader
     public static Reason Problem(ReadOnlySpan<byte> json)
     {
         var problem = Read(json, Strict.Refusal);
-        return new Reason(problem.Code, problem.Detail);
+        return Reason.Received(problem.Code, problem.Detail);
     }
 
     public static OperatorAnswer Answer(ReadOnlySpan<byte> json) => Read(json, Strict.OperatorAnswer);

@@ -54,7 +54,7 @@ public sealed partial class RollingTests
             await node.Agent.UntilAsync("it names exactly the older members", async () =>
             {
                 var view = await node.Agent.ClusterViewAsync();
-                var named = view.Members.Where(member => member.Problems.Any(problem => problem.Code == MemberAlarms.OlderAgent));
+                var named = view.Members.Where(member => member.Problems.Any(problem => problem.Is(ReasonCodes.OlderAgent)));
                 return named.Select(member => member.Address.Host).ToHashSet().SetEquals(rest.Select(other => other.Agent.Host));
             }, within: 60);
             if (rest is [_])

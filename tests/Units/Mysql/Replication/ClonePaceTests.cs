@@ -42,7 +42,7 @@ public sealed class ClonePaceTests
     [Fact]
     public void A_clone_runs_at_full_speed_while_commits_wait()
     {
-        var waiting = ViewWith(Lagging) with { Reasons = [new Reason(ClusterView.WritesWait, "")] };
+        var waiting = ViewWith(Lagging) with { Reasons = [new Reason(ReasonCodes.WaitingForAckers, "")] };
         Assert.Equal(CopyRate.Unlimited, new ClonePace(Donor.Id, 2).Next(waiting, 20, 20));
     }
 
