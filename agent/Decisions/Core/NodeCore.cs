@@ -159,22 +159,11 @@ public sealed class NodeCore
             case ProxiesNoted noted:
                 _node.Drain.Noted(noted);
                 break;
-            case DataMeasured measured:
-                _node.Host.Measured(measured);
-                break;
             case DefectFound found:
                 _node.Repairs.Found(found.Defect);
                 break;
             case DamageGone:
                 _node.Repairs.DamageIsGone();
-                break;
-            case ChecksNoted noted:
-                _node.Host.Checks = noted.Checks;
-                _node.Reporter.ReportSoon();
-                break;
-            case ServerNoted noted:
-                _node.Host.Notes = noted.Notes;
-                _node.Reporter.ReportSoon();
                 break;
             case OwnZoneMeasured measured:
                 _node.Settings.Defaults.Measured(measured);
@@ -182,24 +171,7 @@ public sealed class NodeCore
             case LeaderZoneMeasured measured:
                 _node.Settings.Defaults.Offer(measured.Zone);
                 break;
-            case MachineNoted noted:
-                _node.Host.Machine = noted.Machine;
-                _node.Reporter.ReportSoon();
-                break;
-            case UpgradeChecked found:
-                _node.Host.UpgradeCheck = found.Check;
-                _node.Reporter.ReportSoon();
-                break;
-            case UsageMeasured measured:
-                _node.Host.Usage = measured.Usage;
-                break;
-            case JobMeasured measured:
-                _node.Host.Job = measured.Job;
-                break;
-            case SyncMeasured measured:
-                _node.Host.SyncMilliseconds = measured.Milliseconds;
-                break;
-            case AccountsNoted noted:
+            case EventRaised noted:
                 _node.Out.Event(noted.What);
                 break;
             case ActivityNoted activity:
@@ -212,9 +184,11 @@ public sealed class NodeCore
                 _node.Controller.Resign();
                 _node.Restart.Begin();
                 break;
-            default:
-                _node.Host.Handle(input);
+            case HostInput host:
+                _node.Host.Handle(host);
                 break;
+            default:
+                throw new InvalidOperationException($"a node cannot handle the input {input.GetType().Name}");
         }
     }
 

@@ -390,7 +390,7 @@ public static class AgentRunner
                 TlsRequired = options.Api.TlsRequired,
                 CertificatePath = options.Api.Certificate,
                 KeyPath = options.Api.Key,
-                OnProblem = problem => loop.PostOrWait(new AccessNoted(problem)),
+                OnProblem = problem => loop.PostOrWait(new ConditionChanged(Condition.ApiAccess, problem)),
             },
         };
 }

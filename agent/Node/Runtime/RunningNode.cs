@@ -95,7 +95,7 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
     public Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation) =>
         loop.AskAsync(request, new Caller(Name, Caller.Reader, ""), cancellation);
 
-    public void ReportEvent(Reason happened) => loop.PostOrWait(new AccountsNoted(happened));
+    public void ReportEvent(Reason happened) => loop.PostOrWait(new EventRaised(happened));
 
     public void ReportActivity(string activity) => loop.Post(new ActivityNoted(activity));
 

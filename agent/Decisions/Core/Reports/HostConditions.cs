@@ -13,16 +13,12 @@ internal sealed class HostConditions(NodeContext node)
     private const string WindowInVain =
         "maintenance-window is set, but this agent cannot reboot its machine; run it with the package's systemd unit";
 
-    private string _disk = "";
-    private string _guard = "";
-    private string _api = "";
-    private string _sessionProxy = "";
-    private string _certificate = "";
-    private BackupsNoted _backups = new("");
     private SuitabilityNoted _suitability = new("", null);
     private RingKeysNoted _ringKeys = new([], "");
 
-    public bool IsDiskFull => _disk.Length > 0;
+    private ConditionTable Conditions => field ??= new(node.Out);
+
+    public bool IsDiskFull => Conditions.Has(Condition.DiskFull);
 
     /// <summary>
     /// The disk was completely full and mysqld has waited since, so it has to be restarted. A leader notices by itself, and must not be
@@ -30,23 +26,23 @@ internal sealed class HostConditions(NodeContext node)
     /// </summary>
     public bool WaitsForRoom { get; private set; }
 
-    public bool IsUnguarded => _guard.Length > 0;
+    public bool IsUnguarded => Conditions.Has(Condition.Unguarded);
 
     public DataSize? Size { get; private set; }
 
-    public DataChecks? Checks { get; set; }
+    public DataChecks? Checks { get; private set; }
 
-    public ServerNotes? Notes { get; set; }
+    public ServerNotes? Notes { get; private set; }
 
-    public MachineReport? Machine { get; set; }
+    public MachineReport? Machine { get; private set; }
 
-    public UpgradeCheck? UpgradeCheck { get; set; }
+    public UpgradeCheck? UpgradeCheck { get; private set; }
 
-    public int? SyncMilliseconds { get; set; }
+    public int? SyncMilliseconds { get; private set; }
 
-    public NodeUsage? Usage { get; set; }
+    public NodeUsage? Usage { get; private set; }
 
-    public JobProgress? Job { get; set; }
+    public JobProgress? Job { get; private set; }
 
     public DateTimeOffset? CertificateExpires { get; private set; }
 
@@ -55,7 +51,7 @@ internal sealed class HostConditions(NodeContext node)
 
     public ServerIdentity Identity { get; private set; } = ServerIdentity.Unknown;
 
-    public BackupsStatus? Backups => _backups.Status;
+    public BackupsStatus? Backups { get; private set; }
 
     public ImmutableArray<string> RingKeys => _ringKeys.Fingerprints;
 
@@ -68,144 +64,111 @@ internal sealed class HostConditions(NodeContext node)
 
     public IEnumerable<Reason> Problems()
     {
-        Reason[] problems =
-        [
-            new(ReasonCodes.DiskFull, _disk),
-            new(ReasonCodes.DiskLow, node.Binlogs.IsShort && _disk.Length == 0 ? node.Binlogs.Problem : ""),
-            new(ReasonCodes.Unguarded, _guard), new(ReasonCodes.Unsuitable, _suitability.Problem), new(ReasonCodes.ApiAccess, _api),
-            new(ReasonCodes.SessionProxy, _sessionProxy),
-            new(ReasonCodes.Backups, _backups.Problem), new(ReasonCodes.BackupGap, _backups.Gap),
-            new(ReasonCodes.Unverifiable, _certificate),
-            new(ReasonCodes.CannotReboot, Machine is { Window: not null, CanReboot: false } ? WindowInVain : ""),
-        ];
-        return problems.Where(p => p.Text.Length > 0);
+        if (node.Binlogs is { IsShort: true, Problem.Length: > 0 } && !IsDiskFull)
+        {
+            yield return new Reason(ReasonCodes.DiskLow, node.Binlogs.Problem);
+        }
+
+        foreach (var problem in Conditions.Problems)
+        {
+            yield return problem;
+        }
+
+        if (Machine is { Window: not null, CanReboot: false })
+        {
+            yield return new Reason(ReasonCodes.CannotReboot, WindowInVain);
+        }
     }
 
     public IEnumerable<Reason> KeyProblems() => _ringKeys.Problem.Length > 0 ? [new Reason(ReasonCodes.RingKey, _ringKeys.Problem)] : [];
 
-    public void Measured(DataMeasured measured) => Size = new DataSize(measured.Data, measured.Room);
-
     public void MysqldExited() => WaitsForRoom = false;
 
-    public void Handle(CoreInput input)
+    public void Handle(HostInput input)
     {
-        switch (input)
+        var isUrgent = input switch
         {
-            case SuitabilityNoted noted:
-                Noted(noted);
-                break;
-            case DiskNoted noted:
-                Noted(noted);
-                break;
-            case GuardNoted noted:
-                Noted(noted);
-                break;
-            case AccessNoted noted:
-                Noted(noted);
-                break;
-            case SessionProxyNoted noted:
-                Noted(noted);
-                break;
-            case BackupsNoted noted:
-                Noted(noted);
-                break;
-            case RingKeysNoted noted:
-                Noted(noted);
-                break;
-            case CertificateNoted noted:
-                Noted(noted);
-                break;
-            default:
-                throw new InvalidOperationException($"a node cannot handle the input {input.GetType().Name}");
-        }
-    }
-
-    private void Noted(DiskNoted disk)
-    {
-        if (disk.Problem != _disk)
+            ConditionChanged changed => Conditions.Set(changed.Condition, changed.Problem),
+            DiskNoted disk => Noted(disk),
+            BackupsNoted backups => Noted(backups),
+            SuitabilityNoted suitability => Noted(suitability),
+            CertificateNoted certificate => Noted(certificate),
+            RingKeysNoted keys => Noted(keys),
+            ChecksNoted noted => AtOnce(() => Checks = noted.Checks),
+            ServerNoted noted => AtOnce(() => Notes = noted.Notes),
+            MachineNoted noted => AtOnce(() => Machine = noted.Machine),
+            UpgradeChecked found => AtOnce(() => UpgradeCheck = found.Check),
+            DataMeasured measured => WithNextReport(() => Size = new DataSize(measured.Data, measured.Room)),
+            UsageMeasured measured => WithNextReport(() => Usage = measured.Usage),
+            JobMeasured measured => WithNextReport(() => Job = measured.Job),
+            SyncMeasured measured => WithNextReport(() => SyncMilliseconds = measured.Milliseconds),
+        };
+        if (isUrgent)
         {
-            _disk = disk.Problem;
-            WaitsForRoom = _disk.Length == 0 && disk.RanOut
-                && node.Mysqld is { State: MysqldState.Running or MysqldState.Hung, Role: not (MysqldRole.Leading or MysqldRole.Demoted) };
-            node.Out.Event(EventCodes.DiskFull, _disk.Length > 0 ? _disk : "the disk has room again");
             node.Reporter.ReportSoon();
         }
     }
 
-    private void Noted(GuardNoted guard)
+    private static bool AtOnce(Action keep)
     {
-        if (guard.Problem != _guard)
-        {
-            _guard = guard.Problem;
-            node.Out.Event(EventCodes.Unguarded, _guard.Length > 0 ? _guard : "the guard is running again");
-            node.Reporter.ReportSoon();
-        }
+        keep();
+        return true;
     }
 
-    private void Noted(SessionProxyNoted proxy)
+    private static bool WithNextReport(Action keep)
     {
-        _sessionProxy = proxy.Problem;
-        node.Out.Event(EventCodes.SessionProxy, _sessionProxy.Length > 0 ? _sessionProxy : "the session proxy runs again");
-        node.Reporter.ReportSoon();
+        keep();
+        return false;
     }
 
-    private void Noted(AccessNoted access)
+    private bool Noted(DiskNoted disk)
     {
-        if (access.Problem != _api)
+        if (!Conditions.Set(Condition.DiskFull, disk.Problem))
         {
-            _api = access.Problem;
-            node.Out.Event(EventCodes.ApiAccess, _api.Length > 0 ? _api : "the API's tokens and certificate are valid again");
-            node.Reporter.ReportSoon();
+            return false;
         }
+
+        WaitsForRoom = !IsDiskFull && disk.RanOut
+            && node.Mysqld is { State: MysqldState.Running or MysqldState.Hung, Role: not (MysqldRole.Leading or MysqldRole.Demoted) };
+        return true;
     }
 
-    private void Noted(BackupsNoted backups)
+    private bool Noted(BackupsNoted backups)
     {
-        var before = _backups;
-        _backups = backups; // the next report includes the new status
-        if (backups.Problem != before.Problem)
-        {
-            node.Out.Event(EventCodes.Backups, backups.Problem.Length > 0 ? backups.Problem : "backups work again");
-            node.Reporter.ReportSoon();
-        }
-
-        if (backups.Gap != before.Gap)
-        {
-            node.Out.Event(EventCodes.BackupGap, backups.Gap.Length > 0 ? backups.Gap
-                : node.Mysqld.Role == MysqldRole.Leading ? "a base copy holds what the archived log lacks"
-                : "this node no longer leads, so it reports no gap of the archived log");
-            node.Reporter.ReportSoon();
-        }
+        Backups = backups.Status; // the next report includes it
+        var cleared = node.Mysqld.Role == MysqldRole.Leading ? null : "this node no longer leads, so it reports no gap of the archived log";
+        var hasOtherProblem = Conditions.Set(Condition.Backups, backups.Problem);
+        return Conditions.Set(Condition.BackupGap, backups.Gap, cleared) || hasOtherProblem;
     }
 
-    private void Noted(SuitabilityNoted noted)
+    private bool Noted(SuitabilityNoted noted)
     {
-        if (noted != _suitability)
+        if (noted == _suitability)
         {
-            _suitability = noted;
-            node.Out.Event(EventCodes.Suitability, noted.Problem.Length > 0 ? noted.Problem
-                : noted.Priority is { } priority ? $"this node may lead, with priority {priority}" : "this node may lead");
-            node.Reporter.ReportSoon();
+            return false;
         }
+
+        _suitability = noted;
+        _ = Conditions.Set(Condition.Unsuitable, noted.Problem);
+        node.Out.Event(EventCodes.Suitability, noted.Problem.Length > 0 ? noted.Problem
+            : noted.Priority is { } priority ? $"this node may lead, with priority {priority}" : "this node may lead");
+        return true;
     }
 
-    private void Noted(CertificateNoted noted)
+    private bool Noted(CertificateNoted noted)
     {
+        var isOther = noted.Of != Certificate || noted.Identity != Identity;
         CertificateExpires = noted.Expires;
-        _certificate = noted.Problem;
-        if (noted.Of != Certificate || noted.Identity != Identity)
-        {
-            Certificate = noted.Of;
-            Identity = noted.Identity;
-            node.Reporter.ReportSoon();
-        }
+        Certificate = noted.Of;
+        Identity = noted.Identity;
+        return Conditions.Set(Condition.Unverifiable, noted.Problem) || isOther;
     }
 
-    private void Noted(RingKeysNoted noted)
+    private bool Noted(RingKeysNoted noted)
     {
         if (noted.Problem == _ringKeys.Problem && noted.Fingerprints.SequenceEqual(_ringKeys.Fingerprints))
         {
-            return;
+            return false;
         }
 
         if (noted.Problem.Length > 0 || !_ringKeys.Fingerprints.IsEmpty)
@@ -216,6 +179,6 @@ internal sealed class HostConditions(NodeContext node)
         }
 
         _ringKeys = noted;
-        node.Reporter.ReportSoon();
+        return true;
     }
 }

@@ -273,7 +273,7 @@ internal sealed class DataEffects(
         EffectLog.TakenOver(logger, Directory);
         return new EffectResult();
 
-        void Note(string note) => loop.PostOrWait(new AccountsNoted(new Reason(EventCodes.AdoptNote, PlainText.OneLine(note))));
+        void Note(string note) => loop.PostOrWait(new EventRaised(new Reason(EventCodes.AdoptNote, PlainText.OneLine(note))));
     }
 
     /// <summary>Null: the clone is complete, and mysqld is down. Otherwise the reason.</summary>

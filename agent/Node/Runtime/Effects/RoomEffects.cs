@@ -112,7 +112,7 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
         var added = _behind.Among(readers);
         if ((ended && !readers.IsEmpty ? NewNames.List(readers) : added) is { } names)
         {
-            loop.PostOrWait(new AccountsNoted(LogPurging.EventOf(names, ended)));
+            loop.PostOrWait(new EventRaised(LogPurging.EventOf(names, ended)));
         }
     }
 

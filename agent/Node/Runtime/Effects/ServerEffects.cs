@@ -235,7 +235,7 @@ internal sealed class ServerEffects(
         }
         else
         {
-            server.AccountGate.Hold(mode == AccountStatementMode.Fail, what => loop.PostOrWait(new AccountsNoted(what)));
+            server.AccountGate.Hold(mode == AccountStatementMode.Fail, what => loop.PostOrWait(new EventRaised(what)));
         }
 
         return new EffectResult();

@@ -74,7 +74,8 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
             if (missing != GuardWatch.IsMissing(silence, timing))
             {
                 missing = !missing;
-                loop.PostOrWait(new GuardNoted(missing ? $"the guard of this node is missing: {MissingReason}" : ""));
+                loop.PostOrWait(
+                    new ConditionChanged(Condition.Unguarded, missing ? $"the guard of this node is missing: {MissingReason}" : ""));
             }
         }
     }

@@ -194,7 +194,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         if (replayed is { } count)
         {
             loop.PostOrWait(
-                new AccountsNoted(new Reason(EventCodes.LogReplayed, $"{count} transactions were replayed from the binary log")));
+                new EventRaised(new Reason(EventCodes.LogReplayed, $"{count} transactions were replayed from the binary log")));
         }
     }
 

@@ -181,7 +181,7 @@ internal sealed class ProxyHub(
     {
         if (_suspects.Of(suspect, _state.Current?.Number ?? 0) is { } happened)
         {
-            post(new AccountsNoted(happened));
+            post(new EventRaised(happened));
         }
     }
 

@@ -145,7 +145,7 @@ internal sealed class ProxyKeeper(
         if (shown != _reported)
         {
             _reported = shown;
-            post(new SessionProxyNoted(shown));
+            post(new ConditionChanged(Condition.SessionProxy, shown));
         }
     }
 }

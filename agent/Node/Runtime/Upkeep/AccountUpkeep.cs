@@ -26,7 +26,7 @@ internal sealed class AccountUpkeep(MysqldSetup setup, DeferredLoop loop)
     {
         foreach (var what in outcome is Outcome<ImmutableArray<Reason>>.Done done ? done.Value : [])
         {
-            loop.PostOrWait(new AccountsNoted(what));
+            loop.PostOrWait(new EventRaised(what));
         }
 
         return outcome is Outcome<ImmutableArray<Reason>>.Failed or Outcome<ImmutableArray<Reason>>.Refused

@@ -53,7 +53,7 @@ internal sealed class EngineUpkeep(string dataDirectory, DeferredLoop loop)
         foreach (var some in kept.Distinct().Chunk(ListedAtOnce))
         {
             var text = $"these tables were created with InnoDB instead of the requested engine: {string.Join(", ", some)}";
-            loop.PostOrWait(new AccountsNoted(new Reason(EventCodes.EngineReplaced, text)));
+            loop.PostOrWait(new EventRaised(new Reason(EventCodes.EngineReplaced, text)));
         }
 
         return "";
@@ -64,7 +64,7 @@ internal sealed class EngineUpkeep(string dataDirectory, DeferredLoop loop)
         var created = replaced.Where(one => one.IsRefused).Select(one => (one.Table, one.Engine)).ToList();
         if (created.Count > 0 && await server.RefuseTablesAsync(created, life) is Outcome<List<string>>.Done { Value: var notes })
         {
-            notes.ForEach(note => loop.PostOrWait(new AccountsNoted(new Reason(EventCodes.EngineRefused, PlainText.OneLine(note)))));
+            notes.ForEach(note => loop.PostOrWait(new EventRaised(new Reason(EventCodes.EngineRefused, PlainText.OneLine(note)))));
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class EventUpkeep(DeferredLoop loop)
         var outcome = await server.SettleEventsAsync(life);
         foreach (var note in server.EventKeeper.TakeNotes())
         {
-            loop.PostOrWait(new AccountsNoted(new Reason(EventCodes.EventOff, note)));
+            loop.PostOrWait(new EventRaised(new Reason(EventCodes.EventOff, note)));
         }
 
         return outcome is Outcome<int>.Refused refused ? refused.Refusal.Sentence : "";

@@ -100,7 +100,7 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
         {
             if (readers.Except(_notes.BinlogReaders ?? []).ToList() is { Count: > 0 } added)
             {
-                loop.PostOrWait(new AccountsNoted(RefusedReaders.EventOf(NewNames.List(added))));
+                loop.PostOrWait(new EventRaised(RefusedReaders.EventOf(NewNames.List(added))));
             }
 
             Change(notes => notes with { BinlogReaders = readers.IsEmpty ? null : readers });
@@ -119,7 +119,7 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
         var blocked = (outcome as Outcome<BlockedTable?>.Done)?.Value;
         if (blocked is not null && blocked.Session != _notes.BlockedTable?.Session)
         {
-            loop.PostOrWait(new AccountsNoted(LeaderNotices.EventOf(blocked)));
+            loop.PostOrWait(new EventRaised(LeaderNotices.EventOf(blocked)));
         }
 
         Change(notes => notes with { BlockedTable = blocked });
