@@ -21,7 +21,7 @@ internal static partial class Changelog
             _ = text.Append($"mysqlha ({(name == "Unreleased" ? version : name)}) unstable; urgency=medium\n\n");
             foreach (var part in Parts(release.Groups[2].Value))
             {
-                _ = text.Append(Heading().Match(part) is { Success: true } heading ? $"  [ {heading.Groups[1].Value} ]\n"
+                _ = text.Append(Heading().Match(part) is { Success: true } heading ? $"  [ {heading.Groups["title"].Value} ]\n"
                     : part.StartsWith("- ", StringComparison.Ordinal) ? Wrapped("  * ", part[2..])
                     : Wrapped("  * ", part));
             }
@@ -64,6 +64,6 @@ internal static partial class Changelog
     [GeneratedRegex(@"\n\n|\n(?=- )")]
     private static partial Regex Begin();
 
-    [GeneratedRegex(@"^\*\*(.+)\*\*$")]
+    [GeneratedRegex(@"^(?:\*\*(?<title>.+)\*\*|### (?<title>.+))$")]
     private static partial Regex Heading();
 }

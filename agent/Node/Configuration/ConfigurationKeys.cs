@@ -125,12 +125,12 @@ internal static class ConfigurationKeys
             "Credentials for the bucket. The file is read again when they are refused"),
         new("backup.rate", "none on request; else 20, or enough for a copy in a third of `backup.every`",
             "Limit for base copies, whose data is read twice at this rate, "
-            + "and for the restore of a proof"),
+            + "and for a restore test"),
         new("backup.keep-weekly", "`0`", "The first base copy of so many past weeks stays too",
             "operation/backups.md#retention"),
         new("backup.keep-monthly", "`0`", "The first base copy of so many past months stays too"),
         new("backup.scratch", "the directory `data`",
-            "Base copies and proofs work there. It may differ between nodes",
+            "Base copies and restore tests work there. It may differ between nodes",
             "operation/backups.md#disk-and-memory"),
         new("standby-of", "none",
             "Create the cluster as a standby of the one whose backups are in `backup.to`; `auto`: the only "

@@ -17,11 +17,11 @@ internal static class BackupCommand
     };
 
     private static readonly WaitOptions ForCopy = new("the copy is complete");
-    private static readonly WaitOptions ForProof = new("the proof has ended; exit code 1 if it fails");
+    private static readonly WaitOptions ForProof = new("the restore test has ended; exit code 1 if it fails");
 
     private static readonly Option<bool> Queue = new("--queue")
     {
-        Description = "If the member is making a base copy or a proof, "
+        Description = "If the member is making a base copy or a restore test, "
             + "wait for its end instead of exiting with 4",
     };
 

@@ -144,7 +144,7 @@ public static partial class ReasonCodes
     public static readonly ReasonCode WrongKey = BackupsGroup.Add(
         "wrong-key", "The backup key that was checked is not the one that seals the backups", "Copy the file again from a node");
     public static readonly ReasonCode BackupRuns = BackupsGroup.Add(
-        "backup-runs", "The member already makes a base copy or a proof",
+        "backup-runs", "The member already makes a base copy or a restore test",
         "Wait for it with `--queue`, or name another member with `--node`");
     public static readonly ReasonCode ProofBegun = BackupsGroup.Add(
         "proof-begun", "The member restores the newest backup and compares it with its tables",
@@ -157,6 +157,6 @@ public static partial class ReasonCodes
     public static readonly ReasonCode Backups = BackupsGroup.Add(
         "backups",
         "Commits are not archived, the newest backup is damaged, a base copy is overdue or failed, disk or memory run short for a "
-        + "copy or a proof, or the backups differ from the cluster or were not proved for two days. Clients do not notice it",
+        + "copy or a restore test, or the backups differ from the cluster or were not tested for two days. Clients do not notice it",
         "The message has the reason", "operation/backups.md");
 }
