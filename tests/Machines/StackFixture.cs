@@ -160,8 +160,10 @@ public sealed class StackFixture : IAsyncLifetime
     /// <summary>Runs a command on a machine as the stack's own steps do.</summary>
     internal async Task<ShellResult> SshAsync(Machine machine, string command, string? stdin = null)
     {
-        var reach = State.Resources.First(r => r.Name == $"{machine.Record.Name}-reach");
-        using var ssh = await SshConnection.DialAsync(reach.Inputs["connection"]!.AsObject(), default);
+        // In a stack of 0.6.0, the step reach keeps the former host key until it runs again.
+        var step = State.Resources.LastOrDefault(r => r.Name == $"{machine.Record.Name}-prepare")
+            ?? State.Resources.First(r => r.Name == $"{machine.Record.Name}-reach");
+        using var ssh = await SshConnection.DialAsync(step.Inputs["connection"]!.AsObject(), default);
         return await ssh.RunAsync(command, null, stdin, null, default);
     }
 
