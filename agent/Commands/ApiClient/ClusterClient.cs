@@ -194,7 +194,7 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
         }
     }
 
-    private static OperatorAnswer Unknown(string text) => new(OperatorOutcome.Unknown, new Reason(ReasonCodes.NoAnswer, text));
+    private static OperatorAnswer Unknown(string text) => new(OperatorOutcome.Unknown, new Reason(RequestCodes.NoAnswer, text));
 
     /// <summary>Returns the document's text unchanged. All documents of an agent are objects or arrays.</summary>
     private static string DocumentIn(byte[] body)

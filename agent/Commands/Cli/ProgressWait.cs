@@ -22,7 +22,7 @@ internal static class ProgressWait
 
     /// <summary>The controller has stopped waiting for the end of a request, but the work goes on.</summary>
     public static bool IsStillAtWork(OperatorAnswer answer) =>
-        answer.Outcome == OperatorOutcome.Unknown && answer.Reason.Is(ReasonCodes.TimedOut);
+        answer.Outcome == OperatorOutcome.Unknown && answer.Reason.Is(RequestCodes.TimedOut);
 
     /// <summary>Prints each new state of the work, and then its result. Returns the exit code.</summary>
     /// <param name="begun">The answer to the request. If the work has not begun, this is the result.</param>
@@ -70,7 +70,7 @@ internal static class ProgressWait
             if (hasStalled && !state.IsAdvancing) // with a timeout of 0, all work has stalled
             {
                 var why = $"no progress for {limit.TotalSeconds:0} s: {PlainText.OneLine(state.Text)}; the cluster keeps trying";
-                return begun with { Outcome = OperatorOutcome.Unknown, Reason = new Reason(ReasonCodes.TimedOut, why) };
+                return begun with { Outcome = OperatorOutcome.Unknown, Reason = new Reason(RequestCodes.TimedOut, why) };
             }
 
             await Task.Delay(Pause, client.Clock, cancellation);

@@ -120,7 +120,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
 
     // The codes of temporary refusals, while the cluster's members, leader or controller change.
     private static readonly ReasonCode[] Transient =
-        [ReasonCodes.ChangeUnderWay, ReasonCodes.NotEstablished, ReasonCodes.NotController, ReasonCodes.NoController];
+        [RequestCodes.ChangeUnderWay, RequestCodes.NotEstablished, RequestCodes.NotController, RequestCodes.NoController];
 
     private static readonly TimeSpan TransientTimeout = TimeSpan.FromSeconds(60);
 

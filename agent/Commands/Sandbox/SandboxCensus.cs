@@ -114,7 +114,7 @@ public sealed class SandboxCensus : IDisposable
         catch (ClientException e)
         {
             return new OperatorAnswer(
-                OperatorOutcome.Unknown, new Reason(ReasonCodes.NoAnswer, $"{e.Message}; check the status and try again"));
+                OperatorOutcome.Unknown, new Reason(RequestCodes.NoAnswer, $"{e.Message}; check the status and try again"));
         }
     }
 

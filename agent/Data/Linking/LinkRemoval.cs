@@ -20,7 +20,7 @@ internal static class LinkRemoval
         if (!isWayBackRemoved)
         {
             node.ReportEvent(new Reason(
-                ReasonCodes.Link, $"{link.Source} did not answer, and may still follow the cluster; stop its replication"));
+                RequestCodes.Link, $"{link.Source} did not answer, and may still follow the cluster; stop its replication"));
         }
 
         await CopiedObjects.ForgetAsync(both.Cluster);
@@ -39,7 +39,7 @@ internal static class LinkRemoval
             var note = await ScheduledEvents.HoldBackAsync(both.Cluster);
             if (note is not null)
             {
-                node.ReportEvent(new Reason(ReasonCodes.Link, note));
+                node.ReportEvent(new Reason(RequestCodes.Link, note));
             }
         }
     }

@@ -87,7 +87,7 @@ public sealed class LinkRunner(ILinkNode node) : IDisposable
             ? "writes would have paused for more than 2 s; try again at a quieter moment"
             : "the source or the leader did not answer in time; check that the nodes reach the source, and try again";
         var why = limit.IsCancellationRequested ? tooLate : ServerCalls.Sentence(outcome);
-        var refusal = new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.Link, why));
+        var refusal = new OperatorAnswer(OperatorOutcome.Refused, new Reason(RequestCodes.Link, why));
         return new LinkResult { Answer = refusal };
     }
 
@@ -102,8 +102,8 @@ public sealed class LinkRunner(ILinkNode node) : IDisposable
         }
         catch (UnfinishedException e)
         {
-            return new LinkResult { Answer = new OperatorAnswer(
-                OperatorOutcome.Refused, new Reason(ReasonCodes.Link, e.Message)) { Job = e.Job } };
+            var why = new Reason(RequestCodes.Link, e.Message);
+            return new LinkResult { Answer = new OperatorAnswer(OperatorOutcome.Refused, why) { Job = e.Job } };
         }
     }
 

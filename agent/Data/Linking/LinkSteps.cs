@@ -152,8 +152,10 @@ internal sealed class LinkSteps(
     private static LinkResult Prepared(LinkRecord next, List<string> notes) => new()
     {
         Link = next,
-        Answer = new(
-            OperatorOutcome.Done, new Reason(ReasonCodes.Link, "")) { Findings = notes.Count > 0 ? new([], [], [], [.. notes]) : null },
+        Answer = new(OperatorOutcome.Done, new Reason(RequestCodes.Link, ""))
+        {
+            Findings = notes.Count > 0 ? new([], [], [], [.. notes]) : null,
+        },
     };
 
     private async Task<LinkRecord> DrainClusterAsync(LinkSessions both, LinkRecord link)

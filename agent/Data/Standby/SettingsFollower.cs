@@ -102,7 +102,7 @@ internal sealed class SettingsFollower(IStandbyNode node, CancellationToken lead
 
     private static bool IsAboutValue(OperatorAnswer answer) =>
         answer.Outcome == OperatorOutcome.Refused
-        && answer.Reason.Is(ReasonCodes.BadName, ReasonCodes.BadValue, ReasonCodes.NotCloneable, ReasonCodes.TooMany);
+        && answer.Reason.Is(RequestCodes.BadName, RequestCodes.BadValue, ReasonCodes.NotCloneable, RequestCodes.TooMany);
 
     /// <summary>Settings may depend on each other, so they go together. Only after a refusal is each tried alone.</summary>
     private async Task TakeAsync(List<SettingDifference> settings, long version)

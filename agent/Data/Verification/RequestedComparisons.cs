@@ -62,7 +62,7 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         if (!_jobs.TryGetValue(id, out var job))
         {
             return Refused(
-                ReasonCodes.NotCompared,
+                RequestCodes.NotCompared,
                 $"this node does not know comparison {id} any more; begin a new one");
         }
 
@@ -70,12 +70,12 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         var hasEnded = await job.Work.EndsWithinAsync(AnswerAfter, cancellation);
         if (!hasEnded)
         {
-            return Done(ReasonCodes.Comparing, "the comparison is under way", job.View);
+            return Done(RequestCodes.Comparing, "the comparison is under way", job.View);
         }
 
         var refusal = await job.Work;
         return refusal
-            ?? Done(ReasonCodes.Compared, "the comparison has ended", job.View with { Done = true });
+            ?? Done(RequestCodes.Compared, "the comparison has ended", job.View with { Done = true });
     }
 
     /// <summary>Compares everything for the agent itself. Each difference becomes a defect of this node.</summary>
@@ -103,7 +103,7 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
     {
         await using var server = new TableReader(node.Agent, cancellation);
         var outcome = await Outcomes.OfAsync(() => StopWordComparison.AnswerAsync(server, table), () => "reading stop words");
-        return outcome is Outcome<OperatorAnswer>.Done done ? done.Value : Refused(ReasonCodes.NotCompared, ServerCalls.Sentence(outcome));
+        return outcome is Outcome<OperatorAnswer>.Done done ? done.Value : Refused(RequestCodes.NotCompared, ServerCalls.Sentence(outcome));
     }
 
     private OperatorAnswer? Refusal()
@@ -116,13 +116,13 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
         // A comparison waits for a repair of tables, but not for a clone.
         if (link.Leader is null && node.Self?.Defect is not { NeedsClone: false })
         {
-            return Refused(ReasonCodes.NotCompared, WhyNotNow());
+            return Refused(RequestCodes.NotCompared, WhyNotNow());
         }
 
         if (_jobs.Values.Count(j => !j.Work.IsCompleted) >= MaxRunning)
         {
             return Refused(
-                ReasonCodes.NotCompared,
+                RequestCodes.NotCompared,
                 $"{MaxRunning} comparisons are under way on this node; try again later");
         }
 
@@ -186,7 +186,7 @@ public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, Ch
 
         var name = request.Table is { } table ? new TableName(schema, table).ToString() : schema;
         return Refused(
-            ReasonCodes.NoSuchTable,
+            RequestCodes.NoSuchTable,
             $"{Quoted.Of(name)} is not one of your schemas or tables; check the name and its case");
     }
 

@@ -11,7 +11,7 @@ namespace MySqlHa.Verification;
 public sealed class StopWordComparison(TableReader local, Func<TableName, Task<OperatorAnswer>> askLeader, Func<Task> catchUp)
 {
     public static async Task<OperatorAnswer> AnswerAsync(TableReader leader, TableName table) =>
-        new(OperatorOutcome.Done, new Reason(ReasonCodes.Compared, "the stop words were read"))
+        new(OperatorOutcome.Done, new Reason(RequestCodes.Compared, "the stop words were read"))
         {
             StopWords = await StopWords.OfAsync(leader, table),
         };

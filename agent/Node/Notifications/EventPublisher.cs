@@ -119,8 +119,8 @@ public sealed class EventPublisher : IAsyncDisposable
             }
         }
 
-        if (one.Code == EventCodes.Phases.Name && _traces is not null && view.History.FirstOrDefault(e =>
-            e.Number == one.Epoch) is { } epoch)
+        if (one.Code == EventCodes.Phases.Name && _traces is not null
+            && view.History.FirstOrDefault(e => e.Number == one.Epoch) is { } epoch)
         {
             PublishTrace(epoch, view, one.Code);
         }

@@ -25,7 +25,7 @@ internal static class RingProbe
         {
             socket.Dispose();
             var why = e is SocketException ? e.Message : $"no answer within {LinkLimits.Connect.TotalSeconds:0} s";
-            return new Reason(ReasonCodes.NoAnswer, $"nobody answers at {address} ({why}): does an agent run there?");
+            return new Reason(RequestCodes.NoAnswer, $"nobody answers at {address} ({why}): does an agent run there?");
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -42,13 +42,13 @@ internal static class RingProbe
             case HandshakeOutcome.Refused { Reason: RingRefusal.OwnId }:
                 return new Reason(ReasonCodes.AlreadyMember, $"{address} is this very node, or one with a copy of its data directory");
             case HandshakeOutcome.Refused { Reason: RingRefusal.OtherKey } refused:
-                return new Reason(ReasonCodes.OtherKey, $"{address}: another ring key: {refused.Sentence}");
+                return new Reason(RequestCodes.OtherKey, $"{address}: another ring key: {refused.Sentence}");
             case HandshakeOutcome.Refused refused:
-                return new Reason(ReasonCodes.NoAnswer, $"{address} is not an agent of this ring: {refused.Sentence}");
+                return new Reason(RequestCodes.NoAnswer, $"{address} is not an agent of this ring: {refused.Sentence}");
             case HandshakeOutcome.Ended ended:
-                return new Reason(ReasonCodes.NoAnswer, $"{address} is not an agent of this ring, or has another key: {ended.Reason}");
+                return new Reason(RequestCodes.NoAnswer, $"{address} is not an agent of this ring, or has another key: {ended.Reason}");
             default:
-                return new Reason(ReasonCodes.NoAnswer, $"{address} did not answer");
+                return new Reason(RequestCodes.NoAnswer, $"{address} did not answer");
         }
     }
 }

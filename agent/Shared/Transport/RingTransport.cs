@@ -134,7 +134,7 @@ public sealed class RingTransport : IAsyncDisposable
         AddressOf(host, port, "the new member") is { } address
             ? RingProbe.ProbeAsync(_context, address, cancellation)
             : Task.FromResult<Reason?>(
-                new Reason(ReasonCodes.NoAnswer, $"{host}:{port} is not reachable from {_context.Source}"));
+                new Reason(RequestCodes.NoAnswer, $"{host}:{port} is not reachable from {_context.Source}"));
 
     /// <summary>Closes every connection and both sockets; returns when nothing of the transport runs any more.</summary>
     public async ValueTask DisposeAsync()

@@ -1,8 +1,5 @@
 using System.Reflection;
 using System.Reflection.Emit;
-using System.Reflection.Metadata;
-using System.Reflection.Metadata.Ecma335;
-using System.Reflection.PortableExecutable;
 using System.Runtime.CompilerServices;
 using MySqlHa.Consensus;
 using MySqlHa.Core;
@@ -28,11 +25,7 @@ public sealed class RuleSetTests
         typeof(LostCommand),
     ];
 
-    private static readonly Dictionary<short, OperandType> Operands = typeof(OpCodes).GetFields()
-        .Select(field => (OpCode)field.GetValue(null)!)
-        .ToDictionary(code => code.Value, code => code.OperandType);
-
-    private static readonly Lazy<List<Use>> Shipped = new(() => [.. ShippedAssemblies().SelectMany(UsesIn)]);
+    private static readonly Lazy<List<Use>> Shipped = new(() => [.. UsesAmong(CompiledCode.Shipped)]);
 
     private static IEnumerable<PropertyInfo> Switches => RuleSets.SelectMany(set => set.GetProperties());
 
@@ -107,38 +100,13 @@ public sealed class RuleSetTests
 
     private static bool IsGenerated(MethodBase method) => method.IsDefined(typeof(CompilerGeneratedAttribute));
 
-    private static IEnumerable<Assembly> ShippedAssemblies() =>
-        from file in Repository.Tracked
-        where file.StartsWith("agent/", StringComparison.Ordinal) && file.EndsWith(".csproj", StringComparison.Ordinal)
-        select Assembly.Load(file == "agent/agent.csproj" ? "mysqlha" : $"MySqlHa.{Path.GetFileNameWithoutExtension(file)}");
-
     /// <summary>Each instruction that refers to a rule set.</summary>
-    private static List<Use> UsesIn(Assembly assembly)
-    {
-        using var file = new PEReader(File.OpenRead(assembly.Location));
-        var metadata = file.GetMetadataReader();
-        var module = assembly.ManifestModule;
-        var uses = new List<Use>();
-        foreach (var handle in metadata.MethodDefinitions)
-        {
-            var address = metadata.GetMethodDefinition(handle).RelativeVirtualAddress;
-            if (address == 0)
-            {
-                continue;
-            }
+    private static IEnumerable<Use> UsesIn(Assembly assembly) => UsesAmong(CompiledCode.In(assembly));
 
-            var method = module.ResolveMethod(MetadataTokens.GetToken(handle))!;
-            var ofType = method.DeclaringType?.GetGenericArguments();
-            var ofMethod = method.IsGenericMethod ? method.GetGenericArguments() : null;
-            foreach (var (code, token) in Tokens(file.GetMethodBody(address).GetILReader()))
-            {
-                var member = module.ResolveMember(token, ofType, ofMethod)!;
-                uses.AddRange(RuleSets.Where(TypesOf(member).Contains).Select(set => new Use(method, code, member, set)));
-            }
-        }
-
-        return uses;
-    }
+    private static IEnumerable<Use> UsesAmong(IEnumerable<Instruction> instructions) =>
+        from one in instructions
+        from set in RuleSets.Where(TypesOf(one.Member).Contains)
+        select new Use(one.By, one.Code, one.Member, set);
 
     private static IEnumerable<Type?> TypesOf(MemberInfo member) => member switch
     {
@@ -146,35 +114,6 @@ public sealed class RuleSetTests
         MethodInfo { IsGenericMethod: true } method => [method.DeclaringType, .. method.GetGenericArguments()],
         _ => [member.DeclaringType],
     };
-
-    private static List<(short Code, int Token)> Tokens(BlobReader body)
-    {
-        var tokens = new List<(short, int)>();
-        while (body.RemainingBytes > 0)
-        {
-            var first = body.ReadByte();
-            var code = first == 0xFE ? unchecked((short)(0xFE00 | body.ReadByte())) : first;
-            var operand = Operands[code];
-            if (operand is OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineType or OperandType.InlineTok)
-            {
-                tokens.Add((code, body.ReadInt32()));
-                continue;
-            }
-
-            var length = operand switch
-            {
-                OperandType.InlineNone => 0,
-                OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
-                OperandType.InlineVar => 2,
-                OperandType.InlineI8 or OperandType.InlineR => 8,
-                OperandType.InlineSwitch => body.ReadInt32() * 4,
-                _ => 4,
-            };
-            body.Offset += length;
-        }
-
-        return tokens;
-    }
 
     private sealed record Use(MethodBase By, short Code, MemberInfo Member, Type Set);
 }

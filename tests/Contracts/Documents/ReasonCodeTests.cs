@@ -1,5 +1,7 @@
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
+using MySqlHa.Tests.Contracts.Conventions;
 using MySqlHa.Tests.Fixtures.Prometheus;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -16,7 +18,7 @@ public sealed partial class ReasonCodeTests
     {
         var used = Use().Matches(AgentSources()).Select(use => use.Value).ToHashSet();
         var declared = (
-            from type in (Type[])[typeof(ReasonCodes), typeof(EventCodes)]
+            from type in (Type[])[typeof(ReasonCodes), typeof(RequestCodes), typeof(EventCodes)]
             from field in type.GetFields()
             let code = field.GetValue(null) as DeclaredCode
             where code is not null
@@ -29,6 +31,18 @@ public sealed partial class ReasonCodeTests
                 .Select(one => $"{one.Field} is not used: remove it"));
         Assert.Distinct(declared.Select(one => (one.Code.GetType(), one.Code.Name)));
         Assert.DoesNotContain(ReasonCodes.Descriptions, r => r.Meaning.Length == 0 || r.Remedy.Length == 0);
+    }
+
+    [Fact]
+    public void Only_serialisers_make_a_reason_from_the_text_of_a_code()
+    {
+        var fromText = typeof(Reason).GetConstructor([typeof(string), typeof(string)])!;
+        var callers = CompiledCode.Shipped.Where(one => one.Member == fromText).Select(one => one.By.DeclaringType!).ToList();
+        Assert.Contains(typeof(Reason), callers);
+        Repository.None(
+            from caller in callers
+            where caller != typeof(Reason) && !(caller.DeclaringType ?? caller).IsSubclassOf(typeof(JsonSerializerContext))
+            select $"{caller} makes a reason from a string: declare its code");
     }
 
     [Fact]
@@ -69,7 +83,7 @@ public sealed partial class ReasonCodeTests
         string.Join(
             '\n', Repository.Sources.Where(file => file.StartsWith("agent/", StringComparison.Ordinal)).SelectMany(Repository.Lines));
 
-    [GeneratedRegex(@"\b(?:Reason|Event)Codes\.\w+")]
+    [GeneratedRegex(@"\b(?:Reason|Request|Event)Codes\.\w+")]
     private static partial Regex Use();
 
     [GeneratedRegex(@"\bCode(?::| ==| !=| is| is not)\s+\(?""[a-z-]+")]

@@ -34,8 +34,8 @@ internal sealed class AwaitedBackup(
             return null;
         }
 
-        return Done(
-            ReasonCodes.BackupMade, $"the base copy {copy.Id} of {node.Name} is complete") with { Backups = now with { Copies = [copy] } };
+        var made = Done(ReasonCodes.BackupMade, $"the base copy {copy.Id} of {node.Name} is complete");
+        return made with { Backups = now with { Copies = [copy] } };
     }
 
     private OperatorAnswer? NewProof(BackupsView before, BackupsView now)
@@ -117,7 +117,7 @@ internal sealed class AwaitedBackup(
         }
         catch (ClientException e)
         {
-            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason(ReasonCodes.NoAnswer, PlainText.OneLine(e.Message)));
+            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason(RequestCodes.NoAnswer, PlainText.OneLine(e.Message)));
         }
     }
 

@@ -172,6 +172,6 @@ internal static class AddCommand
     }
 
     internal static string Reasons(ClusterView view) => string.Concat(view.Reasons
-        .Where(r => r.Is(ReasonCodes.VotersWait, ReasonCodes.LeavingWaits, ReasonCodes.Joining))
+        .Where(r => r.Is(RequestCodes.VotersWait, RequestCodes.LeavingWaits, ReasonCodes.Joining))
         .Select(r => "; " + r.Text));
 }

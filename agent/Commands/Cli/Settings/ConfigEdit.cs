@@ -40,7 +40,7 @@ internal static partial class ConfigEdit
             if (set.IsEmpty && unset.IsEmpty)
             {
                 Directory.Delete(folder, recursive: true);
-                var reason = new Reason(ReasonCodes.Configuration, "nothing was changed");
+                var reason = new Reason(RequestCodes.Configuration, "nothing was changed");
                 var unchanged = new OperatorAnswer(OperatorOutcome.Done, reason);
                 return await OperatorCall.PrintAsync(parse, unchanged);
             }

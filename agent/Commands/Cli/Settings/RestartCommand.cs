@@ -158,7 +158,7 @@ internal static class RestartCommand
         }
 
         // The recovery of a large server can take any time.
-        var begun = new OperatorAnswer(OperatorOutcome.Done, new Reason(ReasonCodes.Restarted, answer.Reason.Text));
+        var begun = new OperatorAnswer(OperatorOutcome.Done, new Reason(RequestCodes.Restarted, answer.Reason.Text));
         return await ProgressWait.FinishAsync(parse, client, begun, now => StateOf(now, member, request), cancellation);
     }
 

@@ -43,7 +43,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         var code = await RunAsync(request, cancellation);
         if (parse.GetValue(ClientOptions.Json))
         {
-            var reason = new Reason(ReasonCodes.NoAnswer, "check 'mysqlha status'");
+            var reason = new Reason(RequestCodes.NoAnswer, "check 'mysqlha status'");
             var unknown = new OperatorAnswer(OperatorOutcome.Unknown, reason);
             _ = await OperatorCall.PrintAsync(parse, _outcome ?? unknown);
         }
@@ -63,7 +63,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
                 ExitCodes.Refused, $"refused: {answer.Reason.Text} [{answer.Reason.Code}]");
         }
 
-        var beginsNothing = RequestText.IsDryRun(request) || answer.Reason.Is(ReasonCodes.NothingWaits);
+        var beginsNothing = RequestText.IsDryRun(request) || answer.Reason.Is(RequestCodes.NothingWaits);
         if (answer.Outcome == OperatorOutcome.Done && beginsNothing)
         {
             _outcome = answer;
@@ -224,7 +224,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         var code = end switch
         {
             { Outcome: OperatorOutcome.Unknown } => ExitCodes.Unknown,
-            _ when end.Reason.Is(ReasonCodes.NotTaken, ReasonCodes.StillWaits) => ExitCodes.Error,
+            _ when end.Reason.Is(RequestCodes.NotTaken, RequestCodes.StillWaits) => ExitCodes.Error,
             // The exit code for "refused" means that nothing was done.
             _ when rolling.Steps.Any(s => s.EndedAt is not null) => ExitCodes.Error,
             _ => ExitCodes.Refused,

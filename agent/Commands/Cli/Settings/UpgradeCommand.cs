@@ -154,7 +154,7 @@ internal static class UpgradeCommand
         Action<string> show,
         CancellationToken cancellation)
     {
-        var before = answer.Reason.Is(ReasonCodes.Upgrade) ? last?.Revision ?? 0 : 0;
+        var before = answer.Reason.Is(RequestCodes.Upgrade) ? last?.Revision ?? 0 : 0;
         var shown = "";
         var heard = Stopwatch.StartNew();
         var well = Stopwatch.StartNew();

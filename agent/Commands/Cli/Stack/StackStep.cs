@@ -102,7 +102,7 @@ internal sealed class StackStep(
         }
         catch (ClientException e)
         {
-            return new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.NoAnswer, e.Message));
+            return new OperatorAnswer(OperatorOutcome.Refused, new Reason(RequestCodes.NoAnswer, e.Message));
         }
     }
 

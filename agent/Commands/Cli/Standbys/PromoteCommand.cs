@@ -92,21 +92,21 @@ internal static class PromoteCommand
         {
             var role = view.Standby?.Summary ?? "this cluster neither is a standby nor has one";
             return Refused(
-                ReasonCodes.Standby,
+                RequestCodes.Standby,
                 $"only a standby that follows can be promoted without a loss, and {role}");
         }
 
         var closing = $"a promotion would close {StandbyView.NameOf(standby.Primary)} for writes";
         if (PromotionRisks.Joined(own.Risk, own.Caveat) is { } doubt)
         {
-            return Refused(ReasonCodes.StandbyDiffers, $"{closing}, but {doubt}");
+            return Refused(RequestCodes.StandbyDiffers, $"{closing}, but {doubt}");
         }
 
         var fine = new Reason(
-            ReasonCodes.Standby,
+            RequestCodes.Standby,
             $"{closing}. Rows, settings and the way back are in order. Nothing was changed");
         return standby.Problem is { } problem
-            ? Refused(ReasonCodes.Standby, $"{closing}, but {problem}")
+            ? Refused(RequestCodes.Standby, $"{closing}, but {problem}")
             : new OperatorAnswer(OperatorOutcome.Done, fine);
 
         static OperatorAnswer Refused(ReasonCode code, string text) =>

@@ -36,12 +36,12 @@ internal sealed class PromoteRun(
             var answer = await AskAsync(request);
             var isUnknown = answer.Outcome == OperatorOutcome.Unknown;
             var why = answer.Reason;
-            var isPassing = why.Is(ReasonCodes.StandbyBehind, ReasonCodes.NoLeader, ReasonCodes.NotHeard, ReasonCodes.MysqldDown);
+            var isPassing = why.Is(RequestCodes.StandbyBehind, ReasonCodes.NoLeader, ReasonCodes.NotHeard, ReasonCodes.MysqldDown);
             var mayRepeat = isUnknown || isPassing;
 
             // These refusals show that no earlier request is at work. Another one may be the result of such a request.
             var isStillStandby =
-                why.Is(ReasonCodes.StandbyBehind, ReasonCodes.StandbyIncomplete, ReasonCodes.StandbyDiffers, ReasonCodes.PrimarySilent);
+                why.Is(RequestCodes.StandbyBehind, RequestCodes.StandbyIncomplete, RequestCodes.StandbyDiffers, RequestCodes.PrimarySilent);
             isInDoubt = isUnknown || (isInDoubt && !isStillStandby);
             var isFinal = answer.Outcome == OperatorOutcome.Done || !(mayRepeat || isInDoubt);
             if (isFinal || cancellation.IsCancellationRequested)
@@ -120,7 +120,7 @@ internal sealed class PromoteRun(
                 ? $", with the commits up to {StandbyView.TextOf(until)}"
                 : "";
             var caveat = PromotionRisks.AfterPromotion(standby.Promotion?.Caveat);
-            var done = new Reason(ReasonCodes.Standby, $"this cluster is the primary now{data}{caveat}");
+            var done = new Reason(RequestCodes.Standby, $"this cluster is the primary now{data}{caveat}");
             return new OperatorAnswer(OperatorOutcome.Done, done) { Promotion = standby.Promotion };
         }
 
@@ -134,7 +134,7 @@ internal sealed class PromoteRun(
 
         var why = $"{StandbyView.NameOf(standby.Primary)} has just been promoted; "
             + "see 'mysqlha standby status'";
-        return new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.Standby, why));
+        return new OperatorAnswer(OperatorOutcome.Refused, new Reason(RequestCodes.Standby, why));
     }
 
     /// <summary>Null: no node with a leader answers.</summary>

@@ -58,7 +58,7 @@ internal static class StandbyCommand
     /// <summary>Adds the JSON document to the refusal that <see cref="Confirmation"/> has printed, and returns the exit code.</summary>
     public static async Task<int> NotConfirmedAsync(ParseResult parse)
     {
-        var why = new Reason(ReasonCodes.NotConfirmed, "the command was not confirmed; pass --yes");
+        var why = new Reason(RequestCodes.NotConfirmed, "the command was not confirmed; pass --yes");
         var answer = new OperatorAnswer(OperatorOutcome.Refused, why);
         return parse.GetValue(ClientOptions.Json)
             ? await OperatorCall.PrintAsync(parse, answer)
@@ -200,7 +200,7 @@ internal static class StandbyCommand
         };
         if (obstacle is not null && !parse.GetValue(AcceptLoss))
         {
-            var refusal = new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.Standby, obstacle));
+            var refusal = new OperatorAnswer(OperatorOutcome.Refused, new Reason(RequestCodes.Standby, obstacle));
             return await OperatorCall.PrintAsync(parse, refusal);
         }
 

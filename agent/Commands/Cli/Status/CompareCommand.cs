@@ -122,7 +122,7 @@ internal static partial class CompareCommand
             {
                 var answer = await client.AskAsync(request, cancellation);
                 var isFromMember = answer.Comparison is not null
-                    || answer.Reason.Is(ReasonCodes.NotCompared, ReasonCodes.NoSuchTable);
+                    || answer.Reason.Is(RequestCodes.NotCompared, RequestCodes.NoSuchTable);
                 if (isFromMember)
                 {
                     return answer;

@@ -75,13 +75,13 @@ internal static class WaitCommand
 
         if (StandbyWaitReason(view, selfOnly) is { } unready)
         {
-            return [new Reason(ReasonCodes.Standby, unready)];
+            return [new Reason(RequestCodes.Standby, unready)];
         }
 
         if (!view.Established || !view.LeaderServes)
         {
             var text = $"epoch {view.Epoch} has a leader that takes no writes yet";
-            return [new Reason(ReasonCodes.NotEstablished, text), .. view.Reasons];
+            return [new Reason(RequestCodes.NotEstablished, text), .. view.Reasons];
         }
 
         var own = view.Leader == view.Self ? [] : FollowerWaitReasons(view, me);
@@ -158,7 +158,7 @@ internal static class WaitCommand
         }
 
         yield return new Reason(
-            ReasonCodes.DoesNotFollow,
+            RequestCodes.DoesNotFollow,
             $"it does not follow the leader yet (mysqld is {ViewText.Word(me.Mysqld)})");
         if (me.Activity.Length > 0)
         {

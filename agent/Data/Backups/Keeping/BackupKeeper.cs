@@ -150,14 +150,14 @@ public sealed class BackupKeeper : IAsyncDisposable
         if (readsData && _node.View?.Standby?.AwaitsData() == true)
         {
             const string Why = "this standby is getting its data; wait until it follows its primary";
-            return Refused(ReasonCodes.Standby, Why);
+            return Refused(RequestCodes.Standby, Why);
         }
 
         try
         {
             if (_backups.Vault is not { } vault)
             {
-                return Refused(ReasonCodes.NotFounded, "this node is in no cluster yet");
+                return Refused(RequestCodes.NotFounded, "this node is in no cluster yet");
             }
 
             return request switch

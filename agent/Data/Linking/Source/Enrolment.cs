@@ -30,7 +30,7 @@ internal static class Enrolment
         var content = isCheck ? [] : await SourceCheck.ContentAsync(cluster);
         if (content.Count > 0)
         {
-            var notEmpty = new Reason(ReasonCodes.NotEmpty, SourceCheck.NotEmpty(content));
+            var notEmpty = new Reason(RequestCodes.NotEmpty, SourceCheck.NotEmpty(content));
             return new() { Answer = new OperatorAnswer(OperatorOutcome.Refused, notEmpty) };
         }
 
@@ -47,17 +47,17 @@ internal static class Enrolment
         {
             return Answer(
                 OperatorOutcome.Refused,
-                new Reason(ReasonCodes.Link, $"{source} cannot be linked; remove the obstacles"));
+                new Reason(RequestCodes.Link, $"{source} cannot be linked; remove the obstacles"));
         }
 
         if (isCheck)
         {
             var result = $"The check found no obstacle to copying {source}. Nothing was changed";
-            return Answer(OperatorOutcome.Done, new Reason(ReasonCodes.Link, result));
+            return Answer(OperatorOutcome.Done, new Reason(RequestCodes.Link, result));
         }
 
         await CreateAccountAsync(both, facts, request.Password);
-        return Answer(OperatorOutcome.Done, new Reason(ReasonCodes.Link, "")) with
+        return Answer(OperatorOutcome.Done, new Reason(RequestCodes.Link, "")) with
         {
             Link = new LinkRecord(source with { ServerUuid = facts["server_uuid"] }) { NamedLosses = [.. check.NamedLosses] },
         };

@@ -71,7 +71,7 @@ public static class Writers
         if (failed.Count > 0)
         {
             both.Node.ReportEvent(new Reason(
-                ReasonCodes.Link,
+                RequestCodes.Link,
                 $"these events are not enabled on the source: {NewNames.List(failed)}; enable them there as their definer"));
         }
 
@@ -84,7 +84,7 @@ public static class Writers
         if (scheduler.First != "ON")
         {
             both.Node.ReportEvent(new Reason(
-                ReasonCodes.Link, "no events run on the source; if you need them, set event_scheduler=ON there"));
+                RequestCodes.Link, "no events run on the source; if you need them, set event_scheduler=ON there"));
         }
     }
 

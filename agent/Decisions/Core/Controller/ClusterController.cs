@@ -131,7 +131,7 @@ internal sealed class ClusterController(NodeContext node)
 
     private void WatchDeparture()
     {
-        var stuck = _decision.Reasons.Any(r => r.Is(ReasonCodes.LeavingWaits, ReasonCodes.VotersWait)) && node.State.Leaving is not null;
+        var stuck = _decision.Reasons.Any(r => r.Is(RequestCodes.LeavingWaits, RequestCodes.VotersWait)) && node.State.Leaving is not null;
         DepartureStuckSince = stuck ? DepartureStuckSince ?? node.Now : null;
     }
 

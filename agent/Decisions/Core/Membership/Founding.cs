@@ -59,7 +59,7 @@ internal sealed class Founding(CoreOptions options)
 
         if (options.CannotFound is { } why)
         {
-            Waiting = new Reason(ReasonCodes.Standby, $"this node can only join a cluster that exists, because {why}");
+            Waiting = new Reason(RequestCodes.Standby, $"this node can only join a cluster that exists, because {why}");
             return (local, [], null);
         }
 

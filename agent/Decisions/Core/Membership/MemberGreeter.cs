@@ -71,7 +71,7 @@ internal sealed class MemberGreeter(NodeContext node)
         {
             return late
                 ? OperatorRequestHandler.Refused(
-                    ReasonCodes.NoAnswer,
+                    RequestCodes.NoAnswer,
                     $"no agent answered at {add.Host}:{add.Port} (udp). Check that it runs and that packets get through;"
                     + " with topology standalone it does not answer")
                 : null;
@@ -109,7 +109,7 @@ internal sealed class MemberGreeter(NodeContext node)
                 + " the other cluster are stopped or have their own ring key")
         : since >= OperatorRequestHandler.Timeout
             ? OperatorRequestHandler.Refused(
-                ReasonCodes.DoesNotAsk, $"{Name(there)} answers, but has not asked to join for {since.TotalSeconds:0} s:"
+                RequestCodes.DoesNotAsk, $"{Name(there)} answers, but has not asked to join for {since.TotalSeconds:0} s:"
                 + $" 'mysqlha status --address {add.Host}' shows what it waits for")
         : null;
 

@@ -43,7 +43,7 @@ internal sealed class ClusterDefaults(NodeContext node)
     /// <summary>Null: this machine has the cluster's zone, or its mysqld runs in it anyway.</summary>
     public Reason? Problem => Differs && !Own!.IsInstalled
         ? new Reason(
-            ReasonCodes.ConfigurationRefused, $"this machine lacks the cluster's time zone {WantedZone}; install the package tzdata")
+            RequestCodes.ConfigurationRefused, $"this machine lacks the cluster's time zone {WantedZone}; install the package tzdata")
         : null;
 
     private OwnZoneMeasured? Own =>

@@ -203,12 +203,12 @@ internal sealed class LinkDriver(NodeContext node)
     }
 
     private static OperatorAnswer Refused(string why) =>
-        OperatorRequestHandler.Refused(ReasonCodes.Link, why);
+        OperatorRequestHandler.Refused(RequestCodes.Link, why);
 
     private static OperatorAnswer Unknown() => new(
         OperatorOutcome.Unknown,
         new Reason(
-            ReasonCodes.Link,
+            RequestCodes.Link,
             "the step has not ended yet, and will be finished or undone; see 'mysqlha link status'"));
 
     private void Proceed()
@@ -334,7 +334,7 @@ internal sealed class LinkDriver(NodeContext node)
                 ? FormattableString.Invariant(
                     $"; writes paused for {(node.Now - call.Since).TotalSeconds:0.00} s")
                 : "";
-            var done = OperatorRequestHandler.Done(ReasonCodes.Link, LinkView.SummaryOf(link) + paused);
+            var done = OperatorRequestHandler.Done(RequestCodes.Link, LinkView.SummaryOf(link) + paused);
             Answer(call.Result ?? done with { Findings = call.Findings });
         }
     }

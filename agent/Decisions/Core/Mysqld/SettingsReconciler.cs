@@ -29,7 +29,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         HasOtherZone = Defaults.NeedsRestart && !IsRefusedHere,
         PendingRestart = PendingRestart,
         Own = [.. node.State.Settings.Values.Keys.Where(node.Options.OwnSettings.Contains)],
-        Problems = [.. Problems().Where(p => !p.Is(ReasonCodes.RestartPending))],
+        Problems = [.. Problems().Where(p => !p.Is(RequestCodes.RestartPending))],
     };
 
     /// <summary>The cluster's settings without those that this node's own configuration sets.</summary>
@@ -141,7 +141,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (_trials.Remove(done.Id, out var asked))
         {
             ImmutableArray<Reason> against = done.Result.Failure is { } why
-                ? [new Reason(ReasonCodes.NotTried, $"the leader could not try the settings: {why.Text}")]
+                ? [new Reason(RequestCodes.NotTried, $"the leader could not try the settings: {why.Text}")]
                 : done.Result.NotTaken;
             node.Send(asked.From, new SettingsTrialResult(asked.Token, against, done.Result.AtStartOnly));
             return true;
@@ -174,7 +174,8 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (node.Raft?.Leader != from || node.Mysqld is not { State: MysqldState.Running, Status: not null } || _trials.Count >= MaxTrials)
         {
             node.Send(from, new SettingsTrialResult(
-                ask.Token, [new Reason(ReasonCodes.NotTried, "the leader's mysqld does not run, or is checking other settings; try again")],
+                ask.Token,
+                [new Reason(RequestCodes.NotTried, "the leader's mysqld does not run, or is checking other settings; try again")],
                 []));
             return;
         }
@@ -190,7 +191,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (IsRefusedHere && !node.Mysqld.Starts.CannotStart)
         {
             yield return new Reason(
-                ReasonCodes.ConfigurationRefused,
+                RequestCodes.ConfigurationRefused,
                 $"mysqld does not start with version {node.Local.Settings.Refused} of the configuration, so it runs with version "
                     + $"{node.Local.Settings.Begun.Version}: {node.Local.Settings.RefusedBecause}");
         }
@@ -207,7 +208,7 @@ internal sealed class SettingsReconciler(NodeContext node)
 
         if (PendingRestart is { IsEmpty: false } pending)
         {
-            yield return new Reason(ReasonCodes.RestartPending, $"a restart of mysqld is pending for {string.Join(", ", pending)}");
+            yield return new Reason(RequestCodes.RestartPending, $"a restart of mysqld is pending for {string.Join(", ", pending)}");
         }
     }
 

@@ -11,7 +11,7 @@ internal static class AnswersByState
     public static OperatorAnswer? DoneBy(OperatorRequest request, ClusterState state) => request switch
     {
         VotersRequest voters when state.VotersTarget == voters.Count =>
-            Done(ReasonCodes.Voters, $"the cluster will have {voters.Count} voters; 'mysqlha status' shows the progress"),
+            Done(RequestCodes.Voters, $"the cluster will have {voters.Count} voters; 'mysqlha status' shows the progress"),
         RemoveRequest { DryRun: false } remove when state.Removed.TryGetValue(remove.Node, out var removed) =>
             Done(ReasonCodes.Removed, $"{removed.Name} ({removed.Host}) is no longer a member; its data is left alone"),
         AddRequest add when state.Members.Values.FirstOrDefault(m => m.Address.Host == add.Host && m.Address.RingPort == add.Port)
@@ -36,7 +36,7 @@ internal static class AnswersByState
         var leads = $"{Name(state, current.Leader)} leads epoch {current.Number}";
         return request is SwitchoverRequest { To: { } to } && current.Leader != to
             ? Refused(
-                ReasonCodes.AnotherLeads, $"{leads} instead: {Name(state, to)} did not promise in time, or the leader was lost meanwhile")
-            : Done(ReasonCodes.NewLeader, leads);
+                RequestCodes.AnotherLeads, $"{leads} instead: {Name(state, to)} did not promise in time, or the leader was lost meanwhile")
+            : Done(RequestCodes.NewLeader, leads);
     }
 }

@@ -44,9 +44,9 @@ internal sealed class DelegatedRequests(NodeContext node)
         ask = held.IsEmpty ? ask : ask with { Request = (ConfigRequest)ask.Request with { Set = wanted.RemoveRange(held) } };
         var against = Refusals(observed, ask.Request, epoch);
         var call = new Call(from, ask.CallId, ask.Request, entry, ask.Caller, node.Now + TryTimeout) { Held = held };
-        if (against is [var only] && only.Is(ReasonCodes.NothingChanges) && !wanted.IsEmpty)
+        if (against is [var only] && only.Is(RequestCodes.NothingChanges) && !wanted.IsEmpty)
         {
-            Answer(call, OperatorRequestHandler.Done(ReasonCodes.NothingChanges, "all settings have these values already"));
+            Answer(call, OperatorRequestHandler.Done(RequestCodes.NothingChanges, "all settings have these values already"));
             return;
         }
 
@@ -87,7 +87,7 @@ internal sealed class DelegatedRequests(NodeContext node)
                 break;
             case RestartRequest restart when !node.Audit.Propose(entry):
                 Refuse(call with { Entry = null }, [new Reason(
-                    ReasonCodes.NotController,
+                    RequestCodes.NotController,
                     $"the controller is changing, so {node.NameOf(restart.Node)} was not restarted; try again")]);
                 break;
             case RestartRequest restart:
@@ -127,7 +127,7 @@ internal sealed class DelegatedRequests(NodeContext node)
             + (tried.AtStartOnly.IsEmpty ? "" : $"; {SettingValues.RestartAdvice(tried.AtStartOnly, node.State.Members.Count == 1)}");
         if (config.DryRun)
         {
-            Answer(call, OperatorRequestHandler.Done(ReasonCodes.CanBeSet, $"nothing is in the way of {what}. Nothing was changed"));
+            Answer(call, OperatorRequestHandler.Done(RequestCodes.CanBeSet, $"nothing is in the way of {what}. Nothing was changed"));
             return;
         }
 
@@ -135,7 +135,7 @@ internal sealed class DelegatedRequests(NodeContext node)
         if (!node.Audit.Propose(call.Entry) || !node.Log.Propose(command))
         {
             // The log contains at most the request, and no change.
-            Answer(call, OperatorRequestHandler.Refused(ReasonCodes.NotController, "the controller is changing; try again"));
+            Answer(call, OperatorRequestHandler.Refused(RequestCodes.NotController, "the controller is changing; try again"));
             return;
         }
 
@@ -165,7 +165,7 @@ internal sealed class DelegatedRequests(NodeContext node)
 
         node.Busy.LogEnded("an operator asked for a restart of mysqld");
         node.Mysqld.Starts.Reset();
-        _ = node.Mysql.Kill(new Reason(ReasonCodes.Restart, "an operator asked for its restart"));
+        _ = node.Mysql.Kill(new Reason(RequestCodes.Restart, "an operator asked for its restart"));
     }
 
     /// <summary>Answers requests that are done or took too long.</summary>
@@ -190,12 +190,12 @@ internal sealed class DelegatedRequests(NodeContext node)
 
     private static ImmutableArray<Reason> Refusals(ControllerInput observed, OperatorRequest request, long epoch) =>
         request.SeenEpoch != 0 && request.SeenEpoch != epoch
-            ? [new Reason(ReasonCodes.OtherEpoch, $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}")]
+            ? [new Reason(RequestCodes.OtherEpoch, $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}")]
         : request switch
         {
             ConfigRequest config => SettingsPolicy.Refusals(observed, config),
             RestartRequest restart => SettingsPolicy.RestartRefusals(observed, restart.Node, restart.InterruptWrites),
-            _ => [new Reason(ReasonCodes.UnknownVerb, $"the controller does not know the request {request.GetType().Name}")],
+            _ => [new Reason(RequestCodes.UnknownVerb, $"the controller does not know the request {request.GetType().Name}")],
         };
 
     private OperatorAnswer? Outcome(long token, Call call)
@@ -206,22 +206,22 @@ internal sealed class DelegatedRequests(NodeContext node)
         {
             { Proposed: { } proposed } when now.Version > proposed.Version =>
                 now.Version == proposed.Version + 1 && now.At == proposed.At && now.By == proposed.By
-                    ? OperatorRequestHandler.Done(ReasonCodes.Configuration, call.WhenDone)
+                    ? OperatorRequestHandler.Done(RequestCodes.Configuration, call.WhenDone)
                     : OperatorRequestHandler.Refused(
-                        ReasonCodes.OtherVersion,
+                        RequestCodes.OtherVersion,
                         $"another change at the same moment made version {now.Version} of the configuration; read it and try again"),
             { Request: RestartRequest restart }
                 when SettingsPolicy.IsBack(reports.GetValueOrDefault(restart.Node), node.State.Current, token) =>
                 OperatorRequestHandler.Done(
-                    ReasonCodes.Restarted,
+                    RequestCodes.Restarted,
                     $"the mysqld of {node.NameOf(restart.Node)} was restarted and {(restart.InterruptWrites ? "leads again" : "follows")}"
                         + (reports[restart.Node].Settings?.Problems is [var first, ..] ? $"; but {first.Text}" : "") + call.Ended),
             { Request: ConfigRequest, Proposed: null } when node.Now >= call.Deadline =>
-                OperatorRequestHandler.Refused(ReasonCodes.NotTried, "no server has checked the values in time; nothing was changed"),
+                OperatorRequestHandler.Refused(RequestCodes.NotTried, "no server has checked the values in time; nothing was changed"),
             _ when node.Now >= call.Deadline =>
                 new OperatorAnswer(
                     OperatorOutcome.Unknown,
-                    new Reason(ReasonCodes.TimedOut, "still in progress after 30 s; see 'mysqlha status'" + call.Ended)),
+                    new Reason(RequestCodes.TimedOut, "still in progress after 30 s; see 'mysqlha status'" + call.Ended)),
             _ => null,
         };
     }

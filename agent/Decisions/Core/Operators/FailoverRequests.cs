@@ -12,7 +12,7 @@ internal static class FailoverRequests
         {
             return request.AcceptDataLoss
                 ? new Reason(
-                    ReasonCodes.NoTarget,
+                    RequestCodes.NoTarget,
                     "data loss can be accepted only for a named node: name the node that should lead")
                 : null;
         }

@@ -29,7 +29,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         var epoch = input.State.Current?.Number ?? 0;
         if (request.SeenEpoch != 0 && request.SeenEpoch != epoch && rules.CheckSeenEpoch)
         {
-            return (Refused(ReasonCodes.OtherEpoch, $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}"), null);
+            return (Refused(RequestCodes.OtherEpoch, $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}"), null);
         }
 
         if (SingleVoterRules.Against(input, request) is { } alone)
@@ -73,7 +73,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 if (request is SwitchoverCheckRequest && clients.Any(c => c.KeepsWritable))
                 {
                     return (Refused(
-                        ReasonCodes.ClientsInTheWay, $"clients of the leader are busy: {BlockingSessions.Named(clients)}. A switchover"
+                        RequestCodes.ClientsInTheWay, $"clients of the leader are busy: {BlockingSessions.Named(clients)}. A switchover"
                         + $" waits for them for {BlockingSessions.StatementTimeout.TotalSeconds:0} s and is then dropped;"
                         + " --grace gives them longer, --force ends them"), null);
                 }
@@ -83,7 +83,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                     var able = ControllerPolicy.SwitchoverTargets(input).Where(n => target is null || n == target);
                     var names = string.Join(" or ", able.Select(n => Name(input.State, n)));
                     var verdict = leading?.Pinned is null ? "nothing is in the way" : "possible, but clients would get errors";
-                    return (Done(ReasonCodes.CanSwitchOver, $"{verdict}: {names} would lead epoch {epoch + 1}. Nothing was changed"
+                    return (Done(RequestCodes.CanSwitchOver, $"{verdict}: {names} would lead epoch {epoch + 1}. Nothing was changed"
                         + BlockingSessions.DescribeImpact(clients) + (leading?.Pinned is { } pinned ? $". {pinned}" : "")), null);
                 }
 
@@ -97,7 +97,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case MaintenanceRequest { ForMilliseconds: null } over:
                 if (!input.State.Maintenance.TryGetValue(over.Node, out var ending))
                 {
-                    return (Refused(ReasonCodes.NotInMaintenance, $"{Name(input.State, over.Node)} is not in maintenance"), null);
+                    return (Refused(RequestCodes.NotInMaintenance, $"{Name(input.State, over.Node)} is not in maintenance"), null);
                 }
 
                 command = new EndMaintenance(over.Node, ending.Until, "an operator ended it");
@@ -118,7 +118,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 Failover = (epoch, "an operator asked for a failover", failover.To, failover.AcceptDataLoss ? failover.To : null);
                 break;
             case VotersRequest { Count: not (3 or 5 or 7) } voters:
-                return (Refused(ReasonCodes.BadCount, $"a cluster cannot have {voters.Count} voters; choose 3, 5 or 7"), null);
+                return (Refused(RequestCodes.BadCount, $"a cluster cannot have {voters.Count} voters; choose 3, 5 or 7"), null);
             case VotersRequest voters:
                 command = new SetVotersTarget(voters.Count);
                 break;
@@ -166,7 +166,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 (whenDone, command) = UpgradeRequests.Handle(upgrade, input);
                 break;
             default:
-                return (Refused(ReasonCodes.UnknownVerb, $"the controller does not know the request {request.GetType().Name}"), null);
+                return (Refused(RequestCodes.UnknownVerb, $"the controller does not know the request {request.GetType().Name}"), null);
         }
 
         if (whenDone is not null && command is null)
@@ -199,11 +199,11 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         var what = PlanPolicy.Describe(input.State, plan);
         if (request.DryRun)
         {
-            return (Done(ReasonCodes.CanBePlanned, $"nothing is in the way of {what} now. Nothing was changed"), null);
+            return (Done(RequestCodes.CanBePlanned, $"nothing is in the way of {what} now. Nothing was changed"), null);
         }
 
         var hint = now.IsEmpty ? "" : $". At this time it could not begin: {string.Join("; ", now.Select(r => r.Text))}";
-        return (Done(ReasonCodes.Planned, $"{what} is planned{hint}"), new PlanSwitchover(plan));
+        return (Done(RequestCodes.Planned, $"{what} is planned{hint}"), new PlanSwitchover(plan));
     }
 
     private static (OperatorAnswer Answer, ClusterCommand? Command) HandleCancel(ControllerInput input)
@@ -218,9 +218,9 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             }
 
             return begun.Target == current.Leader
-                ? (Refused(ReasonCodes.ChangeOfMembers,
+                ? (Refused(RequestCodes.ChangeOfMembers,
                     "the cluster only changes which followers' acknowledgements count; the leader stays"), null)
-                : (Done(ReasonCodes.Cancelled, $"the switchover is cancelled; {Name(input.State, current.Leader)} remains leader"),
+                : (Done(RequestCodes.Cancelled, $"the switchover is cancelled; {Name(input.State, current.Leader)} remains leader"),
                     new DropSwitchover(begun.Epoch, Why) { When = input.WallClock, Cancelled = true });
         }
 
@@ -230,13 +230,13 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         }
 
         return input.State.Plan is { } plan
-            ? (Done(ReasonCodes.Cancelled, $"{PlanPolicy.Describe(input.State, plan)} is cancelled"),
+            ? (Done(RequestCodes.Cancelled, $"{PlanPolicy.Describe(input.State, plan)} is cancelled"),
                 new DropPlan(plan, Why, input.WallClock) { Cancelled = true })
-            : (Refused(ReasonCodes.NothingToCancel, "no switchover is planned or under way"), null);
+            : (Refused(RequestCodes.NothingToCancel, "no switchover is planned or under way"), null);
     }
 
     private static OperatorAnswer TooLate() =>
-        Refused(ReasonCodes.TooLate, "too late: the leader has already handed over; 'mysqlha status' shows who leads next");
+        Refused(RequestCodes.TooLate, "too late: the leader has already handed over; 'mysqlha status' shows who leads next");
 
     /// <summary>Nodes that are being added and are not members yet.</summary>
     public IEnumerable<AddRequest> Invitations => _open.Select(c => c.Request).OfType<AddRequest>();
@@ -261,7 +261,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             var answer = Outcome(call, state, leaderLeadsOn)
                 ?? (call.Request is AddRequest add ? invited(add, now - (call.Deadline - Timeout)) : null)
                 ?? (now < call.Deadline ? null
-                    : new OperatorAnswer(OperatorOutcome.Unknown, new Reason(ReasonCodes.TimedOut, call.Request is FailoverRequest
+                    : new OperatorAnswer(OperatorOutcome.Unknown, new Reason(RequestCodes.TimedOut, call.Request is FailoverRequest
                     ? "no new leader takes writes after 30 s, and the request has expired; see 'mysqlha status'"
                     : "still in progress after 30 s; see 'mysqlha status'")));
             if (answer is not null)
@@ -313,7 +313,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 return null;
             case MaintenanceRequest { ForMilliseconds: null } over:
                 return state.Maintenance.ContainsKey(over.Node) ? null
-                    : Done(ReasonCodes.MaintenanceOver, $"the maintenance of {Name(state, over.Node)} is over");
+                    : Done(RequestCodes.MaintenanceOver, $"the maintenance of {Name(state, over.Node)} is over");
             case MaintenanceRequest begin when call.Command is BeginMaintenance { Maintenance: var maintenance }:
                 return state.Maintenance.GetValueOrDefault(begin.Node) != maintenance ? null
                     : current is not { Closed: false } || current.Leader != begin.Node
@@ -321,12 +321,13 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                             ReasonCodes.Maintenance, $"{Name(state, begin.Node)} is in maintenance until {TimeText.Of(maintenance.Until)}")
                     : state.SwitchoverDropped.Length > 0
                         ? Refused(
-                            ReasonCodes.LeadsOn, $"{Name(state, begin.Node)} is in maintenance, but still leads: {state.SwitchoverDropped}")
+                            RequestCodes.LeadsOn,
+                            $"{Name(state, begin.Node)} is in maintenance, but still leads: {state.SwitchoverDropped}")
                     : null;
             case PlanSwitchoverRequest when call.Command is PlanSwitchover { Plan: var plan }:
                 return state.Plan == plan ? call.WhenDone
                     : current is not { Closed: false } || current.Leader != plan.From || state.Plan is not null
-                        ? Refused(ReasonCodes.NotPlanned, "the leader changed, or another switchover was planned, at the same moment;"
+                        ? Refused(RequestCodes.NotPlanned, "the leader changed, or another switchover was planned, at the same moment;"
                             + " see 'mysqlha status' and try again")
                     : null;
             case CancelSwitchoverRequest when call.Command is DropPlan { Plan: var plan }:
@@ -337,12 +338,12 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case RollingRequest or RebootRequest or StopRollingRequest when call.Command is SetRolling { Next: var next }:
                 return !(state.Rolling?.Revision >= next.Revision) ? null
                     : state.Rolling.At == next.At && (state.Rolling.Stopping is null) == (next.Stopping is null) ? call.WhenDone
-                    : Refused(ReasonCodes.RollingRestart, "the next step, or another rolling restart, began at the same moment;"
+                    : Refused(RequestCodes.RollingRestart, "the next step, or another rolling restart, began at the same moment;"
                         + " see 'mysqlha status' and try again");
             case UpgradeRequest when call.Command is SetUpgrade { Next: var next }:
                 return !(state.Upgrade?.Revision >= next.Revision) ? null
                     : (state.Upgrade.At, state.Upgrade.Asked) == (next.At, next.Asked) ? call.WhenDone
-                    : Refused(ReasonCodes.Upgrade, "the next step of the upgrade began at the same moment; try again");
+                    : Refused(RequestCodes.Upgrade, "the next step of the upgrade began at the same moment; try again");
             case CancelSwitchoverRequest:
                 return current is not { Closed: false } || current.Number != epoch ? TooLate()
                     : state.Switchover is null && leaderLeadsOn ? call.WhenDone
@@ -350,7 +351,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case VotersRequest or RemoveRequest or AddRequest or VotingRequest when AnswersByState.DoneBy(request, state) is { } done:
                 return done;
             case RemoveRequest when call.Begun && state is { Leaving: null, LeavingDropped.Length: > 0 }:
-                return Refused(ReasonCodes.LeavingDropped, state.LeavingDropped);
+                return Refused(RequestCodes.LeavingDropped, state.LeavingDropped);
             case VotersRequest or RemoveRequest or AddRequest or VotingRequest:
                 return null;
             case SwitchoverRequest or StepDownRequest when call.Begun && current?.Number == epoch && state.SwitchoverDropped.Length > 0:

@@ -51,7 +51,7 @@ internal sealed class OperatorRequests(NodeContext node)
         var destination = call.Request is ReinitRequest reinit ? node.IsMember(reinit.Node) ? reinit.Node : null : node.Raft?.Leader;
         if (destination is not { } to || node.AddressOf(to) is null)
         {
-            node.Out.Reply(call.CallId, OperatorRequestHandler.Refused(ReasonCodes.NoController, call.Request is ReinitRequest
+            node.Out.Reply(call.CallId, OperatorRequestHandler.Refused(RequestCodes.NoController, call.Request is ReinitRequest
                 ? "no such member; 'mysqlha status' lists the members"
                 : "this node reaches no majority of the voters, so nothing can be decided; try again or ask another node"));
             return;
@@ -102,7 +102,7 @@ internal sealed class OperatorRequests(NodeContext node)
         else if (!node.IsController)
         {
             node.Send(from, new ForwardedResponse(
-                ask.CallId, OperatorRequestHandler.Refused(ReasonCodes.NotController, "the controller just changed; try again")));
+                ask.CallId, OperatorRequestHandler.Refused(RequestCodes.NotController, "the controller just changed; try again")));
         }
         else if (ask.Request is ConfigRequest or RestartRequest)
         {
@@ -121,7 +121,7 @@ internal sealed class OperatorRequests(NodeContext node)
             && node.Mysqld.Role == MysqldRole.Leading && node.Mysqld.RoleEpoch == drill.Epoch)
         {
             DrilledEpoch = drill.Epoch;
-            _ = node.Mysql.Kill(new Reason(ReasonCodes.Drill, "an operator asked for a drill"));
+            _ = node.Mysql.Kill(new Reason(RequestCodes.Drill, "an operator asked for a drill"));
         }
     }
 
@@ -167,7 +167,7 @@ internal sealed class OperatorRequests(NodeContext node)
         foreach (var (callId, _) in _calls.Where(c => node.Now >= c.Value.Deadline).ToList())
         {
             Answered(callId, new OperatorAnswer(
-                OperatorOutcome.Unknown, new Reason(ReasonCodes.TimedOut, "no answer from the controller; see 'mysqlha status'")));
+                OperatorOutcome.Unknown, new Reason(RequestCodes.TimedOut, "no answer from the controller; see 'mysqlha status'")));
         }
     }
 
@@ -194,7 +194,7 @@ internal sealed class OperatorRequests(NodeContext node)
         }
         else if (!node.Audit.Propose(entry) || (command is not null && !node.Log.Propose(command)))
         {
-            answer = OperatorRequestHandler.Refused(ReasonCodes.NotController, "the controller is changing; try again");
+            answer = OperatorRequestHandler.Refused(RequestCodes.NotController, "the controller is changing; try again");
         }
 
         if (answer is not null)

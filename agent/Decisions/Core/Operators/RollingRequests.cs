@@ -40,23 +40,23 @@ internal static class RollingRequests
     {
         if (rolling is not { EndedAt: 0 })
         {
-            return (OperatorRequestHandler.Refused(ReasonCodes.NothingToCancel, "no rolling restart is under way"), null);
+            return (OperatorRequestHandler.Refused(RequestCodes.NothingToCancel, "no rolling restart is under way"), null);
         }
 
         var it = $"the rolling {rolling.Verb()}";
         if (rolling.Stopping is { } already)
         {
             // Each change of the record starts its time limits again.
-            return (OperatorRequestHandler.Done(ReasonCodes.Cancelled, $"{it} already ends after the current step: {already.Text}"), null);
+            return (OperatorRequestHandler.Done(RequestCodes.Cancelled, $"{it} already ends after the current step: {already.Text}"), null);
         }
 
         var endsNow = rolling.UnderWay is null or { Reboot.Stage: not RebootStage.Ordered };
         var answer = OperatorRequestHandler.Done(
-            ReasonCodes.Cancelled, endsNow ? $"{it} ends" : $"{it} ends after the current step");
+            RequestCodes.Cancelled, endsNow ? $"{it} ends" : $"{it} ends after the current step");
         var stopping = rolling with
         {
             Revision = rolling.Revision + 1,
-            Stopping = new Reason(ReasonCodes.Cancelled, "an operator cancelled it"),
+            Stopping = new Reason(RequestCodes.Cancelled, "an operator cancelled it"),
         };
         return (answer, new SetRolling(stopping, $"an operator cancelled {it}: it ends after the current step"));
     }
@@ -82,12 +82,12 @@ internal static class RollingRequests
         var order = RebootConditions.Order(input, rolling);
         if (order.IsEmpty)
         {
-            return (OperatorRequestHandler.Done(ReasonCodes.NothingWaits, "no machine needs a reboot; --all reboots them anyway"), null);
+            return (OperatorRequestHandler.Done(RequestCodes.NothingWaits, "no machine needs a reboot; --all reboots them anyway"), null);
         }
 
         var names = $"in this order: {RollingPolicy.Names(input, all: true, order)}";
         return request.DryRun
-            ? (OperatorRequestHandler.Done(ReasonCodes.CanRoll, $"would be rebooted, {names}"), null)
+            ? (OperatorRequestHandler.Done(RequestCodes.CanRoll, $"would be rebooted, {names}"), null)
             : Begin(rolling, names);
     }
 
@@ -104,7 +104,7 @@ internal static class RollingRequests
         var known = RollingPolicy.AsFarAsKnown(input, request.All);
         if (order.IsEmpty && (request.DryRun || !RollingPolicy.AwaitsReports(input, request.All)))
         {
-            return (OperatorRequestHandler.Done(ReasonCodes.NothingWaits, $"nothing waits for a restart{known}"), null);
+            return (OperatorRequestHandler.Done(RequestCodes.NothingWaits, $"nothing waits for a restart{known}"), null);
         }
 
         var names = order.IsEmpty
@@ -115,13 +115,13 @@ internal static class RollingRequests
                 ? $". Busy on {input.State.NameOf(m)}: {atWork}"
                 : ""));
         return request.DryRun
-            ? (OperatorRequestHandler.Done(ReasonCodes.CanRoll, $"would be restarted, {names}{busy}"), null)
+            ? (OperatorRequestHandler.Done(RequestCodes.CanRoll, $"would be restarted, {names}{busy}"), null)
             : Begin(begun, names);
     }
 
     private static (OperatorAnswer, SetRolling?) Begin(RollingRestart rolling, string names)
     {
         var text = $"a rolling {rolling.Verb()} begins, {names}";
-        return (OperatorRequestHandler.Done(ReasonCodes.RollingRestart, text), new SetRolling(rolling, text));
+        return (OperatorRequestHandler.Done(RequestCodes.RollingRestart, text), new SetRolling(rolling, text));
     }
 }

@@ -70,14 +70,14 @@ internal sealed class ServerRequests(NodeContext node)
         }
 
         Answer(asked.From, asked.Ask, done.Result.Answer ?? new OperatorAnswer(
-            OperatorOutcome.Unknown, done.Result.Failure ?? new Reason(ReasonCodes.TimedOut, "the server did not answer in time")));
+            OperatorOutcome.Unknown, done.Result.Failure ?? new Reason(RequestCodes.TimedOut, "the server did not answer in time")));
         return true;
     }
 
     private Reason? Obstacle(NodeId? destination) =>
         destination is not { } there
             ? new Reason(ReasonCodes.NoLeader, "there is no leader, and only a leader can do that; try again when there is one")
-        : !node.IsMember(there) ? new Reason(ReasonCodes.NoMember, $"{there} is not a member of this cluster; see 'mysqlha status'")
+        : !node.IsMember(there) ? new Reason(RequestCodes.NoMember, $"{there} is not a member of this cluster; see 'mysqlha status'")
         : node.Reports.Of(there) is null
             ? new Reason(ReasonCodes.NotHeard, $"{node.NameOf(there)} is not heard; start its agent, or see 'mysqlha status'")
         : null;
@@ -88,7 +88,7 @@ internal sealed class ServerRequests(NodeContext node)
         if (request.SeenEpoch != 0 && request.SeenEpoch != epoch)
         {
             return OperatorRequestHandler.Refused(
-                ReasonCodes.OtherEpoch, $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}");
+                RequestCodes.OtherEpoch, $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}");
         }
 
         if (request is BackupRequest or VerifyBackupsRequest && node.Local.Defect is { } defect && defect.SpoilsTables())
@@ -106,7 +106,7 @@ internal sealed class ServerRequests(NodeContext node)
         var writes = request is (UserRequest and not ListUsersRequest) or LinkRequest { Action: not LinkAction.End };
         if (writes && node.State.Standby is { } role && role.KeepsReadOnly())
         {
-            return OperatorRequestHandler.Refused(ReasonCodes.Standby, $"{StandbyView.SummaryOf(role)}; run the command on the primary");
+            return OperatorRequestHandler.Refused(RequestCodes.Standby, $"{StandbyView.SummaryOf(role)}; run the command on the primary");
         }
 
         if (request is not UserRequest)
@@ -123,7 +123,7 @@ internal sealed class ServerRequests(NodeContext node)
         if (request is not ListUsersRequest && node.AccountHold.IsOn)
         {
             return OperatorRequestHandler.Refused(
-                ReasonCodes.TooFewFollowers, "too few followers are connected to acknowledge a change of accounts; see 'mysqlha status'");
+                RequestCodes.TooFewFollowers, "too few followers are connected to acknowledge a change of accounts; see 'mysqlha status'");
         }
 
         // A member that is not heard may have a server that stores the replication password, which an account for backups could read.

@@ -27,7 +27,7 @@ internal static class UpgradeRequests
     }
 
     private static (OperatorAnswer, SetUpgrade?) Continues =>
-        (OperatorRequestHandler.Done(ReasonCodes.UpgradeContinues, "it is under way"), null);
+        (OperatorRequestHandler.Done(RequestCodes.UpgradeContinues, "it is under way"), null);
 
     private static (OperatorAnswer, SetUpgrade?) Repeat(UpgradeRequest request, UpgradeRecord open)
     {
@@ -114,7 +114,7 @@ internal static class UpgradeRequests
         if (!UpgradeRequest.IsPath(request.Mysqld))
         {
             yield return new Reason(
-                ReasonCodes.Upgrade, $"'{request.Mysqld}' is no program; name {UpgradeRequest.Paths}");
+                RequestCodes.Upgrade, $"'{request.Mysqld}' is no program; name {UpgradeRequest.Paths}");
         }
 
         if (input.State.Current is not { Closed: false })
@@ -142,26 +142,26 @@ internal static class UpgradeRequests
         if (input.State.Rolling is { EndedAt: 0 } rolling)
         {
             yield return new Reason(
-                ReasonCodes.RollingRestart, $"a rolling {rolling.Verb()} is under way; wait for its end");
+                RequestCodes.RollingRestart, $"a rolling {rolling.Verb()} is under way; wait for its end");
         }
 
         if (input.State.Link is { Phase: not LinkPhase.Ended })
         {
-            yield return new Reason(ReasonCodes.Link, "a link is active; run 'mysqlha link end' first");
+            yield return new Reason(RequestCodes.Link, "a link is active; run 'mysqlha link end' first");
         }
 
         if (input.Voters.Count == 1 && !request.InterruptWrites)
         {
             yield return new Reason(
-                ReasonCodes.LeadsAlone,
+                RequestCodes.LeadsAlone,
                 "the only voter takes no writes during its upgrade, and keeps no way back;"
                     + " make a backup, and pass --interrupt-writes");
         }
     }
 
     private static (OperatorAnswer, SetUpgrade?) Ask(UpgradeRecord next, string text) =>
-        (OperatorRequestHandler.Done(ReasonCodes.Upgrade, text), (next with { Asked = next.Revision + 1, Notes = [] }).Next(text));
+        (OperatorRequestHandler.Done(RequestCodes.Upgrade, text), (next with { Asked = next.Revision + 1, Notes = [] }).Next(text));
 
     private static (OperatorAnswer, SetUpgrade?) Refused(string why) =>
-        (OperatorRequestHandler.Refused(ReasonCodes.Upgrade, why), null);
+        (OperatorRequestHandler.Refused(RequestCodes.Upgrade, why), null);
 }

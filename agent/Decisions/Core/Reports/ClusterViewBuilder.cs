@@ -98,7 +98,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         if (node.State is { Current.PlansDropped: [.., { Cancelled: false } dropped], Plan: null } && IsInLastDay(dropped.When))
         {
             yield return new Reason(
-                ReasonCodes.PlanDropped, $"{PlanPolicy.Describe(node.State, dropped.Plan)} was dropped: {dropped.Reason}");
+                RequestCodes.PlanDropped, $"{PlanPolicy.Describe(node.State, dropped.Plan)} was dropped: {dropped.Reason}");
         }
 
         if (node.State.Rolling is { } rolling && ReasonOf(rolling) is { } progress)
@@ -135,23 +135,23 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var verb = rolling.Verb();
         if (rolling.End is not { } end)
         {
-            return new Reason(ReasonCodes.RollingRestart, $"a rolling {verb} is under way: {RollingPolicy.Describe(node.State, rolling)}");
+            return new Reason(RequestCodes.RollingRestart, $"a rolling {verb} is under way: {RollingPolicy.Describe(node.State, rolling)}");
         }
 
         var stopped = $"the rolling {verb} stopped: {end.Reason.Text}";
         if (rolling.NotReturned() is { } late && node.IsMember(late.Node))
         {
-            return new Reason(ReasonCodes.RebootStopped, stopped);
+            return new Reason(RequestCodes.RebootStopped, stopped);
         }
 
         return end.Outcome != OperatorOutcome.Done && IsInLastDay(rolling.EndedAt)
-            ? new Reason(ReasonCodes.RollingStopped, $"{stopped}; asked again, it {RollingView.AskedAgain(rolling.All, verb)}")
+            ? new Reason(RequestCodes.RollingStopped, $"{stopped}; asked again, it {RollingView.AskedAgain(rolling.All, verb)}")
             : null;
     }
 
     private Reason? Versions(UpgradeView? upgrade, ImmutableArray<MemberView> members) =>
         upgrade is null || !node.State.Upgrade!.IsOpen() ? MixedSeries.Warning(members)
-            : new Reason(ReasonCodes.Upgrade, $"upgrade: {upgrade.Doing}{(upgrade.Problem is { } problem ? $"; {problem}" : "")}");
+            : new Reason(RequestCodes.Upgrade, $"upgrade: {upgrade.Doing}{(upgrade.Problem is { } problem ? $"; {problem}" : "")}");
 
     private static UpgradeView? Upgrade(ControllerInput? observed) => observed?.State.Upgrade is { } last
         && UpgradePolicy.Decide(observed, last) is var step

@@ -76,7 +76,7 @@ internal sealed class HostConditions(NodeContext node)
 
         if (Machine is { Window: not null, CanReboot: false })
         {
-            yield return new Reason(ReasonCodes.CannotReboot, WindowInVain);
+            yield return new Reason(RequestCodes.CannotReboot, WindowInVain);
         }
     }
 

@@ -166,8 +166,8 @@ internal sealed class MemberViewBuilder(NodeContext node)
         { Liveness: MemberLiveness.Dead or MemberLiveness.Departed } => MemberHealth.Critical,
         { Mysqld: MysqldState.Unknown } => MemberHealth.Unknown,
         { Defect.OnlyStopWords: false, Role: not MemberRole.Leader } => MemberHealth.Critical,
-        { Mysqld: MysqldState.Running } when member.Problems.Any(p =>
-            p.Is(ReasonCodes.ConfigurationRefused, ReasonCodes.Damaged, ReasonCodes.SlowDisk)) =>
+        { Mysqld: MysqldState.Running }
+            when member.Problems.Any(p => p.Is(RequestCodes.ConfigurationRefused, ReasonCodes.Damaged, ReasonCodes.SlowDisk)) =>
             MemberHealth.Warning,
         { Role: MemberRole.Follower, Checks.HasUnprovedIds: true } => MemberHealth.Warning,
         { Role: MemberRole.Leader } when member.Writable || ServesReadOnly(member) => MemberHealth.Ok,

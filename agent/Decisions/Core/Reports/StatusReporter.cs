@@ -170,12 +170,12 @@ internal sealed class StatusReporter(NodeContext node)
 
         if (node.Link.Progress?.Problem is { } link)
         {
-            yield return new Reason(ReasonCodes.Link, link);
+            yield return new Reason(RequestCodes.Link, link);
         }
 
         if (node.Standby.Unrecorded is { } standby)
         {
-            yield return new Reason(ReasonCodes.Standby, standby);
+            yield return new Reason(RequestCodes.Standby, standby);
         }
 
         if (node.Receiver.Error is { } error)

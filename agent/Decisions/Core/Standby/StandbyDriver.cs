@@ -84,7 +84,7 @@ internal sealed class StandbyDriver(NodeContext node)
         var why = _caller is null
             ? "this cluster neither is a standby nor has one; create one with 'standby-of'"
             : $"another request is under way ({_caller.Value.Ask.Request}); wait for its end";
-        node.Server.Answer(from, ask, OperatorRequestHandler.Refused(ReasonCodes.Standby, why));
+        node.Server.Answer(from, ask, OperatorRequestHandler.Refused(RequestCodes.Standby, why));
     }
 
     /// <summary>On the controller.</summary>
@@ -239,7 +239,7 @@ internal sealed class StandbyDriver(NodeContext node)
         if (isOver || (_answer is not null && !isOpening))
         {
             var why = new Reason(
-                ReasonCodes.Standby, "the leader is changing, lacks followers or waits for the backups; see 'mysqlha standby status'");
+                RequestCodes.Standby, "the leader is changing, lacks followers or waits for the backups; see 'mysqlha standby status'");
             var answer = _answer is not null && !isOpening ? _answer : new OperatorAnswer(OperatorOutcome.Unknown, why);
             _caller = null;
             _call = null;

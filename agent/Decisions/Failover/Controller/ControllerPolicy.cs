@@ -256,18 +256,18 @@ public static class ControllerPolicy
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (input.State.Switchover is not null)
         {
-            reasons.Add(new Reason(ReasonCodes.SwitchoverUnderWay, "a switchover is under way already"));
+            reasons.Add(new Reason(RequestCodes.SwitchoverUnderWay, "a switchover is under way already"));
         }
 
         if (!open.Established)
         {
             reasons.Add(new Reason(
-                ReasonCodes.NotEstablished, "no commit of the current epoch was acknowledged yet"));
+                RequestCodes.NotEstablished, "no commit of the current epoch was acknowledged yet"));
         }
 
         if (target == open.Leader)
         {
-            reasons.Add(new Reason(ReasonCodes.LeadsAlready, $"{input.NameOf(open.Leader)} leads already"));
+            reasons.Add(new Reason(RequestCodes.LeadsAlready, $"{input.NameOf(open.Leader)} leads already"));
         }
         else if (target is { } node)
         {
@@ -280,7 +280,7 @@ public static class ControllerPolicy
             var why = open.Ackers.Where(a => a != target)
                 .SelectMany(a => FollowerRefusals(input, open, a).Take(1))
                 .Select(r => $"; {r.Text}");
-            reasons.Add(new Reason(ReasonCodes.NoCandidate, $"{able} followers are attached and ready;"
+            reasons.Add(new Reason(RequestCodes.NoCandidate, $"{able} followers are attached and ready;"
                 + $" a leader needs {Math.Max(1, open.AcksNeeded)} to acknowledge its commits{string.Concat(why)}"));
         }
         else if (SwitchoverTargets(input).IsEmpty)
@@ -289,7 +289,7 @@ public static class ControllerPolicy
                 .OfType<Reason>()
                 .Select(r => r.Text);
             reasons.Add(new Reason(
-                ReasonCodes.NoCandidate, $"nobody else may lead: {string.Join("; ", unwanted)}"));
+                RequestCodes.NoCandidate, $"nobody else may lead: {string.Join("; ", unwanted)}"));
         }
 
         return reasons.ToImmutable();

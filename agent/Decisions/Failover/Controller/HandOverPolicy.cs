@@ -25,7 +25,7 @@ public static class HandOverPolicy
         if (!input.SuccessorIsKnown && input.Rules.AnnounceBeforeStop)
         {
             return Hold(
-                ReasonCodes.Announcing,
+                RequestCodes.Announcing,
                 "this node is about to hand over; the others are notified first,"
                     + " so that their proxies can move clients");
         }

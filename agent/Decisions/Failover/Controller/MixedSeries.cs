@@ -16,7 +16,7 @@ public static class MixedSeries
         var tooManyAreOlder = older > 0 && others - older < acksNeeded;
         return tooManyAreOlder && input.Rules.LeaveLoneNewSeries
             ? new Reason(
-                ReasonCodes.NewerSeries,
+                RequestCodes.NewerSeries,
                 $"{input.NameOf(node)} runs MySQL {own}, and too many other voters run an older series")
             : null;
     }
@@ -36,7 +36,7 @@ public static class MixedSeries
         }
 
         return new Reason(
-            ReasonCodes.MixedSeries,
+            RequestCodes.MixedSeries,
             $"{input.NameOf(node)} runs another series of MySQL than the last leader, {last.Series}");
     }
 
@@ -52,7 +52,7 @@ public static class MixedSeries
         var versions =
             members.Where(m => m.MysqlVersion.Length > 0).Select(m => $"{m.Name} {m.MysqlVersion}");
         return new Reason(
-            ReasonCodes.MixedSeries,
+            RequestCodes.MixedSeries,
             "the nodes run different series of MySQL, and an older one stops at statements"
                 + $" that it does not know: {string.Join(", ", versions)};"
                 + " run 'mysqlha upgrade --mysqld PATH' with the newest one");

@@ -86,7 +86,7 @@ public static class SwitchoverPreparation
         var leader = input.ReportOf(open.Leader);
         if (leader?.ClearFor < input.PreparationIndex)
         {
-            var clients = new Reason(ReasonCodes.ClientsInTheWay, WhyNotClear(leader));
+            var clients = new Reason(RequestCodes.ClientsInTheWay, WhyNotClear(leader));
             return ControllerDecision.Wait([clients, .. missing]);
         }
 
@@ -114,12 +114,12 @@ public static class SwitchoverPreparation
         if (!input.ClientsTold)
         {
             return ControllerDecision.Wait(new Reason(
-                ReasonCodes.Announcing, "clients begin to log in to the next leader"));
+                RequestCodes.Announcing, "clients begin to log in to the next leader"));
         }
 
         if (input.Reports[open.Leader].Draining)
         {
-            return ControllerDecision.Wait(new Reason(ReasonCodes.ClientsInTheWay, Draining));
+            return ControllerDecision.Wait(new Reason(RequestCodes.ClientsInTheWay, Draining));
         }
 
         var why = switchover.Reason;
@@ -206,7 +206,7 @@ public static class SwitchoverPreparation
             if (!follows || input.Reports[node].Status?.SourceHost != place)
             {
                 yield return new Reason(
-                    ReasonCodes.Placing, $"{input.NameOf(node)} does not follow {input.NameOf(next)} yet");
+                    RequestCodes.Placing, $"{input.NameOf(node)} does not follow {input.NameOf(next)} yet");
             }
         }
 
@@ -218,14 +218,14 @@ public static class SwitchoverPreparation
         {
             // Clients would wait until it has applied the rest.
             yield return new Reason(
-                ReasonCodes.Placing, $"{input.NameOf(next)} has not applied everything yet");
+                RequestCodes.Placing, $"{input.NameOf(next)} has not applied everything yet");
         }
 
         if (input.ReportOf(open.Leader) is not { Leading: true, Status: { Writable: true } status }
             || status.AttachedAckers < open.AcksNeeded)
         {
             yield return new Reason(
-                ReasonCodes.Placing,
+                RequestCodes.Placing,
                 "too few followers are attached to the leader to acknowledge its commits until the switchover");
         }
     }

@@ -16,21 +16,21 @@ internal static class DeparturePolicy
         if (!input.State.Members.ContainsKey(node))
         {
             return [new Reason(
-                ReasonCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
+                RequestCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (input.State.Leaving is { } leaving)
         {
             reasons.Add(new Reason(
-                ReasonCodes.ChangeUnderWay,
+                RequestCodes.ChangeUnderWay,
                 $"{input.NameOf(leaving.Node)} is leaving already; remove one at a time"));
         }
 
         if (input.State.Current is not { Closed: false, Established: true })
         {
             reasons.Add(new Reason(
-                ReasonCodes.NotEstablished,
+                RequestCodes.NotEstablished,
                 "there is no leader, or none of its commits was acknowledged yet"));
         }
 
@@ -39,7 +39,7 @@ internal static class DeparturePolicy
             if (input.Voters.Count <= FewestVoters)
             {
                 reasons.Add(new Reason(
-                    ReasonCodes.TooFewVoters,
+                    RequestCodes.TooFewVoters,
                     $"{input.Voters.Count} voters are left; at least {FewestVoters} have to remain"));
             }
             else if (TooFewAlive(input, node) is { } few)
@@ -108,7 +108,7 @@ internal static class DeparturePolicy
         if (input.Self == node)
         {
             var why =
-                new Reason(ReasonCodes.LeavingWaits, $"{name} is leaving, and is still the controller");
+                new Reason(RequestCodes.LeavingWaits, $"{name} is leaving, and is still the controller");
             return ControllerDecision.Wait(why) with
             {
                 HandOver = new Reason(ReasonCodes.Leaving, "the controller leaves the voters"),
@@ -142,7 +142,7 @@ internal static class DeparturePolicy
         ControllerInput input, EpochRecord open, NodeId node) =>
         Errants.AreCommittedSoon(input, open, node) && input.Rules.KeepXaEndsBeforeRemoval
             ? ControllerDecision.Wait(new Reason(
-                ReasonCodes.LeavingWaits,
+                RequestCodes.LeavingWaits,
                 $"{input.NameOf(node)} is leaving:"
                     + " the leader first has to learn how an XA transaction ended there"))
             : null;
@@ -153,21 +153,21 @@ internal static class DeparturePolicy
         var name = input.NameOf(node);
         if (TooFewAlive(input, node) is { } few)
         {
-            return new Reason(ReasonCodes.LeavingWaits, few.Text);
+            return new Reason(RequestCodes.LeavingWaits, few.Text);
         }
 
         if (open.Leader == node)
         {
             return Successor(input, open) is null
                 ? new Reason(
-                    ReasonCodes.LeavingWaits,
+                    RequestCodes.LeavingWaits,
                     $"{name} should leave, but it leads and no follower can take over")
                 : null;
         }
 
         var needsReadyAckers = OutOfStep(input, open) && !IsStranded(input);
         return needsReadyAckers && Unable(input, open) is { } unable
-            ? new Reason(ReasonCodes.LeavingWaits, $"{name} leaves: {unable.Text}")
+            ? new Reason(RequestCodes.LeavingWaits, $"{name} leaves: {unable.Text}")
             : null;
     }
 
@@ -185,7 +185,7 @@ internal static class DeparturePolicy
 
         var missing = string.Join(", ", others.Except(alive).Select(input.NameOf));
         return new Reason(
-            ReasonCodes.TooFewAlive,
+            RequestCodes.TooFewAlive,
             $"without {input.NameOf(node)} only {alive.Count} of {others.Count} voters are alive,"
                 + $" and {needed} are needed; missing: {missing}");
     }

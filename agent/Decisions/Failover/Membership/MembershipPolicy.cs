@@ -147,7 +147,7 @@ internal static class MembershipPolicy
     {
         if (input.ReportOf(open.Leader) is not { Leading: true })
         {
-            return new Reason(ReasonCodes.VotersWait, "the set of acknowledging followers must change;"
+            return new Reason(RequestCodes.VotersWait, "the set of acknowledging followers must change;"
                 + $" this waits for the leader {input.NameOf(open.Leader)}");
         }
 
@@ -160,7 +160,7 @@ internal static class MembershipPolicy
             return null;
         }
 
-        return new Reason(ReasonCodes.VotersWait, "the set of acknowledging followers must change;"
+        return new Reason(RequestCodes.VotersWait, "the set of acknowledging followers must change;"
             + $" this waits: {string.Join("; ", refusals.Select(r => r.Text))}");
     }
 
@@ -220,7 +220,7 @@ internal static class MembershipPolicy
         if (DeparturePolicy.TooFewAlive(input, victim) is { } few)
         {
             return ControllerDecision.Wait(new Reason(
-                ReasonCodes.VotersWait,
+                RequestCodes.VotersWait,
                 $"there are {input.Voters.Count} voters instead of {input.State.VotersTarget}: {few.Text}"));
         }
 
@@ -258,7 +258,7 @@ internal static class MembershipPolicy
         if (input.Rules.CatchUpBeforeVoting && AwaitedBeforeVote(input, ready.Count) is { } awaited)
         {
             var text = $"{name} is ready to vote, and waits until {awaited}";
-            return ControllerDecision.Wait(new Reason(ReasonCodes.VotersWait, text));
+            return ControllerDecision.Wait(new Reason(RequestCodes.VotersWait, text));
         }
 
         return Change(

@@ -91,7 +91,7 @@ public static class VotePreferences
         if (input.State.Current is not { Closed: false, Established: true })
         {
             reasons.Add(new Reason(
-                ReasonCodes.NotEstablished,
+                RequestCodes.NotEstablished,
                 "there is no leader, or none of its commits was acknowledged yet"));
         }
 
@@ -110,21 +110,21 @@ public static class VotePreferences
         if (!input.State.Members.ContainsKey(node))
         {
             return [new Reason(
-                ReasonCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
+                RequestCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var name = input.NameOf(node);
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (input.State.Leaving is { Node: var leaving, Stays: false } && leaving == node)
         {
-            reasons.Add(new Reason(ReasonCodes.ChangeUnderWay, $"{name} is leaving for good"));
+            reasons.Add(new Reason(RequestCodes.ChangeUnderWay, $"{name} is leaving for good"));
         }
 
         var voting = input.Voters.Contains(node);
         if (input.State.Current is not { Closed: false, Established: true } open)
         {
             reasons.Add(new Reason(
-                ReasonCodes.NotEstablished,
+                RequestCodes.NotEstablished,
                 "there is no leader, or none of its commits was acknowledged yet"));
         }
         else if (votes && !voting && !HasRoomForVoter(input, open))
@@ -170,7 +170,7 @@ public static class VotePreferences
 
         if (open.Leader == node && DeparturePolicy.Successor(input, open, node) is null)
         {
-            reasons.Add(new Reason(ReasonCodes.NoCandidate, $"{name} leads, and no follower can take over"));
+            reasons.Add(new Reason(RequestCodes.NoCandidate, $"{name} leads, and no follower can take over"));
         }
 
         return reasons;

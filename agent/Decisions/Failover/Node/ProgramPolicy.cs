@@ -23,7 +23,7 @@ internal static class ProgramPolicy
 
         var isSpare = AnotherLeads(input) && !IsNeeded(input, open);
         return IsAlone(input) || isSpare
-            ? Fencing.Kill(ReasonCodes.Upgrade, $"this node changes to MySQL {order.Version}")
+            ? Fencing.Kill(RequestCodes.Upgrade, $"this node changes to MySQL {order.Version}")
             : null;
     }
 
@@ -39,7 +39,7 @@ internal static class ProgramPolicy
         if (!goesBack || !input.Rules.ReplaceNewerData)
         {
             return new MysqldAction.ChangeProgram(
-                order, new Reason(ReasonCodes.Upgrade, $"the data is prepared for MySQL {order.Version}"));
+                order, new Reason(RequestCodes.Upgrade, $"the data is prepared for MySQL {order.Version}"));
         }
 
         // A node records one archive at a time, until the cluster's history names it.
@@ -77,13 +77,13 @@ internal static class ProgramPolicy
 
         if (LeaderOf(input) is not { Status: { } status } leader)
         {
-            return Hold(ReasonCodes.Upgrade, "waiting for the leader to report its program");
+            return Hold(RequestCodes.Upgrade, "waiting for the leader to report its program");
         }
 
         var ordered = orders.GetValueOrDefault(input.Self)?.Number ?? 0;
         var number = Math.Max(ordered, input.Local.Program?.Number ?? 0);
         var wanted = new ProgramOrder(number, leader.Program?.Path, status.Version);
-        var why = new Reason(ReasonCodes.Upgrade, $"this node takes the leader's MySQL {status.Version}");
+        var why = new Reason(RequestCodes.Upgrade, $"this node takes the leader's MySQL {status.Version}");
         return wanted == input.Local.Program ? null : new MysqldAction.TakeProgram(wanted, why);
     }
 

@@ -13,7 +13,7 @@ internal static class ServingPolicy
             && switchover.Epoch == open.Number)
         {
             return input.ClientsInTheWay
-                ? Hold(ReasonCodes.ClientsInTheWay, "a switchover waits for clients of this leader")
+                ? Hold(RequestCodes.ClientsInTheWay, "a switchover waits for clients of this leader")
                 : new MysqldAction.Demote(open.Number, new Reason(ReasonCodes.Switchover, switchover.Reason));
         }
 

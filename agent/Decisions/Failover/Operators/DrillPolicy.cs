@@ -20,18 +20,18 @@ public static class DrillPolicy
         if (!open.Established)
         {
             reasons.Add(new Reason(
-                ReasonCodes.NotEstablished, "no commit of the current epoch was acknowledged yet"));
+                RequestCodes.NotEstablished, "no commit of the current epoch was acknowledged yet"));
         }
 
         if (input.State.Switchover is not null)
         {
-            reasons.Add(new Reason(ReasonCodes.SwitchoverUnderWay, "a switchover is under way already"));
+            reasons.Add(new Reason(RequestCodes.SwitchoverUnderWay, "a switchover is under way already"));
         }
 
         if (input.State.Plan is { } plan)
         {
             reasons.Add(new Reason(
-                ReasonCodes.Planned,
+                RequestCodes.Planned,
                 $"{PlanPolicy.Describe(input.State, plan)} is planned; cancel it first"));
         }
 
@@ -43,7 +43,7 @@ public static class DrillPolicy
         var leader = input.ReportOf(open.Leader);
         if (leader is not { Mysqld: MysqldState.Running, Leading: true })
         {
-            reasons.Add(new Reason(ReasonCodes.LeaderNotReady, $"{input.NameOf(open.Leader)} does not lead with a running mysqld"));
+            reasons.Add(new Reason(RequestCodes.LeaderNotReady, $"{input.NameOf(open.Leader)} does not lead with a running mysqld"));
         }
 
         var targets = ControllerPolicy.SwitchoverTargets(input);
@@ -54,7 +54,7 @@ public static class DrillPolicy
                 .SelectMany(a => ControllerPolicy.FollowerRefusals(input, open, a))
                 .Select(r => r.Text);
             reasons.Add(new Reason(
-                ReasonCodes.TooFewFollowers,
+                RequestCodes.TooFewFollowers,
                 $"{targets.Length} followers are attached and ready; {open.AcksNeeded + 1} are needed,"
                 + " one to lead and the others to acknowledge"
                     + string.Concat(unable.Select(u => $"; {u}"))));
@@ -76,7 +76,7 @@ public static class DrillPolicy
             ? $"; {input.NameOf(node)} would lead next"
             : "";
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(
-            ReasonCodes.CanDrill,
+            RequestCodes.CanDrill,
             $"nothing is in the way: mysqld of {input.NameOf(open.Leader)} would be killed{next}."
                 + " Nothing was changed"));
     }

@@ -35,7 +35,7 @@ public static class OperatorPreferences
 
         if (input.Voters.Count > 1 && input.State.Rolling?.RebootOf(node) is not null)
         {
-            return new Reason(ReasonCodes.Rebooting, $"{input.NameOf(node)} is being rebooted");
+            return new Reason(RequestCodes.Rebooting, $"{input.NameOf(node)} is being rebooted");
         }
 
         if (Tags(input.State, node).NoFailover)
@@ -47,7 +47,7 @@ public static class OperatorPreferences
         if (lacksSettings && input.Rules.RequireClusterSettings)
         {
             return new Reason(
-                ReasonCodes.ConfigurationRefused,
+                RequestCodes.ConfigurationRefused,
                 $"{input.NameOf(node)} runs without the cluster's settings (see 'mysqlha config')");
         }
 
@@ -65,7 +65,7 @@ public static class OperatorPreferences
         AgainstLeading(input, node) switch
         {
             null => 0,
-            var why when why.Is(ReasonCodes.Nofailover, ReasonCodes.SlowDisk, ReasonCodes.NewerSeries) => 1,
+            var why when why.Is(ReasonCodes.Nofailover, ReasonCodes.SlowDisk, RequestCodes.NewerSeries) => 1,
             var why when why.Is(ReasonCodes.Damaged) => 3,
             _ => 2,
         };
@@ -208,13 +208,13 @@ public static class OperatorPreferences
         if (!input.State.Members.ContainsKey(node))
         {
             return [new Reason(
-                ReasonCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
+                RequestCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (milliseconds < Shortest.TotalMilliseconds || milliseconds > Longest.TotalMilliseconds)
         {
-            reasons.Add(new Reason(ReasonCodes.BadTime, string.Create(
+            reasons.Add(new Reason(RequestCodes.BadTime, string.Create(
                 CultureInfo.InvariantCulture,
                 $"{milliseconds} ms is out of range; choose {Shortest.TotalSeconds:0} s to {Longest.TotalDays:0} days")));
         }
@@ -228,7 +228,7 @@ public static class OperatorPreferences
                 ? $"{string.Join(", ", others)} in maintenance already: without {name} too, "
                 : $"without {name}, ";
             reasons.Add(new Reason(
-                ReasonCodes.TooManyAway,
+                RequestCodes.TooManyAway,
                 without
                     + $"{input.Voters.Count - away} of {input.Voters.Count} voters would be left,"
                     + $" and {majority} are needed"));
@@ -243,7 +243,7 @@ public static class OperatorPreferences
             }
             else if (!ControllerPolicy.SwitchoverTargets(input).Any(n => n != node))
             {
-                reasons.Add(new Reason(ReasonCodes.NoCandidate, $"{name} leads and no other node can"));
+                reasons.Add(new Reason(RequestCodes.NoCandidate, $"{name} leads and no other node can"));
             }
         }
 

@@ -31,27 +31,27 @@ public static class PlanPolicy
         if (at <= input.WallClock)
         {
             reasons.Add(new Reason(
-                ReasonCodes.InThePast,
+                RequestCodes.InThePast,
                 $"{TimeText.Of(at)} is past: by the controller's clock it is {TimeText.Of(input.WallClock)};"
                     + " choose a later time"));
         }
         else if (at - input.WallClock > Furthest.TotalMilliseconds)
         {
             reasons.Add(new Reason(
-                ReasonCodes.TooFar,
+                RequestCodes.TooFar,
                 $"{TimeText.Of(at)} is more than {Furthest.TotalDays:0} days ahead; choose an earlier time"));
         }
 
         if (input.State.Plan is { } plan)
         {
             reasons.Add(new Reason(
-                ReasonCodes.PlannedAlready,
+                RequestCodes.PlannedAlready,
                 $"{Describe(input.State, plan)} is planned already; cancel it first"));
         }
 
         if (target == open.Leader)
         {
-            reasons.Add(new Reason(ReasonCodes.LeadsAlready, $"{input.NameOf(open.Leader)} leads already"));
+            reasons.Add(new Reason(RequestCodes.LeadsAlready, $"{input.NameOf(open.Leader)} leads already"));
         }
         else if (target is { } node && !input.Voters.Contains(node))
         {
@@ -99,7 +99,7 @@ public static class PlanPolicy
             };
         }
 
-        var mayStillBegin = due <= TriedFor && refusals.All(r => !r.Is(ReasonCodes.LeadsAlready));
+        var mayStillBegin = due <= TriedFor && refusals.All(r => !r.Is(RequestCodes.LeadsAlready));
         if (mayStillBegin)
         {
             return null;
@@ -118,7 +118,7 @@ public static class PlanPolicy
             && Against(input, plan) is { IsEmpty: false } refusals)
         {
             yield return new Reason(
-                ReasonCodes.PlanWaits,
+                RequestCodes.PlanWaits,
                 $"{Describe(input.State, plan)} cannot begin yet,"
                 + $" and is tried for up to {TimeText.Rounded(TriedFor)}: "
                 + string.Join("; ", refusals.Select(r => r.Text)));

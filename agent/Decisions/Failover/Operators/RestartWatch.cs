@@ -59,7 +59,7 @@ internal sealed class RestartWatch(
         var ended = rolling.With(step with { EndedAt = input.WallClock });
         if (report.Settings is { Problems: [var problem, ..] })
         {
-            var why = new Reason(ReasonCodes.NotTaken, $"{Name}: {problem.Text}");
+            var why = new Reason(RequestCodes.NotTaken, $"{Name}: {problem.Text}");
             return End(input, ended, OperatorOutcome.Refused, why);
         }
 
@@ -68,7 +68,7 @@ internal sealed class RestartWatch(
         if (sameSettings && report.Settings is { PendingRestart: { IsEmpty: false } still })
         {
             var why = new Reason(
-                ReasonCodes.StillWaits,
+                RequestCodes.StillWaits,
                 $"{Name} was restarted, but still needs a restart for {string.Join(", ", still)}");
             return End(input, ended, OperatorOutcome.Refused, why);
         }
@@ -90,7 +90,7 @@ internal sealed class RestartWatch(
                 : ": there is no leader";
             var what = Standstill(Name, progress)
                 ?? $"{Name} does not follow again after {BackTimeout.TotalMinutes:0} minutes";
-            return new Reason(ReasonCodes.NotBack, what + why);
+            return new Reason(RequestCodes.NotBack, what + why);
         }
 
         var isInMaintenance = input.State.Maintenance.ContainsKey(step.Node);

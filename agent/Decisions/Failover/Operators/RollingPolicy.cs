@@ -55,11 +55,11 @@ public static class RollingPolicy
     internal static Reason? AgainstBeginning(ControllerInput input) => input.State switch
     {
         { Rolling: { EndedAt: 0 } rolling } =>
-            new Reason(ReasonCodes.RollingRestart, $"a rolling {rolling.Verb()} is under way already:"
+            new Reason(RequestCodes.RollingRestart, $"a rolling {rolling.Verb()} is under way already:"
                 + $" {Describe(input.State, rolling)};"
                 + $" 'mysqlha {rolling.Verb()} --rolling --cancel' ends it"),
         { Upgrade: { } upgrade } when upgrade.ChangesNodes() =>
-            new Reason(ReasonCodes.Upgrade, "an upgrade of MySQL is restarting the nodes; wait for its end"),
+            new Reason(RequestCodes.Upgrade, "an upgrade of MySQL is restarting the nodes; wait for its end"),
         { Current: { Closed: false, Established: true } } => null,
         _ => new Reason(
             ReasonCodes.NoLeader,
@@ -147,7 +147,7 @@ public static class RollingPolicy
 
         if (!input.State.Members.ContainsKey(node))
         {
-            var why = new Reason(ReasonCodes.NoMember, $"{Short(input.State, node)} is no longer a member");
+            var why = new Reason(RequestCodes.NoMember, $"{Short(input.State, node)} is no longer a member");
             return End(input, rolling, OperatorOutcome.Unknown, why);
         }
 
@@ -179,7 +179,7 @@ public static class RollingPolicy
         }
 
         var why = new Reason(
-            ReasonCodes.DriverLost, $"{input.NameOf(rolling.Driver)}, the controller that ran it, is lost");
+            RequestCodes.DriverLost, $"{input.NameOf(rolling.Driver)}, the controller that ran it, is lost");
         return Set(
             taken with { Stopping = rolling.Stopping ?? why },
             $"the rolling restart ends after the current step: {why.Text}");
@@ -197,7 +197,7 @@ public static class RollingPolicy
                 rolling,
                 OperatorOutcome.Refused,
                 stopping with { Text = $"{stopping.Text}; {dead}" })
-            : End(input, rolling, OperatorOutcome.Unknown, new Reason(ReasonCodes.NotBack, dead));
+            : End(input, rolling, OperatorOutcome.Unknown, new Reason(RequestCodes.NotBack, dead));
     }
 
     private static RollingAct Next(
@@ -275,7 +275,7 @@ public static class RollingPolicy
             input,
             rolling,
             OperatorOutcome.Done,
-            new Reason(ReasonCodes.Rolled, $"{done}; nothing waits for a restart any more{known}"));
+            new Reason(RequestCodes.Rolled, $"{done}; nothing waits for a restart any more{known}"));
     }
 
     /// <summary>Whether the node has reported, for the newest configuration, if it needs a restart.</summary>
@@ -309,7 +309,7 @@ public static class RollingPolicy
     }
 
     private static Reason LeadsAlone(ControllerInput input, EpochRecord open) => new(
-        ReasonCodes.LeadsAlone,
+        RequestCodes.LeadsAlone,
         $"{input.NameOf(open.Leader)} is the only voter and cannot hand over;"
             + $" 'mysqlha restart-mysqld {Short(input.State, open.Leader)} --interrupt-writes'"
             + " restarts its mysqld, and nothing can be written until it leads again");

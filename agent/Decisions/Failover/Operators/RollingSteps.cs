@@ -10,8 +10,8 @@ internal static class RollingSteps
     // Reasons that usually pass by themselves shortly after the previous step.
     private static readonly ReasonCode[] Passing =
     [
-        ReasonCodes.NoLeader, ReasonCodes.NoMajority, ReasonCodes.SwitchoverUnderWay, ReasonCodes.TooFewFollowers,
-        ReasonCodes.NotEstablished, ReasonCodes.NoCandidate,
+        ReasonCodes.NoLeader, ReasonCodes.NoMajority, RequestCodes.SwitchoverUnderWay, RequestCodes.TooFewFollowers,
+        RequestCodes.NotEstablished, RequestCodes.NoCandidate,
     ];
 
     /// <summary>A follower that still loads its cache would be a slow leader.</summary>
@@ -53,7 +53,7 @@ internal static class RollingSteps
         if (isLate && !IsComingBack(input, rolling, progress))
         {
             return End(input, rolling, OperatorOutcome.Unknown, new Reason(
-                ReasonCodes.NotHandedOver,
+                RequestCodes.NotHandedOver,
                 $"{name} was to hand over, but does not follow another leader yet"));
         }
 

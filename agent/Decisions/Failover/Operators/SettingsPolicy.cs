@@ -16,7 +16,7 @@ public static class SettingsPolicy
         var unset = request.Unset ?? [];
         if (request.IfVersion is { } version && version != known.Version)
         {
-            return [new Reason(ReasonCodes.OtherVersion, $"the request names version {version},"
+            return [new Reason(RequestCodes.OtherVersion, $"the request names version {version},"
                 + $" but the configuration is at version {known.Version}; read it and try again")];
         }
 
@@ -29,32 +29,32 @@ public static class SettingsPolicy
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         reasons.AddRange(set.Keys.Where(k => !IsName(k)).Select(odd => new Reason(
-            ReasonCodes.BadName,
+            RequestCodes.BadName,
             $"'{odd}' is not a valid setting name; use lower-case letters, digits and _,"
                 + " like max_connections")));
         reasons.AddRange(set.Where(s => !IsValue(s.Value)).Select(wide => new Reason(
-            ReasonCodes.BadValue,
+            RequestCodes.BadValue,
             $"{wide.Key}: invalid value;"
                 + $" use one line of at most {ClusterSettings.LongestValue} characters")));
         reasons.AddRange(set.Select(s => CloneRules.Against(s.Key, s.Value)).OfType<string>()
             .Select(why => new Reason(ReasonCodes.NotCloneable, why)));
         reasons.AddRange(unset.Where(set.ContainsKey)
             .Select(both =>
-                new Reason(ReasonCodes.SetAndUnset, $"{both} cannot be set and unset at once")));
+                new Reason(RequestCodes.SetAndUnset, $"{both} cannot be set and unset at once")));
         var there = known.Values.IsEmpty ? "nothing" : string.Join(", ", known.Values.Keys);
         reasons.AddRange(unset.Where(u => !known.Values.ContainsKey(u)).Select(absent => new Reason(
-            ReasonCodes.NotSet, $"{absent} is not set for the cluster; set: {there}")));
+            RequestCodes.NotSet, $"{absent} is not set for the cluster; set: {there}")));
         var then = known.Values.RemoveRange(unset).SetItems(set);
         if (then.Count > ClusterSettings.MaxKeys)
         {
             reasons.Add(new Reason(
-                ReasonCodes.TooMany,
+                RequestCodes.TooMany,
                 $"{then.Count} settings are too many; set at most {ClusterSettings.MaxKeys}"));
         }
         else if (reasons.Count == 0 && SettingValues.Same(then, known.Values))
         {
             reasons.Add(new Reason(
-                ReasonCodes.NothingChanges,
+                RequestCodes.NothingChanges,
                 set.IsEmpty
                     ? "nothing to set or unset"
                     : "all settings have these values already"));
@@ -81,7 +81,7 @@ public static class SettingsPolicy
             : against;
         return all.IsEmpty
             ? new OperatorAnswer(OperatorOutcome.Done, new Reason(
-                ReasonCodes.CanBeSet,
+                RequestCodes.CanBeSet,
                 $"the rules allow version {input.State.Settings.Version + 1} of the configuration;"
                     + " mysqld checks the values only for requests with a token. Nothing was changed"))
             : new OperatorAnswer(
@@ -125,7 +125,7 @@ public static class SettingsPolicy
     }
 
     private static bool IsAboutOneSetting(Reason reason) =>
-        reason.Is(ReasonCodes.BadName, ReasonCodes.BadValue, ReasonCodes.NotCloneable, ReasonCodes.SetAndUnset, ReasonCodes.NotSet);
+        reason.Is(RequestCodes.BadName, RequestCodes.BadValue, ReasonCodes.NotCloneable, RequestCodes.SetAndUnset, RequestCodes.NotSet);
 
     private static bool IsAllowed(string name, string value) =>
         IsName(name) && IsValue(value) && CloneRules.Against(name, value) is null;
@@ -148,7 +148,7 @@ public static class SettingsPolicy
         if (!input.State.Members.ContainsKey(node))
         {
             return [new Reason(
-                ReasonCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
+                RequestCodes.NoMember, $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         if (input.State.Current is not { Closed: false, Established: true } open)
@@ -171,12 +171,12 @@ public static class SettingsPolicy
             [
                 leads
                     ? new Reason(
-                        ReasonCodes.LeadsAlone,
+                        RequestCodes.LeadsAlone,
                         $"{name} leads and no other node can:"
                             + " a restart stops all writes until it leads again;"
                             + " use --interrupt-writes if you accept that")
                     : new Reason(
-                        ReasonCodes.Follows,
+                        RequestCodes.Follows,
                         $"{name} does not lead, so its restart interrupts no writes;"
                             + " try again without --interrupt-writes"),
             ];
@@ -204,7 +204,7 @@ public static class SettingsPolicy
         reasons.AddRange(Paused(input));
         if (input.State.Switchover is not null)
         {
-            reasons.Add(new Reason(ReasonCodes.SwitchoverUnderWay, "a switchover is under way"));
+            reasons.Add(new Reason(RequestCodes.SwitchoverUnderWay, "a switchover is under way"));
         }
 
         if (input.State.Maintenance.ContainsKey(node))
@@ -233,7 +233,7 @@ public static class SettingsPolicy
         var others = open.Ackers.Where(a => a != node).ToList();
         var away = Away(input, besides: node);
         var unable = others.SelectMany(a => away.Contains(a)
-            ? [new Reason(ReasonCodes.Restarting, $"{input.NameOf(a)} is being restarted")]
+            ? [new Reason(RequestCodes.Restarting, $"{input.NameOf(a)} is being restarted")]
             : ControllerPolicy.FollowerRefusals(input, open, a).Take(1)).ToList();
         var left = others.Count - unable.Count;
         if (!open.Ackers.Contains(node) || left >= open.AcksNeeded)
@@ -242,7 +242,7 @@ public static class SettingsPolicy
         }
 
         return new Reason(
-            ReasonCodes.TooFewFollowers,
+            RequestCodes.TooFewFollowers,
             $"without {input.NameOf(node)}, {left} followers would be left to acknowledge commits,"
                 + $" and {open.AcksNeeded} are needed"
                 + string.Concat(unable.Select(u => $"; {u.Text}")));

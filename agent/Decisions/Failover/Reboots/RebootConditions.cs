@@ -122,7 +122,7 @@ public static class RebootConditions
         if (input.ReportOf(node) is { Machine.CanReboot: false })
         {
             yield return new Reason(
-                ReasonCodes.CannotReboot,
+                RequestCodes.CannotReboot,
                 $"the agent of {name} cannot reboot its machine;"
                     + " run it with the package's systemd unit");
         }
@@ -135,7 +135,7 @@ public static class RebootConditions
         if (LeadsAlone(input, node) && !rolling.Reboot!.InterruptWrites)
         {
             yield return new Reason(
-                ReasonCodes.LeadsAlone,
+                RequestCodes.LeadsAlone,
                 $"{name} is the only voter, so its reboot stops all writes;"
                     + " use --interrupt-writes if you accept that");
         }

@@ -57,7 +57,7 @@ internal sealed class RebootPolicy(
         {
             null => Next(),
             var step when !input.State.Members.ContainsKey(step.Node) =>
-                Stop(new(ReasonCodes.NoMember, $"{Name(step.Node)} is no longer a member")),
+                Stop(new(RequestCodes.NoMember, $"{Name(step.Node)} is no longer a member")),
             { Reboot: null } step => WatchHandOver(input, rolling, step, progress),
             { Reboot.Stage: RebootStage.Ordered } step => WatchReturn(step, step.Reboot),
             var step => WatchDrain(step, step.Reboot),
@@ -196,10 +196,10 @@ internal sealed class RebootPolicy(
             var time = $"{Run.TimeoutMilliseconds / 1000} s";
             var why = isSameBoot
                 ? new Reason(
-                    ReasonCodes.NotRebooted,
+                    RequestCodes.NotRebooted,
                     $"{name} has not rebooted within {time}; check 'journalctl -u mysqlha' there")
                 : new Reason(
-                    ReasonCodes.NotBack,
+                    RequestCodes.NotBack,
                     Standstill(name, progress) is { } standstill
                         ? $"{standstill}; check 'mysqlha status'"
                         : $"{name} has not returned within {time}; check its machine's console");
@@ -234,7 +234,7 @@ internal sealed class RebootPolicy(
             input,
             rolling,
             OperatorOutcome.Done,
-            new Reason(ReasonCodes.Rebooted, $"{rolling.Done.Count()} rebooted; {rest}"));
+            new Reason(RequestCodes.Rebooted, $"{rolling.Done.Count()} rebooted; {rest}"));
     }
 
     private RollingAct WaitOrStop(ImmutableArray<Reason> against)

@@ -10,14 +10,14 @@ internal static class CopyPolicy
 {
     public static MysqldAction? Stop(MysqldInput input) => Due(input) is null
         ? null
-        : Fencing.Kill(ReasonCodes.Standby, "a new copy of the primary's data replaces that of this node");
+        : Fencing.Kill(RequestCodes.Standby, "a new copy of the primary's data replaces that of this node");
 
     /// <summary>While mysqld is down.</summary>
     public static MysqldAction? Install(MysqldInput input)
     {
         var lost = input.State.Standby?.Lost?.Transactions ?? GtidSet.Empty;
         return Due(input) is { } copy
-            ? new MysqldAction.InstallCopy(copy.Mark, lost, new Reason(ReasonCodes.Standby, "the new copy becomes this node's data"))
+            ? new MysqldAction.InstallCopy(copy.Mark, lost, new Reason(RequestCodes.Standby, "the new copy becomes this node's data"))
             : null;
     }
 
@@ -38,7 +38,7 @@ internal static class CopyPolicy
         {
             // R10: a holder that has crashed in a later epoch stays down until its successor is known.
             var awaitsSuccessor = closed.Number > input.State.Standby.Epoch && holder.Mysqld != MysqldState.Running;
-            var why = new Reason(ReasonCodes.Standby, $"{input.NameOf(copy.Node)} starts with the new copy");
+            var why = new Reason(RequestCodes.Standby, $"{input.NameOf(copy.Node)} starts with the new copy");
             return awaitsSuccessor ? null : ControllerDecision.Wait(why);
         }
 
@@ -54,7 +54,7 @@ internal static class CopyPolicy
         var lacksCopy = marks.Any(mark => mark is not null && first.Contains(mark) && !input.Mysqld.Status!.Holds.Contains(mark));
         return lacksCopy
             ? ClonePolicy.Reseed(
-                input, open, GtidSet.Empty, new Reason(ReasonCodes.Standby, "the leader has a new copy of the primary's data"))
+                input, open, GtidSet.Empty, new Reason(RequestCodes.Standby, "the leader has a new copy of the primary's data"))
             : null;
     }
 

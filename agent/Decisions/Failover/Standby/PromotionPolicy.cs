@@ -55,7 +55,7 @@ internal static class PromotionPolicy
         var mustBeEqual = primaryArchives && !input.Call!.Request.AcceptDataLoss && input.Rules.RefuseDifferent;
         if (mustBeEqual && StatusIn(result)?.Risk is { } risk)
         {
-            return Refuse(new Reason(ReasonCodes.StandbyDiffers, $"{risk}. To promote all the same, add --accept-data-loss"));
+            return Refuse(new Reason(RequestCodes.StandbyDiffers, $"{risk}. To promote all the same, add --accept-data-loss"));
         }
 
         var asked = input.Newest.Successor() with { Stage = TurnStage.Asked, Next = input.Self };
@@ -189,7 +189,7 @@ internal static class PromotionPolicy
         }
 
         var why = new Reason(
-            ReasonCodes.PrimarySilent,
+            RequestCodes.PrimarySilent,
             $"the primary does not answer. {Holdings(result.Applied)}; to give up later ones, add --accept-data-loss");
         return call.Request.AcceptDataLoss ? null : Refuse(why, PromotionView.Of(result.Applied, planned: false));
     }
@@ -205,10 +205,10 @@ internal static class PromotionPolicy
         return (result.Break ?? result.Problem) is { } why ? Incomplete(why, result.Applied) : null;
     }
 
-    private static StandbyMove Later(string why) => Refuse(new Reason(ReasonCodes.StandbyBehind, $"{why}; try again"));
+    private static StandbyMove Later(string why) => Refuse(new Reason(RequestCodes.StandbyBehind, $"{why}; try again"));
 
     private static StandbyMove Incomplete(string why, ArchivePosition? applied) => Refuse(
-        new Reason(ReasonCodes.StandbyIncomplete, $"{why.TrimEnd('.')}. {Holdings(applied)}; wait until it follows again, {OrForce}"),
+        new Reason(RequestCodes.StandbyIncomplete, $"{why.TrimEnd('.')}. {Holdings(applied)}; wait until it follows again, {OrForce}"),
         PromotionView.Of(applied, planned: false));
 
     private static StandbyMove Report(StandbyInput input)

@@ -79,8 +79,8 @@ public sealed record StandbyMove
     internal static StandbyMove Refuse(Reason why, PromotionView? data = null) =>
         new() { Answer = new OperatorAnswer(OperatorOutcome.Refused, why) { Promotion = data } };
 
-    internal static StandbyMove Refuse(string why) => Refuse(new Reason(ReasonCodes.Standby, why));
+    internal static StandbyMove Refuse(string why) => Refuse(new Reason(RequestCodes.Standby, why));
 
     internal static StandbyMove Done(string text, PromotionView? data = null) =>
-        new() { Answer = new OperatorAnswer(OperatorOutcome.Done, new Reason(ReasonCodes.Standby, text)) { Promotion = data } };
+        new() { Answer = new OperatorAnswer(OperatorOutcome.Done, new Reason(RequestCodes.Standby, text)) { Promotion = data } };
 }

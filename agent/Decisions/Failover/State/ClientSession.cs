@@ -88,7 +88,7 @@ public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
         }
 
         return [new Reason(
-            ReasonCodes.ClientsInTheWay,
+            RequestCodes.ClientsInTheWay,
             $"clients are busy: {atWork}. A longer --grace gives them more time, --force ends them")];
     }
 

@@ -113,5 +113,5 @@ public sealed record SettingsReport(long Version)
     public bool AreLacking() => HasOtherZone || AreRefused();
 
     /// <summary>Whether mysqld did not start with the cluster's settings, and runs with earlier ones.</summary>
-    public bool AreRefused() => Problems.Any(p => p.Is(ReasonCodes.ConfigurationRefused));
+    public bool AreRefused() => Problems.Any(p => p.Is(RequestCodes.ConfigurationRefused));
 }

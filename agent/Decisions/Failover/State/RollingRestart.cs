@@ -67,7 +67,7 @@ public sealed record RollingRestart
 
     /// <summary>The step whose node ended the rolling reboot by not returning, until that node serves again.</summary>
     public RollingStep? NotReturned() =>
-        Reboot is not null && End?.Reason.Is(ReasonCodes.NotBack) == true ? UnderWay : null;
+        Reboot is not null && End?.Reason.Is(RequestCodes.NotBack) == true ? UnderWay : null;
 
     public RollingRestart With(RollingStep step) =>
         this with { Steps = Steps.SetItem(Steps.Length - 1, step) };

@@ -62,7 +62,7 @@ public sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt
         var text = $"the account '{user}' {has} a new password, and the old one still works."
             + " Give the new one to all clients and let them reconnect,"
             + " then run 'mysqlha user rotate --finish'";
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason(ReasonCodes.PasswordRotating, text))
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason(RequestCodes.PasswordRotating, text))
         {
             User = user,
             Password = password,
@@ -94,7 +94,7 @@ public sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt
         {
             return new OperatorAnswer(
                 OperatorOutcome.Refused,
-                new Reason(ReasonCodes.NoRotation, "the password was never rotated; run 'mysqlha user rotate' first"));
+                new Reason(RequestCodes.NoRotation, "the password was never rotated; run 'mysqlha user rotate' first"));
         }
 
         var (user, password) = state.AccountOf(order);
@@ -119,7 +119,7 @@ public sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt
         return Finished($"the old password of '{user}' is refused from now on."
             + " Sessions that logged in with it stay open, but do not move to another leader");
 
-        OperatorAnswer Finished(string text) => new(OperatorOutcome.Done, new Reason(ReasonCodes.PasswordRotated, text))
+        OperatorAnswer Finished(string text) => new(OperatorOutcome.Done, new Reason(RequestCodes.PasswordRotated, text))
         {
             User = user,
             Rotation = rotation with { Finished = true },

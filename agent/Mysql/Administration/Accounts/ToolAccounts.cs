@@ -41,7 +41,7 @@ internal static class ToolAccounts
             text += string.Create(CultureInfo.InvariantCulture, $", and {users.Length - count} others");
         }
 
-        return Done(ReasonCodes.Users, text) with { Users = users };
+        return Done(RequestCodes.Users, text) with { Users = users };
     }
 
     /// <summary>Restores the account in client.cnf. A client may have replaced its password because that has leaked.</summary>
@@ -64,7 +64,7 @@ internal static class ToolAccounts
             ? $"the account {Shown(name)} has its rights again, and keeps its password."
                 + " If that in client.cnf is refused, run 'mysqlha user rotate'"
             : $"the account {Shown(name)} has its rights and the password in client.cnf again";
-        return Done(ReasonCodes.UserRepaired, text) with { User = name };
+        return Done(RequestCodes.UserRepaired, text) with { User = name };
     }
 
     /// <summary>In a cluster of an earlier version, the agent can grant these rights after the next start of its mysqld.</summary>
@@ -85,7 +85,7 @@ internal static class ToolAccounts
         var wrong = UserRules.AgainstName(add.Name) ?? UserRules.AgainstSchema(add.Schema, add.For);
         if (wrong is not null)
         {
-            return Refused(ReasonCodes.BadUser, wrong);
+            return Refused(RequestCodes.BadUser, wrong);
         }
 
         await RequireAcknowledgementsAsync(connection);
@@ -97,7 +97,7 @@ internal static class ToolAccounts
             if (!isIncomplete)
             {
                 var purpose = IsOurs(there) ? $", for {there.Text("purpose")}" : "";
-                return Refused(ReasonCodes.UserExists, $"there is an account {Shown(add.Name)} already{purpose}; nothing was changed");
+                return Refused(RequestCodes.UserExists, $"there is an account {Shown(add.Name)} already{purpose}; nothing was changed");
             }
 
             await connection.ExecuteAsync(AccountStatements.Drop(user));
@@ -106,7 +106,7 @@ internal static class ToolAccounts
         if (await connection.QueryAsync(AccountStatements.DefinedBy(add.Name)) is [var first, ..])
         {
             return Refused(
-                ReasonCodes.UserIsDefiner,
+                RequestCodes.UserIsDefiner,
                 $"{first.Text("name")} names {Shown(add.Name)} as its definer and would run with its rights; choose another name");
         }
 
@@ -123,7 +123,7 @@ internal static class ToolAccounts
 
         await connection.ExecuteAsync($"ALTER USER {user} ACCOUNT UNLOCK");
         var text = $"the account {Shown(add.Name)} for {add.For} was created; it may {UserRules.RightsOf(add.For, add.Schema)}";
-        return Done(ReasonCodes.UserAdded, text) with { User = add.Name, Password = password };
+        return Done(RequestCodes.UserAdded, text) with { User = add.Name, Password = password };
     }
 
     public static async Task<OperatorAnswer> RemoveAsync(DbConnection connection, string name)
@@ -136,7 +136,7 @@ internal static class ToolAccounts
 
         await connection.ExecuteAsync(AccountStatements.Drop(AccountStatements.Account(name, "%")));
         var text = $"the account {Shown(name)} was removed";
-        return Done(ReasonCodes.UserRemoved, text) with { User = name, ToolLogins = await DigestAsync(connection) };
+        return Done(RequestCodes.UserRemoved, text) with { User = name, ToolLogins = await DigestAsync(connection) };
     }
 
     public static async Task<OperatorAnswer> ChangePasswordAsync(DbConnection connection, string name, string password)
@@ -150,7 +150,7 @@ internal static class ToolAccounts
         var user = AccountStatements.Account(name, "%");
         await connection.ExecuteAsync($"ALTER USER {user} IDENTIFIED BY {Sql.Quoted(password)}");
         var text = $"the account {Shown(name)} has a new password; the old one is refused";
-        return Done(ReasonCodes.UserPassword, text) with { User = name, Password = password, ToolLogins = await DigestAsync(connection) };
+        return Done(RequestCodes.UserPassword, text) with { User = name, Password = password, ToolLogins = await DigestAsync(connection) };
     }
 
     /// <summary>The statements that grant an account the privileges for its tool.</summary>
@@ -205,7 +205,7 @@ internal static class ToolAccounts
 
         var there = all.IsEmpty ? "none" : string.Join(", ", all.Select(u => Shown(u.Name)));
         return Refused(
-            ReasonCodes.NoSuchUser,
+            RequestCodes.NoSuchUser,
             $"no tool has an account {Shown(name)}; there are: {there}."
             + " For the application's password use 'mysqlha user rotate'");
     }

@@ -113,7 +113,7 @@ public sealed class ServerActivity
         var (entries, more) = SlowLogFile.Newest(path, Math.Clamp(most, 1, ServerLoad.MaxStatements));
         var threshold = double.Parse(settings.Text("threshold"), CultureInfo.InvariantCulture);
         var text = $"{entries.Count} slow statements";
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason(ReasonCodes.SlowLog, text))
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason(RequestCodes.SlowLog, text))
         {
             SlowLog = new SlowLog(settings.Flag("enabled"), threshold, path, entries, more),
         };
@@ -141,7 +141,7 @@ public sealed class ServerActivity
         if (!server.Flag("counts"))
         {
             return new OperatorAnswer(OperatorOutcome.Refused, new Reason(
-                ReasonCodes.NotCounted,
+                RequestCodes.NotCounted,
                 "performance_schema is off on this server, so there are no statistics of statements; remove that from 'settings'"));
         }
 
@@ -164,7 +164,7 @@ public sealed class ServerActivity
         var text = string.Create(
             CultureInfo.InvariantCulture,
             $"{load.Statements.Count} kinds of statements; {load.BlockedCount} sessions wait for another one");
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason(ReasonCodes.Queries, text)) { Load = load };
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason(RequestCodes.Queries, text)) { Load = load };
     }
 
     private static SessionView RunningOf(Row row, SessionStamps stamps)
@@ -217,20 +217,20 @@ public sealed class ServerActivity
             $"SELECT USER AS user, HOST AS host FROM information_schema.PROCESSLIST WHERE ID = {id}");
         if (await connection.QueryAsync(query) is not [var session])
         {
-            return Refused(ReasonCodes.NoSession, $"this server has no session {id}");
+            return Refused(RequestCodes.NoSession, $"this server has no session {id}");
         }
 
         var user = session.Text("user");
         if (stamp is not null && stamp != (await SessionStamps.ReadAsync(connection)).Of(id, user))
         {
-            return Refused(ReasonCodes.NoSession, $"session {id} of this server is not the one that was listed; list the sessions again");
+            return Refused(RequestCodes.NoSession, $"session {id} of this server is not the one that was listed; list the sessions again");
         }
 
         var who = $"{PlainText.OneLine(user)}@{session.Text("host")}";
         var isServers = user is "system user" or "event_scheduler";
         if (isServers || user.StartsWith("mysqlha", StringComparison.Ordinal))
         {
-            return Refused(ReasonCodes.NotAClient, $"session {id} ({who}) is the cluster's own; it is left alone");
+            return Refused(RequestCodes.NotAClient, $"session {id} ({who}) is the cluster's own; it is left alone");
         }
 
         await Kills.SessionAsync(connection, id);

@@ -105,7 +105,7 @@ internal sealed class OperatorGateway(
         catch (OperationCanceledException)
         {
             var text = $"no answer within {limit.TotalSeconds:0} s; the request may still be carried out";
-            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason(ReasonCodes.NoAnswer, text));
+            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason(RequestCodes.NoAnswer, text));
         }
     }
 }

@@ -8,7 +8,7 @@ namespace MySqlHa.Api;
 internal static class HealthChecks
 {
     private static readonly Reason Rebooting =
-        new(ReasonCodes.Rebooting, "a rolling reboot has taken this node out of service");
+        new(RequestCodes.Rebooting, "a rolling reboot has taken this node out of service");
 
     /// <summary>
     /// Empty: this node leads with a lease, or follows. A node that does neither is of no use to clients, whatever the cause.
@@ -32,7 +32,7 @@ internal static class HealthChecks
     /// <summary>Empty: this node leads, and its cluster is the primary. So a load balancer for several regions finds one node.</summary>
     public static ImmutableArray<Reason> LeaderCheckFailures(ClusterView view, TimeSpan leaseLeft) =>
         view.Standby is { ReadOnly: true } standby
-            ? LeadingFailures(view, leaseLeft).Add(new Reason(ReasonCodes.Standby, standby.Summary))
+            ? LeadingFailures(view, leaseLeft).Add(new Reason(RequestCodes.Standby, standby.Summary))
             : LeadingFailures(view, leaseLeft);
 
     /// <summary>Empty: this node is the leader, is writable unless a link or the cluster's role forbids it, and has a lease.</summary>
@@ -136,7 +136,7 @@ internal static class HealthChecks
 
     private static ImmutableArray<Reason> RequireData(ClusterView view, ImmutableArray<Reason> failures) =>
         view.Standby is { HasData: false }
-            ? failures.Add(new Reason(ReasonCodes.Standby, "this standby has no copy of the primary's data yet"))
+            ? failures.Add(new Reason(RequestCodes.Standby, "this standby has no copy of the primary's data yet"))
             : failures;
 
     private static ImmutableArray<Reason> FollowingFailures(ClusterView view, TimeSpan? maxLag)
@@ -184,7 +184,7 @@ internal static class HealthChecks
                 ReasonCodes.ApplierStopped, "this node is not applying received transactions"));
         }
 
-        reasons.AddRange(me.Problems.Where(p => p.Is(ReasonCodes.CatchingUp, ReasonCodes.ConfigurationRefused)));
+        reasons.AddRange(me.Problems.Where(p => p.Is(ReasonCodes.CatchingUp, RequestCodes.ConfigurationRefused)));
         if (me.Rebooting)
         {
             reasons.Add(Rebooting);

@@ -29,7 +29,7 @@ internal static class SettingRules
             ? NotTaken(name, why)
             : null;
 
-    public static Reason NotTaken(string name, string why) => new(ReasonCodes.BadValue, $"{name}: {why}");
+    public static Reason NotTaken(string name, string why) => new(RequestCodes.BadValue, $"{name}: {why}");
 
     private static Reason? CheckZone(string name, string value) => name == SettingsRecord.ZoneKey && !ServerZone.IsKnown(value)
         ? NotTaken(name, $"{Quoted.Of(value)} is no time zone of this machine; allowed: {ServerZone.Allowed}")

@@ -64,7 +64,7 @@ internal sealed class SettingsEffects(MysqldSetup setup)
 
         // mysqld's program checks what a running server cannot: settings that need a restart, and combinations.
         var wrong = await SettingsCheck.RunAsync(setup.Options, check.All, ServerCalls.Within(CheckTimeout, life));
-        return result with { NotTaken = [.. wrong.Select(w => new Reason(ReasonCodes.BadValue, w))] };
+        return result with { NotTaken = [.. wrong.Select(w => new Reason(RequestCodes.BadValue, w))] };
     }
 
     private static EffectResult ResultOf(

@@ -3,24 +3,14 @@ using System.Text.Json.Serialization;
 namespace MySqlHa.Model;
 
 /// <summary>A message for people and programs: a code that never changes, and one sentence.</summary>
-public sealed record Reason
+/// <param name="Code">As it is printed and stored. Code passes a <see cref="DeclaredCode"/>, and decides with <see cref="Is"/>.</param>
+[method: JsonConstructor]
+public sealed record Reason(string Code, string Text)
 {
     public Reason(DeclaredCode code, string text)
         : this(code.Name, text)
     {
     }
-
-    [JsonConstructor]
-    internal Reason(string code, string text)
-    {
-        Code = code;
-        Text = text;
-    }
-
-    /// <summary>As it is printed and stored. Decisions use <see cref="Is"/>.</summary>
-    public string Code { get; }
-
-    public string Text { get; init; }
 
     /// <summary>For a code that was stored, or came from another agent. This version need not know it.</summary>
     public static Reason Received(string code, string text) => new(code, text);
@@ -48,7 +38,7 @@ public sealed record Reason
     public override string ToString() => Text;
 }
 
-/// <summary>A code of this version. Only <see cref="ReasonCodes"/> and <see cref="EventCodes"/> create them.</summary>
+/// <summary>A code of this version. Only this project creates them.</summary>
 public abstract class DeclaredCode
 {
     private protected DeclaredCode(string name) => Name = name;
@@ -59,7 +49,7 @@ public abstract class DeclaredCode
     public override string ToString() => Name;
 }
 
-/// <summary>See <see cref="ReasonCodes"/>.</summary>
+/// <summary>See <see cref="ReasonCodes"/> and <see cref="RequestCodes"/>.</summary>
 public sealed class ReasonCode : DeclaredCode
 {
     internal ReasonCode(string name)

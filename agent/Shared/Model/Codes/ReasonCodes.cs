@@ -1,6 +1,8 @@
 namespace MySqlHa.Model;
 
-/// <summary>The codes of this version's reasons. The reference and <c>explain-code</c> are made from them.</summary>
+/// <summary>
+/// The codes of this version's reasons, except the <see cref="RequestCodes"/>. The reference and <c>explain-code</c> are made from both.
+/// </summary>
 public static partial class ReasonCodes
 {
     private static readonly HashSet<string> RoutineNames = [];
@@ -31,7 +33,7 @@ public static partial class ReasonCodes
         FailoverGroup, CandidatesGroup, HandoverGroup, HealthGroup,
         ReplicationGroup, DifferencesGroup, CloningGroup, BackupsGroup,
         MysqldGroup, IdentityGroup, JoiningGroup, VotesGroup,
-        AnswersGroup, SettingsGroup, RestartsGroup, LinksAndUpgradesGroup,
+        RequestCodes.AnswersGroup, RequestCodes.SettingsGroup, RequestCodes.RestartsGroup, RequestCodes.LinksAndUpgradesGroup,
     ];
 
     public static IEnumerable<ReasonDescription> Descriptions => Groups.SelectMany(g => g.Reasons);

@@ -27,7 +27,7 @@ internal static class ClusterAlarms
             yield return new Alarm(Alarm.Standby, ofStandby);
         }
 
-        if (view.Reasons.FirstOrDefault(r => r.Is(ReasonCodes.RebootStopped)) is { } stopped)
+        if (view.Reasons.FirstOrDefault(r => r.Is(RequestCodes.RebootStopped)) is { } stopped)
         {
             yield return new Alarm(Alarm.RebootStopped, stopped.Text);
         }

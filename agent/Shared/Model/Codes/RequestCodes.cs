@@ -1,9 +1,9 @@
 namespace MySqlHa.Model;
 
-// The reason codes about the requests of operators.
-public static partial class ReasonCodes
+/// <summary>The reason codes about the requests of operators.</summary>
+public static class RequestCodes
 {
-    private static readonly ReasonGroup AnswersGroup = new("Answers to commands");
+    internal static readonly ReasonGroup AnswersGroup = new("Answers to commands");
 
     public static readonly ReasonCode NewLeader = AnswersGroup.Add("new-leader", "It is done, or in progress as requested", "Nothing");
     public static readonly ReasonCode Voters = AnswersGroup.AddLikeLast("voters");
@@ -120,7 +120,7 @@ public static partial class ReasonCodes
     public static readonly ReasonCode DoesNotFollow = AnswersGroup.Add(
         "does-not-follow", "`mysqlha wait` waits for a member that does not follow the leader yet", "Wait, or run `mysqlha explain`");
 
-    private static readonly ReasonGroup SettingsGroup = new("Configuration of all nodes");
+    internal static readonly ReasonGroup SettingsGroup = new("Configuration of all nodes");
 
     public static readonly ReasonCode Configuration = SettingsGroup.Add(
         "configuration", "The configuration was changed", "Nothing; `mysqlha config` shows which nodes have applied it");
@@ -151,7 +151,7 @@ public static partial class ReasonCodes
         "not-tried", "The leader could not test the settings, or not in time. Nothing was changed",
         "Repeat the request, or read the leader's log");
 
-    private static readonly ReasonGroup RestartsGroup = new("Restarts and reboots");
+    internal static readonly ReasonGroup RestartsGroup = new("Restarts and reboots");
 
     public static readonly ReasonCode Restart = RestartsGroup.Add("restart", "A requested restart begins", "Wait");
     public static readonly ReasonCode Restarting = RestartsGroup.Add(
@@ -199,7 +199,7 @@ public static partial class ReasonCodes
         "leads-alone", "The node is the only voter and cannot hand over",
         "`mysqlha restart-mysqld N --interrupt-writes` when writes may pause");
 
-    private static readonly ReasonGroup LinksAndUpgradesGroup = new("Links and upgrades");
+    internal static readonly ReasonGroup LinksAndUpgradesGroup = new("Links and upgrades");
 
     public static readonly ReasonCode Link = LinksAndUpgradesGroup.Add(
         "link", "The link has a problem. Answers to `mysqlha link` have this code too", "The message has the remedy", "start/link.md");
