@@ -81,18 +81,13 @@ public sealed partial class LocalServer
         OfAsync(() => _accounts.ReconcileAsync(order, cancellation), () => "accounts");
 
     /// <summary>Called regularly on a leader. See <see cref="LeaderLog"/>.</summary>
-    public Task<Outcome<Nothing>> KeepReadersOutAsync(CancellationToken cancellation) =>
-        RunAsync(_readers, async connection =>
-        {
-            await LeaderLog.KeepAsync(connection, _writing, RefusedReaders.Add);
-            return default(Nothing);
-        }, cancellation);
+    public Task<Outcome<Nothing>> KeepReadersOutAsync(CancellationToken cancellation) => GuardLogAsync(LeaderLog.KeepAsync, cancellation);
 
-    /// <summary>A failure, as by a client's lock, stops no promotion: the regular call repeats the work.</summary>
-    private Task<Outcome<Nothing>> CloseLogAsync(CancellationToken cancellation) =>
+    private Task<Outcome<Nothing>> GuardLogAsync(
+        Func<DbConnection, SemaphoreSlim, Action<string>, Task> guard, CancellationToken cancellation) =>
         RunAsync(_readers, async connection =>
         {
-            await LeaderLog.CloseAsync(connection, _writing, RefusedReaders.Add);
+            await guard(connection, _writing, RefusedReaders.Add);
             return default(Nothing);
         }, cancellation);
 

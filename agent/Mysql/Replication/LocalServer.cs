@@ -112,7 +112,9 @@ public sealed partial class LocalServer : IAsyncDisposable
         RunAsync(_effects, connection =>
         {
             RequireNoHangingDemotion();
-            return Leading.PromoteAsync(connection, order, () => CloseLogAsync(cancellation));
+
+            // A failure to close the log, as by a client's lock, stops no promotion: KeepReadersOutAsync repeats the work.
+            return Leading.PromoteAsync(connection, order, () => GuardLogAsync(LeaderLog.CloseAsync, cancellation));
         }, cancellation);
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
 
@@ -10,7 +11,6 @@ public sealed class CellWriter
     private const int LongestLiteral = 1 << 18;
     private const int Piece = 1 << 20;
     private static readonly CellWriter Plain = new();
-    private int _variables;
 
     /// <summary>Receives statements that have to run first: they put long values into variables. Null: all values are literals.</summary>
     public List<string>? Preparation { get; init; }
@@ -57,18 +57,23 @@ public sealed class CellWriter
     private static bool IsControl(char c) => char.GetUnicodeCategory(c)
         is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 
-    /// <summary>The text of a value is twice as long as the value, and might not fit into one statement.</summary>
+    /// <summary>
+    /// The text of a value is twice as long as the value, and might not fit into one statement. A monitoring account can read every
+    /// session's variables, so they hold the pieces encrypted. The key comes from the value: the same row gives the same statements.
+    /// </summary>
     private string Assign(Cell.Bytes bytes, List<string> statements)
     {
-        _variables = statements.Count == 0 ? 1 : _variables + 1;
-        var variable = $"@value{_variables}";
-        statements.Add($"SET {variable} = _binary ''");
+        var key = Hex(SHA256.HashData(bytes.Value.Span).AsSpan(0, 16));
+        var pieces = new List<string>();
         for (var at = 0; at < bytes.Value.Length; at += Piece)
         {
+            var variable = $"@piece{statements.Count + 1}";
             var piece = bytes.Value.Span[at..Math.Min(bytes.Value.Length, at + Piece)];
-            statements.Add($"SET {variable} = CONCAT({variable}, {Hex(piece)})");
+            statements.Add($"SET {variable} = AES_ENCRYPT({Hex(piece)}, {key}, {key})");
+            pieces.Add($"AES_DECRYPT({variable}, {key}, {key})");
         }
 
-        return bytes.CharacterSet == "utf8mb4" ? $"CONVERT({variable} USING utf8mb4)" : variable;
+        var whole = $"CONCAT({string.Join(", ", pieces)})";
+        return bytes.CharacterSet == "utf8mb4" ? $"CONVERT({whole} USING utf8mb4)" : whole;
     }
 }

@@ -76,6 +76,20 @@ public sealed class HiddenValuesTests(MysqldTemplate template) : IClassFixture<M
         await Task.WhenAll(running);
         Assert.Equal("2", await node.ClientReadsAsync("COUNT(*) FROM s.b"));
 
+        // A session keeps the variables through which a long value has passed.
+        await node.ClientDoesAsync(
+            "CREATE TABLE s.long (k INT PRIMARY KEY, v LONGTEXT); INSERT s.long VALUES (1, REPEAT('secret', 400000));"
+            + " CREATE TABLE s.copy LIKE s.long");
+        await using var copying = source.OtherSession();
+        var wide = (await source.ShapeAsync(new TableName("s", "long")))!;
+        _ = await new TableCopier(source, copying, wide) { To = new TableName("s", "copy") }.WriteAsync(KeyRange.All);
+        Assert.Equal("1", await node.ClientReadsAsync("COUNT(*) FROM s.copy JOIN s.long USING (k, v)"));
+        var variables = await exporter.RowAsync(
+            "SELECT SUM(LENGTH(VARIABLE_VALUE)) AS size, SUM(INSTR(VARIABLE_VALUE, 'secret')) AS shown"
+            + " FROM performance_schema.user_variables_by_thread");
+        Assert.True(variables.Number("size") >= 2_400_000);
+        Assert.Equal(0, variables.Number("shown"));
+
         async Task RunAsync(Func<TableReader, Task> work)
         {
             await using var server = source.OtherSession();
