@@ -173,7 +173,6 @@ internal sealed class Course
             EndClients e => (43, $"{e.Remedy.Statements.Length} {e.Remedy.Sessions.Length}"),
             ReadRelayLog e => (44, $"{e.Wanted}"),
             ReceiveCommits e => (45, $"{e.Set}"),
-            _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);
         Add(sets);

@@ -21,6 +21,7 @@ internal sealed class NodeContext
         Now = now;
         StartedAt = now;
         _receive = receive;
+        Effects = new PendingEffects(Out);
         Local = restored.Local with
         {
             Life = restored.Local.Life + 1,
@@ -51,7 +52,7 @@ internal sealed class NodeContext
         Switchover = new SwitchoverProgress(this);
         Probe = new MysqldProbe(this);
         Mysql = new MysqldReconciler(this);
-        Effects = new MysqldEffects(this);
+        Results = new StepResults(this);
         Clones = new CloneCoordination(this, restored.Mysqld);
         Applier = new ApplierUnblocker(this);
         Clients = new LeaderClients(this);
@@ -94,6 +95,8 @@ internal sealed class NodeContext
     /// <summary>The output of this step.</summary>
     public OutputBuilder Out { get; } = new();
 
+    public PendingEffects Effects { get; }
+
     /// <summary>The record on this node's disk. A change is durable before any other output of the step is carried out.</summary>
     public LocalRecord Local { get; private set; }
 
@@ -132,7 +135,7 @@ internal sealed class NodeContext
     public SwitchoverProgress Switchover { get; }
     public MysqldProbe Probe { get; }
     public MysqldReconciler Mysql { get; }
-    public MysqldEffects Effects { get; }
+    public StepResults Results { get; }
     public CloneCoordination Clones { get; }
 
     public DataRepairs Repairs { get; }

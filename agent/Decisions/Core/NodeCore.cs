@@ -139,7 +139,11 @@ public sealed class NodeCore
                 Receive(f.From, f.Message);
                 break;
             case EffectDone done:
-                _node.Effects.Ended(done);
+                if (!_node.Effects.Deliver(done))
+                {
+                    _node.Results.Ended(done);
+                }
+
                 break;
             case MysqldExited exited:
                 MysqldEnded(exited);

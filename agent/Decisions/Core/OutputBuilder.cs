@@ -42,6 +42,14 @@ internal sealed class OutputBuilder
     public void Event(Reason happened) =>
         _events.Add(new ClusterEvent(happened.Code, PlainText.OneLine(happened.Text), EventScope.Node, null, 0));
 
+    public void SessionsEnded(IEnumerable<ClientSession> sessions, string why)
+    {
+        foreach (var session in sessions)
+        {
+            Event(EventCodes.SessionEnded, $"{session}: ended, because {why}");
+        }
+    }
+
     /// <summary>An event about a committed entry. Each member publishes the same one.</summary>
     public void Agreed(EventCode code, string text, NodeId? node = null, long epoch = 0) =>
         _events.Add(new ClusterEvent(code.Name, PlainText.OneLine(text), EventScope.Cluster, node, epoch) { Index = Index });

@@ -41,17 +41,17 @@ public sealed class ClientWatchTests
     private long ClearFor(LargeCommit? commit, bool commitsEnd = true)
     {
         var now = new Instant(++_polls * 10_000_000);
-        var look = Assert.IsType<ProbeClients>(_watch.Watch(now, new Switchover(1, null, "asked"), index: 5, now, () => _polls));
-        _ = _watch.Ended(now, look.Id, new EffectResult { Commit = commit }, commitsEnd);
+        var look = Assert.IsType<ProbeClients>(_watch.Watch(now, new Switchover(1, null, "asked"), index: 5, now, isAsking: false));
+        _watch.Found(now, look.Grace, index: 5, new ClientsFound([], commit), commitsEnd);
         return _watch.ClearFor;
     }
 
     private long? Poll(long? session)
     {
         var now = new Instant(++_polls * 10_000_000);
-        var look = Assert.IsType<ProbeClients>(_watch.Watch(now, switchover: null, 0, Instant.Zero, () => _polls));
+        var look = Assert.IsType<ProbeClients>(_watch.Watch(now, switchover: null, 0, Instant.Zero, isAsking: false));
         var commit = session is { } id ? new LargeCommit(new ClientSession(id, "app@10.0.0.9", "COMMIT", 3_000), 1_000_000) : null;
-        _ = _watch.Ended(now, look.Id, new EffectResult { Commit = commit });
+        _watch.Found(now, look.Grace, index: 0, new ClientsFound([], commit));
         return _watch.LongCommit?.Session.Id;
     }
 }

@@ -16,8 +16,7 @@ public sealed class ErrantTrackerTests
         var (tracker, cloned) = (new ErrantTracker(), GtidSet.Of(Other, 1));
         Assert.False(tracker.ToReport(cloned, cloned).Unreadable);
 
-        tracker.Began(new ReadErrants(1, cloned), Own);
-        Assert.True(tracker.Ended(1, new EffectResult { NotFound = cloned }, Instant.Zero));
+        tracker.Read(cloned, Own, new ErrantsRead(GtidSet.Empty, NotFound: cloned, []));
         var report = tracker.ToReport(cloned, cloned);
         Assert.Equal((cloned, true), (report.Unread, report.Unreadable));
 

@@ -149,7 +149,7 @@ internal sealed class SimLinkStep(World world, SimNode node, SimLink.SimTenure t
         }
         else if (index == all.Length)
         {
-            node.Step(new EffectDone(step.Id, new EffectResult { Link = _result, LinkProgress = new LinkProgress() }));
+            node.Step(new EffectDone(step.Id, step.Returns(new LinkStepResult(_result, new LinkProgress()))));
             world.Link!.AtPoint(node, $"{step.Step}: {(_result is null ? "ended" : "proposed")}");
         }
         else

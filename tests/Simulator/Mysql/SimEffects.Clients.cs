@@ -22,7 +22,7 @@ internal static partial class SimEffects
                     mysqld.EndReaders();
                 }
 
-                return new EffectResult { Sessions = holds ? [Reader] : [] };
+                return free.Returns(new ApplierBlockers(holds ? [Reader] : []));
             case ProbeClients look:
                 var statement = Statement(world, node);
                 if (statement is not null && look.Ends && look.Grace.WaitsFor(statement))
@@ -31,7 +31,7 @@ internal static partial class SimEffects
                     mysqld.AccountGate.Interrupt();
                 }
 
-                return new EffectResult { Sessions = statement is null ? [] : [statement] };
+                return look.Returns(new ClientsFound(statement is null ? [] : [statement]));
             default:
                 mysqld.StartApplier();
                 return Good(node);
@@ -88,7 +88,7 @@ internal static partial class SimEffects
             { KeepsWritable = true }
             : null;
 
-    private static void Demote(World world, SimNode node, Instant began, long life, Action<EffectResult> tell)
+    private static void Demote(World world, SimNode node, DemoteServer demote, Instant began, long life, Action<EffectResult> tell)
     {
         var mysqld = node.Mysqld;
         if (life != mysqld.Life)
@@ -118,7 +118,7 @@ internal static partial class SimEffects
                 mysqld.Branches.EndSessions();
             }
 
-            tell(Good(node) with { Set = mysqld.Executed });
+            tell(demote.Returns(new DemoteResult(mysqld.Executed, []), Good(node)));
         }
         else if (world.Now >= began + TimeSpan.FromSeconds(2))
         {
@@ -126,7 +126,7 @@ internal static partial class SimEffects
         }
         else
         {
-            world.After(5_000, () => Demote(world, node, began, life, tell));
+            world.After(5_000, () => Demote(world, node, demote, began, life, tell));
         }
     }
 }

@@ -52,11 +52,11 @@ internal static partial class SimEffects
 
             if (!node.Mysqld.Running || node.Mysqld.Life != recipientsLife)
             {
-                GiveUp(node, "mysqld ended while it was cloned", tell);
+                GiveUp(node, reseed, "mysqld ended while it was cloned", tell);
             }
             else if (!donor.Mysqld.Running || donor.Mysqld.Life != donorsLife || !world.Network.DataFlows(donor, node))
             {
-                GiveUp(node, "the donor is gone", tell);
+                GiveUp(node, reseed, "the donor is gone", tell);
             }
             else if (underWay())
             {
@@ -68,7 +68,7 @@ internal static partial class SimEffects
                 node.Mysqld.Die();
                 var archived = reseed.Extra.IsEmpty ? null
                     : new ArchivedTail(node.Id, reseed.Extra, $"archive/{world.NextContent()}", DateTimeOffset.UnixEpoch);
-                tell(new EffectResult { Archived = archived });
+                tell(reseed.Returns(new CloneResult(archived)));
             }
         }
     }
@@ -83,9 +83,9 @@ internal static partial class SimEffects
     }
 
     /// <summary>CLONE had dropped the old data before it failed.</summary>
-    private static void GiveUp(SimNode node, string why, Action<EffectResult> tell)
+    private static void GiveUp(SimNode node, ReseedServer reseed, string why, Action<EffectResult> tell)
     {
         node.Mysqld.DropData();
-        tell(Failed(why) with { DataLost = true });
+        tell(reseed.Returns(new CloneResult(null, DataLost: true), Failed(why)));
     }
 }

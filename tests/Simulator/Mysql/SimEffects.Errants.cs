@@ -11,13 +11,11 @@ internal static partial class SimEffects
     {
         var wanted = mysqld.Binlog
             .Where(t => read.Errant.Contains(t.Source, t.Number) && !mysqld.Purged.Contains(t.Source, t.Number)).ToList();
-        return new EffectResult
-        {
-            Ends = [.. wanted.Where(t => t.Xa?.Commit is not null)
-                .Select(t => new XaEnd(t.Source, t.Number, t.Xa!.Commit!.Value, t.Xa.Branch))],
-            NotFound = wanted.Aggregate(read.Errant, (rest, t) => rest.Minus(t.Gtid)),
-            Set = wanted.Where(t => t.Content != 0).Aggregate(GtidSet.Empty, (set, t) => set.Union(t.Gtid)),
-        };
+        return read.Returns(new ErrantsRead(
+            Data: wanted.Where(t => t.Content != 0).Aggregate(GtidSet.Empty, (set, t) => set.Union(t.Gtid)),
+            NotFound: wanted.Aggregate(read.Errant, (rest, t) => rest.Minus(t.Gtid)),
+            Ends: [.. wanted.Where(t => t.Xa?.Commit is not null)
+                .Select(t => new XaEnd(t.Source, t.Number, t.Xa!.Commit!.Value, t.Xa.Branch))]));
     }
 
     private static void Absorb(SimNode node, CommitErrants order, Action<EffectResult> tell)

@@ -73,7 +73,7 @@ internal static partial class SimEffects
             if (node.Mysqld.OpenForWrites(agent, promote.ReadOnly))
             {
                 world.Checkers.Promoted(node, promote.Epoch);
-                tell(new EffectResult { Set = began });
+                tell(promote.Returns(new PromoteResult(began)));
             }
             else
             {
@@ -82,9 +82,9 @@ internal static partial class SimEffects
         }));
     }
 
-    private static void WaitUntilApplied(World world, SimNode node, GtidSet set, Action<EffectResult> tell) => WaitFor(
-        () => node.Mysqld.Executed.Contains(set), node.Timing.Heartbeat, world, node,
-        isApplied => tell(new EffectResult { Set = isApplied ? set : GtidSet.Empty }));
+    private static void WaitUntilApplied(World world, SimNode node, AwaitApplied wait, Action<EffectResult> tell) => WaitFor(
+        () => node.Mysqld.Executed.Contains(wait.Set), node.Timing.Heartbeat, world, node,
+        isApplied => tell(wait.Returns(isApplied ? wait.Set : null)));
 
     private static EffectResult RemoveSource(SimNode node)
     {

@@ -10,7 +10,7 @@ internal static partial class SimEffects
         var all = measure.Others.Select(o => world.Node(o.Id)).ToList();
         var deadline = all.TrueForAll(n => Answers(world, node, n)) ? 0 : (int)measure.Deadline.TotalMicroseconds;
         world.After(takes + deadline, () =>
-            tell(new EffectResult { Reached = [.. all.Where(n => Answers(world, node, n)).Select(n => n.Id)] }));
+            tell(measure.Returns([.. all.Where(n => Answers(world, node, n)).Select(n => n.Id)])));
     }
 
     private static bool Answers(World world, SimNode from, SimNode to) =>

@@ -24,7 +24,7 @@ internal static partial class SimEffects
                     mysqld.StartApplier();
                 }
 
-                tell(isDone ? Good(node) : Failed("the repair was interrupted") with { DataLost = true });
+                tell(isDone ? Good(node) : repair.Returns(new RepairResult(IsIncomplete: true), Failed("the repair was interrupted")));
             });
             return;
         }
@@ -33,9 +33,7 @@ internal static partial class SimEffects
         world.Checkers.AllowLoss(node);
         world.Checkers.Archived(extra);
         (effect is DiscardData ? (Action)mysqld.DropData : mysqld.DropRelayLog)();
-        tell(Good(node) with
-        {
-            Archived = extra.IsEmpty ? null : new ArchivedTail(node.Id, extra, $"archive/{world.NextContent()}", DateTimeOffset.UnixEpoch),
-        });
+        var archived = extra.IsEmpty ? null : new ArchivedTail(node.Id, extra, $"archive/{world.NextContent()}", DateTimeOffset.UnixEpoch);
+        tell(((IEffect<ArchivedTail>)effect).Returns(archived, Good(node)));
     }
 }

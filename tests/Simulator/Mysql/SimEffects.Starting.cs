@@ -16,7 +16,7 @@ internal static partial class SimEffects
         {
             if (!node.Mysqld.Take(start.Settings.Values))
             {
-                return Failed("mysqld ended before it answered: a setting is bad") with { EndedInStart = true };
+                return start.Returns(new StartResult(EndedByItself: true), Failed("mysqld ended before it answered: a setting is bad"));
             }
 
             if (node.Mysqld.Flushes?.Recover() == false)
@@ -98,9 +98,9 @@ internal static partial class SimEffects
     /// <summary>Maintenance effects on a running server.</summary>
     private static EffectResult Maintain(SimNode node, Effect effect)
     {
-        if (effect is FindRoomUsers)
+        if (effect is FindRoomUsers find)
         {
-            return new EffectResult { Room = node.Space!.Use() };
+            return find.Returns(node.Space!.Use());
         }
 
         if (effect is EndClients end)
@@ -116,7 +116,7 @@ internal static partial class SimEffects
 
         if (effect is PurgeLogs purge)
         {
-            return new EffectResult { Freed = node.Mysqld.PurgeLogs(purge.Had.Union(purge.IfScarce)) };
+            return purge.Returns(new PurgeResult(node.Mysqld.PurgeLogs(purge.Had.Union(purge.IfScarce))));
         }
 
         if (effect is RequireAcks require)

@@ -9,12 +9,12 @@ internal static partial class SimEffects
     /// <summary>So few that a longer gap takes several requests.</summary>
     private const int CommitsInOneMessage = 3;
 
-    private static EffectResult ReadRelayLog(SimNode node, GtidSet wanted)
+    private static EffectResult ReadRelayLog(SimNode node, ReadRelayLog read)
     {
-        var found = node.Mysqld.Relay.Where(t => wanted.Contains(t.Gtid)).TakeWhile(t => t.Size is null).Take(CommitsInOneMessage).ToList();
+        var found = node.Mysqld.Relay.Where(t => read.Wanted.Contains(t.Gtid)).TakeWhile(t => t.Size is null).Take(CommitsInOneMessage).ToList();
         return found.Count == 0
             ? Failed("the relay log lacks them, or the first is too large")
-            : new EffectResult { Set = found.Aggregate(GtidSet.Empty, (all, t) => all.Union(t.Gtid)), Events = [(byte)node.Number] };
+            : read.Returns(new RelayLogPiece(found.Aggregate(GtidSet.Empty, (all, t) => all.Union(t.Gtid)), [(byte)node.Number]));
     }
 
     /// <summary>The agent is the source, so nothing arrives after it has died.</summary>

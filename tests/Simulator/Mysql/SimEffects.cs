@@ -89,17 +89,17 @@ internal static partial class SimEffects
                 return;
             }
 
-            if (effect is ReseedServer && mysqld != node.Mysqld.Life)
+            if (effect is ReseedServer interrupted && mysqld != node.Mysqld.Life)
             {
-                GiveUp(node, "mysqld ended while it was cloned", Reply);
+                GiveUp(node, interrupted, "mysqld ended while it was cloned", Reply);
                 return;
             }
 
             if (effect is not (ProbeMysqld or WriteMarker) && !world.Healed && world.Random.NextDouble() < world.Weights.EffectFailure)
             {
-                if (effect is ReseedServer)
+                if (effect is ReseedServer failed)
                 {
-                    GiveUp(node, "injected", Reply);
+                    GiveUp(node, failed, "injected", Reply);
                     return;
                 }
 
@@ -125,7 +125,8 @@ internal static partial class SimEffects
                 return;
             }
 
-            DoAfterLogins(world, node, effect, life, early is null ? Reply : result => Reply(result with { Set = early }));
+            DoAfterLogins(
+                world, node, effect, life, early is null ? Reply : result => Reply(((StopReceiving)effect).Returns(early, result)));
         });
     }
 
@@ -173,16 +174,14 @@ internal static partial class SimEffects
             case ReadOwnLog read:
                 tell(mysqld.Running ? Failed("the data is in use")
                     : mysqld.LogUnreadable ? Failed("its last log is damaged")
-                    : new EffectResult { Set = read.Began.Union(mysqld.Purged).Union(mysqld.Logged), ServerUuid = mysqld.Uuid });
+                    : read.Returns(new ServerAtRest(mysqld.Uuid, read.Began.Union(mysqld.Purged).Union(mysqld.Logged))));
                 break;
             case RunRequest asked:
-                tell(new EffectResult
+                tell(asked.Returns(new OperatorAnswer(OperatorOutcome.Done, new Reason("user", $"node {node.Number}"))
                 {
-                    Answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("user", $"node {node.Number}"))
-                    {
-                        User = asked.Request.GetType().Name, Password = Secret,
-                    },
-                });
+                    User = asked.Request.GetType().Name,
+                    Password = Secret,
+                }));
                 break;
             case RewindBinlog rewind:
                 Rewind(world, node, rewind, life, tell);
@@ -194,24 +193,24 @@ internal static partial class SimEffects
                 mysqld.StopTimeouts--;
                 tell(new EffectResult { Failure = new MySqlHa.Model.Reason("unknown", "did not answer in time") });
                 break;
-            case StopReceiving:
+            case StopReceiving stop:
                 var held = world.Mutation.Effects.KeepsReceiving ? mysqld.Holds : mysqld.StopReceiver();
                 if (!mysqld.Executed.Contains(held) && !world.Mutation.Effects.PromisesWithoutApplying)
                 {
                     mysqld.StartApplier();
                 }
 
-                tell(Good(node) with { Set = held });
+                tell(stop.Returns(held, Good(node)));
                 break;
             case ReadRelayLog read:
-                tell(ReadRelayLog(node, read.Wanted));
+                tell(ReadRelayLog(node, read));
                 break;
             case ReceiveCommits commits:
                 tell(ReceiveCommits(world, node, commits, life));
                 break;
             case FollowSource follow:
                 var (refusal, lost) = mysqld.Follow(world.Node(follow.Leader.Id), follow.SemiSync, follow.ReportedFinalSet);
-                tell(Good(node) with { Failure = refusal is null ? null : Failed(refusal).Failure, Set = lost });
+                tell(follow.Returns(lost, Good(node) with { Failure = refusal is null ? null : Failed(refusal).Failure }));
                 break;
             case RequireAcks or PurgeLogs or DelayCommits or FindRoomUsers or EndClients:
                 tell(Maintain(node, effect));
@@ -220,7 +219,7 @@ internal static partial class SimEffects
                 Repair(world, node, effect, tell);
                 break;
             case AwaitApplied wait:
-                WaitUntilApplied(world, node, wait.Set, tell);
+                WaitUntilApplied(world, node, wait, tell);
                 break;
             case PromoteServer promote:
                 Promote(world, node, promote, life, tell);
@@ -271,8 +270,8 @@ internal static partial class SimEffects
             case EnableEvents:
                 tell(mysqld.RunEvents() ? new EffectResult() : Failed("read-only"));
                 break;
-            case DemoteServer:
-                Demote(world, node, world.Now, mysqld.Life, tell);
+            case DemoteServer demote:
+                Demote(world, node, demote, world.Now, mysqld.Life, tell);
                 break;
             default:
                 throw new InvalidOperationException(effect.GetType().Name);
@@ -294,7 +293,7 @@ internal static partial class SimEffects
 
         if (tail.Count == 0)
         {
-            tell(new EffectResult { Archived = made });
+            tell(rewind.Returns(made));
             return;
         }
 
@@ -320,7 +319,7 @@ internal static partial class SimEffects
             world.Checkers.Cutting(node, tail);
             world.Log(node, $"cuts {set}");
             mysqld.Cut(tail);
-            Then(() => tell(new EffectResult { Archived = made }));
+            Then(() => tell(rewind.Returns(made)));
         });
     }
 

@@ -45,12 +45,10 @@ internal sealed partial class SimMysqld
             }
         }
 
-        return new EffectResult { AtStartOnly = [.. atStart], NotTaken = [.. notTaken] };
+        return apply.Returns(new SettingsResult([.. atStart], [.. notTaken]));
     }
 
-    public static EffectResult Check(CheckSettings check) => new()
-    {
-        AtStartOnly = [.. check.Set.Keys.Where(k => k.StartsWith(AtStart, StringComparison.Ordinal))],
-        NotTaken = [.. check.Set.Where(s => s.Value == "bad").Select(s => new Reason("bad-value", $"{s.Key}: {s.Value}"))],
-    };
+    public static EffectResult Check(CheckSettings check) => check.Returns(new SettingsResult(
+        [.. check.Set.Keys.Where(k => k.StartsWith(AtStart, StringComparison.Ordinal))],
+        [.. check.Set.Where(s => s.Value == "bad").Select(s => new Reason("bad-value", $"{s.Key}: {s.Value}"))]));
 }

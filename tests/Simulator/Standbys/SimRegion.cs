@@ -93,7 +93,8 @@ internal sealed class SimRegion(SimBucket bucket, World world)
     public bool TryRun(SimNode node, Effect effect)
     {
         void Reply(Turn? turn) => node.Step(new EffectDone(
-            effect.Id, new EffectResult { Standby = new StandbyResult { Turn = turn, Problem = turn is null ? NoAnswer : null } }));
+            effect.Id,
+            ((IEffect<StandbyResult>)effect).Returns(new StandbyResult { Turn = turn, Problem = turn is null ? NoAnswer : null })));
 
         switch (effect)
         {

@@ -65,7 +65,7 @@ internal sealed class SimStandbySteps(SimRegion region, SimNode node, Turn turn)
         else
         {
             var result = fails ? new StandbyResult { Problem = "the step was interrupted" } : _result;
-            node.StepIf(_lives.Agent, new EffectDone(step.Id, new EffectResult { Standby = result }));
+            node.StepIf(_lives.Agent, new EffectDone(step.Id, step.Returns(result)));
         }
 
         if (point != last && !fails)

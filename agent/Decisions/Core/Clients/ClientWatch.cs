@@ -14,7 +14,6 @@ internal sealed class ClientWatch(Timing timing, NodeRules rules)
 
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(2);
 
-    private (ProbeClients Effect, long Index)? _underWay;
     private Instant _next = Instant.Zero;
     private (long Session, bool Told) _commit;
 
@@ -35,55 +34,43 @@ internal sealed class ClientWatch(Timing timing, NodeRules rules)
     /// <param name="switchover">The switchover that is under way from this leader; null: none.</param>
     /// <param name="index">Its index in the Raft log.</param>
     /// <param name="since">When this node heard of it.</param>
-    public ProbeClients? Watch(Instant now, Switchover? switchover, long index, Instant since, Func<long> nextId)
+    /// <param name="isAsking">The last effect is still under way.</param>
+    public ProbeClients? Watch(Instant now, Switchover? switchover, long index, Instant since, bool isAsking)
     {
         ClearFor = switchover is null || ClearFor == index ? ClearFor : 0;
-        if (_underWay is not null || now < _next)
+        if (isAsking || now < _next)
         {
             return null;
         }
 
         var grace = switchover?.Clients ?? ClientGrace.None;
         _next = now + (switchover is not null ? timing.SwitchoverProbe : timing.Lease > Quiet ? timing.Lease : Quiet);
-        var look = new ProbeClients(nextId(), grace, Ends: switchover is not null && grace.Force && now - since >= grace.Timeout);
-        _underWay = (look, switchover is null ? 0 : index);
-        return look;
+        return new ProbeClients(grace, Ends: switchover is not null && grace.Force && now - since >= grace.Timeout);
     }
 
     /// <summary>A switchover has begun: the next check is due at once.</summary>
     public void Hurry() => _next = Instant.Zero;
 
-    /// <summary>Null: the result is of another effect.</summary>
-    /// <param name="now">The time of the result.</param>
-    /// <param name="id">The effect's id.</param>
-    /// <param name="result">Its result.</param>
+    /// <param name="index">That of the switchover for which the clients were checked; 0: none.</param>
     /// <param name="commitsEnd">Enough followers are connected to acknowledge a commit. A switchover waits for no other one.</param>
-    public ProbeClients? Ended(Instant now, long id, EffectResult result, bool commitsEnd = true)
+    public void Found(Instant now, ClientGrace grace, long index, ClientsFound result, bool commitsEnd = true)
     {
-        if (_underWay is not { } asked || asked.Effect.Id != id)
-        {
-            return null;
-        }
-
-        _underWay = null;
         // If the query fails, the switchover does not wait, and the demotion ends whatever blocks it. A large commit cannot be ended: the
         // server stays writable until followers have received it.
         Sessions = commitsEnd && result.Commit is { Session: var commits }
             ? [commits with { KeepsWritable = true }, .. result.Sessions.Where(s => s.Id != commits.Id)]
             : result.Sessions;
-        var grace = asked.Effect.Grace;
-        var isSwitchover = asked.Index > 0;
+        var isSwitchover = index > 0;
         if (isSwitchover && !grace.Force && Sessions.Any(WritesForLong) && rules.AwaitLagOfLongStatement)
         {
             _lagIsReportedAt = now + timing.LongStatement;
         }
 
         var mustWait = Sessions.Any(grace.WaitsFor) || now < _lagIsReportedAt;
-        ClearFor = mustWait ? 0 : asked.Index;
+        ClearFor = mustWait ? 0 : index;
         var goesOn = result.Commit is { } commit && commit.Session.Id == _commit.Session;
         LongCommit = goesOn && !_commit.Told ? result.Commit : null;
         _commit = (result.Commit?.Session.Id ?? 0, goesOn);
-        return asked.Effect;
     }
 
     /// <summary>Why the switchover is dropped; empty: it is not.</summary>
@@ -100,7 +87,6 @@ internal sealed class ClientWatch(Timing timing, NodeRules rules)
     /// <summary>This node does not lead, or its mysqld has ended.</summary>
     public void Forget()
     {
-        _underWay = null;
         _next = Instant.Zero;
         Sessions = [];
         ClearFor = 0;

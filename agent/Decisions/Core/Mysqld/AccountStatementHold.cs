@@ -9,8 +9,8 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class AccountStatementHold(NodeContext node)
 {
+    private readonly EffectSlot _holding = new(node.Effects);
     private long _mysqldRun = -1; // identifies the current run of mysqld
-    private long _underWay;
     private Instant _next = Instant.Zero;
     private AccountStatementMode? _mode; // null: unknown
 
@@ -22,34 +22,24 @@ internal sealed class AccountStatementHold(NodeContext node)
         if (node.Mysqld.Stops != _mysqldRun)
         {
             _mysqldRun = node.Mysqld.Stops;
-            _underWay = 0;
+            _holding.Abandon();
             _mode = AccountStatementMode.Run;
         }
 
-        if (node.Mysqld.State == MysqldState.Running && _underWay == 0 && node.Now >= _next && Wanted() is var wanted && wanted != _mode)
+        if (node.Mysqld.State == MysqldState.Running && !_holding.IsBusy && node.Now >= _next && Wanted() is var wanted && wanted != _mode)
         {
-            _underWay = node.Mysqld.NextId();
             _mode = wanted;
-            node.Out.Begin(new HoldAccountStatements(_underWay, wanted));
+            _holding.Begin(new HoldAccountStatements(wanted), Ended);
         }
     }
 
-    /// <summary>Whether this result is that of <see cref="HoldAccountStatements"/>.</summary>
-    public bool Ended(EffectDone done)
+    private void Ended(Reason? failure)
     {
-        if (done.Id != _underWay)
-        {
-            return false;
-        }
-
-        _underWay = 0;
-        if (!done.Result.Ok)
+        if (failure is not null)
         {
             _mode = null;
             _next = node.Now + node.Timing.Probe;
         }
-
-        return true;
     }
 
     private AccountStatementMode Wanted()

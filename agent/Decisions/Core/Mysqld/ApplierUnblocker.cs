@@ -11,6 +11,7 @@ namespace MySqlHa.Core;
 internal sealed class ApplierUnblocker(NodeContext node)
 {
     private readonly ApplierWatch _watch = new(node.Timing, node.Options.ReaderPatience);
+    private readonly EffectSlot _freeing = new(node.Effects);
     private long _killedInEpoch;
 
     /// <summary>The sessions that the applier waited for when this was last checked.</summary>
@@ -35,42 +36,38 @@ internal sealed class ApplierUnblocker(NodeContext node)
             return;
         }
 
-        var free = _watch.Watch(node.Now, node.Mysqld.Status, waitedFor, node.Mysqld.NextId);
+        var free = _watch.Watch(node.Now, node.Mysqld.Status, waitedFor, _freeing.IsBusy);
         if (free is not null)
         {
-            node.Out.Begin(free);
+            _freeing.Begin(free, (found, _) => Ended(free, found ?? ApplierBlockers.None));
         }
     }
 
-    public void MysqldExited() => _watch.Exited();
+    public void MysqldExited()
+    {
+        _freeing.Abandon();
+        _watch.Exited();
+    }
 
-    /// <summary>Whether this result is that of <see cref="FreeApplier"/>.</summary>
-    public bool Ended(EffectDone done)
+    private void Ended(FreeApplier asked, ApplierBlockers found)
     {
         var before = _watch.Sessions;
-        var asked = _watch.Ended(node.Now, done.Id, done.Result);
-        if (asked is null)
-        {
-            return false;
-        }
-
+        _watch.Found(node.Now, asked, found);
         if (asked.Ends)
         {
-            node.Clients.LogEnded(done.Result, _ => true, "the applier waited for its lock");
+            node.Out.SessionsEnded(found.Sessions, "the applier waited for its lock");
         }
         else
         {
-            foreach (var session in done.Result.Sessions.Where(s => before.All(b => b.Id != s.Id)))
+            foreach (var session in found.Sessions.Where(s => before.All(b => b.Id != s.Id)))
             {
                 node.Out.Event(EventCodes.ApplierBlocked, $"the applier waits for a lock of {session}");
             }
         }
 
-        if (!before.SequenceEqual(done.Result.Sessions))
+        if (!before.SequenceEqual(found.Sessions))
         {
             node.Reporter.ReportSoon();
         }
-
-        return true;
     }
 }

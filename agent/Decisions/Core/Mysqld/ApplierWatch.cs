@@ -13,7 +13,6 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
     private Instant _stalledSince = Instant.Zero;
     private Instant? _waitedForSince;
     private Instant _next = Instant.Zero;
-    private FreeApplier? _underWay;
     private Instant? _unknownSince;
 
     /// <summary>The blocking sessions when this was last checked.</summary>
@@ -26,8 +25,9 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
     public bool NeedsRestart(Instant now) => _unknownSince is { } since && now - since >= timing.Lease * 2;
 
     /// <param name="waitedFor">A change of leader may wait for this node.</param>
+    /// <param name="isAsking">The last effect is still under way.</param>
     /// <returns>The effect to begin now; null: none.</returns>
-    public FreeApplier? Watch(Instant now, MysqldStatus? status, bool waitedFor, Func<long> nextId)
+    public FreeApplier? Watch(Instant now, MysqldStatus? status, bool waitedFor, bool isAsking)
     {
         _waitedForSince = waitedFor ? _waitedForSince ?? now : null;
         if (status is null or { AllApplied: true } || !status.Executed.Equals(_executed))
@@ -47,34 +47,25 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
         var ends = _waitedForSince is { } since
             ? now - Instant.Later(since, _stalledSince) >= timing.Lease / 10
             : now - _stalledSince >= timeout;
-        if (_underWay is not null || now < _next || (!ends && now - _stalledSince < timing.Lease))
+        if (isAsking || now < _next || (!ends && now - _stalledSince < timing.Lease))
         {
             return null;
         }
 
         _next = now + (ends ? timing.Probe : timing.Lease);
-        return _underWay = new FreeApplier(nextId(), ends);
+        return new FreeApplier(ends);
     }
 
-    /// <summary>Null: the result is of another effect.</summary>
-    public FreeApplier? Ended(Instant now, long id, EffectResult result)
+    public void Found(Instant now, FreeApplier asked, ApplierBlockers found)
     {
-        if (_underWay is not { } asked || asked.Id != id)
-        {
-            return null;
-        }
-
-        _underWay = null;
-        Sessions = result.Sessions;
-        _unknownSince = asked.Ends && result.UnknownHolder ? _unknownSince ?? now : null;
-        return asked;
+        Sessions = found.Sessions;
+        _unknownSince = asked.Ends && found.UnknownHolder ? _unknownSince ?? now : null;
     }
 
     /// <summary>mysqld ended, and all sessions with it.</summary>
     public void Exited()
     {
         _executed = null;
-        _underWay = null;
         _unknownSince = null;
         Sessions = [];
     }

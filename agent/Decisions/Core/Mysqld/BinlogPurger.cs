@@ -9,8 +9,8 @@ internal sealed class BinlogPurger(NodeContext node)
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan EveryRefused = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan EveryStopped = TimeSpan.FromSeconds(3);
-    private long _underWay;
-    private long _deleting;
+    private readonly EffectSlot _purging = new(node.Effects);
+    private readonly EffectSlot _deleting = new(node.Effects);
     private Instant _nextDeletion = Instant.Zero;
     private Reason? _lastFailure;
     private GtidSet _executed = GtidSet.Empty;
@@ -26,7 +26,7 @@ internal sealed class BinlogPurger(NodeContext node)
     public DiskSpace? Disk { get; private set; }
 
     /// <summary>Logs of the stopped mysqld are being deleted, so it must not start, even if the disk has room by now.</summary>
-    public bool DeletesFiles => _deleting != 0;
+    public bool DeletesFiles => _deleting.IsBusy;
 
     /// <summary>See <see cref="MemberReport.LastExecuted"/>.</summary>
     public GtidSet? LastExecuted => _stayedDown && !_executed.IsEmpty ? _executed : null;
@@ -47,7 +47,7 @@ internal sealed class BinlogPurger(NodeContext node)
     private IReadOnlyCollection<NodeId> Voters => node.Raft?.Configuration.Voters ?? [];
 
     private bool MayPurge =>
-        node.Mysqld.State == MysqldState.Running && _room != DiskRoom.Enough && _underWay == 0;
+        node.Mysqld.State == MysqldState.Running && _room != DiskRoom.Enough && !_purging.IsBusy;
 
     private bool MayDelete =>
         node.Host.IsDiskFull
@@ -104,9 +104,7 @@ internal sealed class BinlogPurger(NodeContext node)
     private void DeleteFiles()
     {
         // This runs even if nothing can be purged: the result has this server's executed set, which other members may wait for.
-        _deleting = node.Mysqld.NextId();
-        var purgeable = PurgeableWhenStopped();
-        node.Out.Begin(new PurgeLogs(_deleting, purgeable, Rotate: false) { Stopped = true });
+        _deleting.Begin(new PurgeLogs(PurgeableWhenStopped(), Rotate: false) { Stopped = true }, Deleted);
     }
 
     private void Purge(MysqldStatus status)
@@ -125,59 +123,40 @@ internal sealed class BinlogPurger(NodeContext node)
         var acksNeeded = node.State.Current?.AcksNeeded ?? 0;
         var commitsFlow = status.WaitingSessions == 0 && status.AttachedAckers >= acksNeeded;
         var rotate = !status.Writable || commitsFlow;
-        _underWay = node.Mysqld.NextId();
-        node.Out.Begin(new PurgeLogs(_underWay, byAll, rotate) { IfScarce = byMajority });
+        _purging.Begin(new PurgeLogs(byAll, rotate) { IfScarce = byMajority }, Purged);
     }
 
     /// <summary>An effect that was under way ended with mysqld.</summary>
-    public void MysqldExited() => _underWay = 0;
+    public void MysqldExited() => _purging.Abandon();
 
-    /// <summary>Whether this result is that of <see cref="PurgeLogs"/>.</summary>
-    public bool Ended(EffectDone done)
+    private void Purged(PurgeResult? result, Reason? failure)
     {
-        if (DeletesFiles && done.Id == _deleting)
+        _next = node.Now + (failure is null ? Every : EveryRefused);
+        if (failure is not null)
         {
-            Deleted(done.Result);
-            return true;
+            node.Out.Event(EventCodes.EffectFailed, $"purging binary logs failed: {failure.Text}");
         }
-
-        if (done.Id != _underWay)
+        else if (result is { Freed: > 0 })
         {
-            return false;
+            node.Out.Event(EventCodes.LogsPurged, $"{Problem}: {result.Freed >> 20} MiB of binary logs were purged early");
         }
-
-        _underWay = 0;
-        _next = node.Now + (done.Result.Ok ? Every : EveryRefused);
-        if (done.Result.Failure is { } why)
-        {
-            node.Out.Event(EventCodes.EffectFailed, $"purging binary logs failed: {why.Text}");
-        }
-        else if (done.Result.Freed > 0)
-        {
-            node.Out.Event(
-                EventCodes.LogsPurged,
-                $"{Problem}: {done.Result.Freed >> 20} MiB of binary logs were purged early");
-        }
-
-        return true;
     }
 
-    private void Deleted(EffectResult result)
+    private void Deleted(PurgeResult? result, Reason? failure)
     {
-        if (result.Failure is { } why && why != _lastFailure)
+        if (failure is { } why && why != _lastFailure)
         {
             node.Out.Event(EventCodes.EffectFailed, $"purging binary logs failed: {why.Text}");
         }
-        else if (result.Freed > 0)
+        else if (result is { Freed: > 0 })
         {
             node.Out.Event(
                 EventCodes.LogsPurged,
                 $"the disk is full: {result.Freed >> 20} MiB of binary logs were purged while mysqld was down");
         }
 
-        _deleting = 0;
         _nextDeletion = node.Now + EveryStopped;
-        _lastFailure = result.Failure;
-        _executed = _executed.Union(result.Set);
+        _lastFailure = failure;
+        _executed = _executed.Union(result?.Committed ?? GtidSet.Empty);
     }
 }

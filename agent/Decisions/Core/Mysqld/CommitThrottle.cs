@@ -11,9 +11,9 @@ internal sealed class CommitThrottle(NodeContext node)
     private const string Setting = "binlog_group_commit_sync_delay";
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
 
+    private readonly EffectSlot _delaying = new(node.Effects);
     private Instant _next = Instant.Zero;
     private long _mysqldRun = -1; // identifies the current run of mysqld
-    private long _underWay;
     private int? _delay; // in microseconds; null: unknown
     private FlowState _flow = new(0);
 
@@ -36,7 +36,7 @@ internal sealed class CommitThrottle(NodeContext node)
     public void Advance()
     {
         var isIdle = node.Mysqld is { State: MysqldState.Running, Status: not null, Busy: false };
-        if (!isIdle || _underWay != 0 || node.Now < _next)
+        if (!isIdle || _delaying.IsBusy || node.Now < _next)
         {
             return;
         }
@@ -45,7 +45,6 @@ internal sealed class CommitThrottle(NodeContext node)
         {
             // A mysqld that starts has no delay. One that ran before this agent started may have one.
             _mysqldRun = node.Mysqld.Stops;
-            _underWay = 0;
             _delay = node.Mysqld.Found ? null : 0;
         }
 
@@ -62,23 +61,6 @@ internal sealed class CommitThrottle(NodeContext node)
         }
     }
 
-    /// <summary>Whether this result is that of <see cref="DelayCommits"/>.</summary>
-    public bool Ended(EffectDone done)
-    {
-        if (done.Id != _underWay)
-        {
-            return false;
-        }
-
-        _underWay = 0;
-        if (!done.Result.Ok)
-        {
-            _delay = null;
-        }
-
-        return true;
-    }
-
     private void Delay(int microseconds)
     {
         if (_delay == 0 || (microseconds == 0 && _delay > 0))
@@ -92,8 +74,7 @@ internal sealed class CommitThrottle(NodeContext node)
         var usual = int.TryParse(node.State.Settings.Values.GetValueOrDefault(Setting), out var set)
             ? set
             : 0;
-        _underWay = node.Mysqld.NextId();
         _delay = microseconds;
-        node.Out.Begin(new DelayCommits(_underWay, microseconds, usual));
+        _delaying.Begin(new DelayCommits(microseconds, usual), failure => _delay = failure is null ? _delay : null);
     }
 }

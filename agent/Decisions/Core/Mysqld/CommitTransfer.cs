@@ -9,10 +9,10 @@ internal sealed class CommitTransfer(NodeContext node)
     /// <summary>The pauses between requests double up to this, because a holder cannot send a transaction that is too large.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
+    private readonly EffectSlot _reading = new(node.Effects);
     private long _epoch;
     private Instant _nextRequest;
     private TimeSpan _pause;
-    private (long Id, NodeId To, CommitsRequest Request)? _reading;
 
     public void Advance()
     {
@@ -41,11 +41,9 @@ internal sealed class CommitTransfer(NodeContext node)
 
     public void Receive(NodeId from, CommitsMessage message)
     {
-        if (message is CommitsRequest request && node.IsMember(from) && _reading is null)
+        if (message is CommitsRequest request && node.IsMember(from) && !_reading.IsBusy)
         {
-            var read = new ReadRelayLog(node.Mysqld.NextId(), request.Missing);
-            _reading = (read.Id, from, request);
-            node.Out.Begin(read);
+            _reading.Begin(new ReadRelayLog(request.Missing), (read, failure) => PassOn(from, request, read, failure));
         }
         else if (message is CommitsResponse response)
         {
@@ -53,32 +51,23 @@ internal sealed class CommitTransfer(NodeContext node)
         }
     }
 
-    /// <summary>Whether this result is that of reading the relay log.</summary>
-    public bool Ended(EffectDone done)
-    {
-        if (_reading is not var (id, to, request) || id != done.Id)
-        {
-            return false;
-        }
-
-        _reading = null;
-        if (done.Result.Failure is { } why)
-        {
-            node.Out.Event(EventCodes.EffectFailed, $"passing the last commits to {node.NameOf(to)} failed: {why.Text}");
-        }
-        else
-        {
-            node.Send(to, new CommitsResponse(request.Epoch, request.Missing, done.Result.Set, done.Result.Events));
-        }
-
-        return true;
-    }
-
     /// <summary>The rest, if there is any, is requested at once.</summary>
     public void Fetched()
     {
         _nextRequest = node.Now;
         _pause = node.Timing.Lease;
+    }
+
+    private void PassOn(NodeId to, CommitsRequest request, RelayLogPiece? read, Reason? failure)
+    {
+        if (read is null)
+        {
+            node.Out.Event(EventCodes.EffectFailed, $"passing the last commits to {node.NameOf(to)} failed: {failure?.Text}");
+        }
+        else
+        {
+            node.Send(to, new CommitsResponse(request.Epoch, request.Missing, read.Set, read.Events));
+        }
     }
 
     private void Answered(NodeId from, CommitsResponse response)
@@ -92,6 +81,6 @@ internal sealed class CommitTransfer(NodeContext node)
         node.Out.Event(
             EventCodes.Duty,
             $"this node fetches the last {response.Sent.Count} transactions from {node.NameOf(from)}, which is far behind");
-        _ = node.Mysql.Begin(new ReceiveCommits(node.Mysqld.NextId(), response.Sent, response.Events));
+        _ = node.Mysql.Begin(new ReceiveCommits(response.Sent, response.Events));
     }
 }

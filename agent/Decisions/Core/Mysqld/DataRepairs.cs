@@ -84,10 +84,10 @@ internal sealed class DataRepairs(NodeContext node)
         // A repair that is interrupted may leave other tables incomplete.
         _underWay = node.Local.Defect! with { OnlyIds = false };
         Keep(node.Local with { Defect = _underWay, Repairing = true });
-        return new RepairTables(node.Mysqld.NextId(), node.CurrentEpoch, leader, _underWay.Tables) { StopWords = _underWay.StopWords };
+        return new RepairTables(node.CurrentEpoch, leader, _underWay.Tables) { StopWords = _underWay.StopWords };
     }
 
-    public void Ended(EffectResult result)
+    public void Ended(RepairTables repair, EffectResult result)
     {
         if (result.Ok && ReferenceEquals(_underWay, node.Local.Defect))
         {
@@ -100,7 +100,7 @@ internal sealed class DataRepairs(NodeContext node)
                 Failures++;
             }
 
-            Keep(node.Local with { Repairing = result.DataLost });
+            Keep(node.Local with { Repairing = repair.ValueIn(result) is { IsIncomplete: true } });
         }
 
         _underWay = null;

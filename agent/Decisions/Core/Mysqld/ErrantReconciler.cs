@@ -10,11 +10,16 @@ namespace MySqlHa.Core;
 internal sealed class ErrantReconciler(NodeContext node)
 {
     private readonly ErrantTracker _tracker = new();
+    private readonly EffectSlot _reading = new(node.Effects);
+    private readonly EffectSlot _takingIn = new(node.Effects);
+    private readonly EffectSlot _passing = new(node.Effects);
+    private long _mysqldRun = -1;
+    private Instant _heldUntil = Instant.Zero;
 
     /// <summary>
     /// Says that the applier cannot continue, because an XA transaction ended in another way on this server; empty: it can.
     /// </summary>
-    public string EndedOtherwise => _tracker.EndedOtherwise;
+    public string EndedOtherwise { get; private set; } = "";
 
     public GtidSet Known => _tracker.Known(node.Local, node.Mysqld.Status);
 
@@ -30,7 +35,7 @@ internal sealed class ErrantReconciler(NodeContext node)
 
     public void Advance()
     {
-        _tracker.ResetIfRestarted(node.Mysqld.Stops);
+        ResetIfRestarted();
         if (node.Mysqld is not { State: MysqldState.Running, Status: { } status })
         {
             return;
@@ -42,64 +47,79 @@ internal sealed class ErrantReconciler(NodeContext node)
         var unsure = leads
             ? Known.OnlyServer(status.ServerUuid).Common(status.Purged)
             : Pending(leader).Union(node.Mysql.Surplus.OnlyServer(status.ServerUuid));
-        if (leader is not null
-            && _tracker.MayRead(node.Now)
-            && _tracker.ToRead(unsure) is { IsEmpty: false } unread)
+        if (leader is not null && MayBegin(_reading) && _tracker.ToRead(unsure) is { IsEmpty: false } unread)
         {
-            Begin(new ReadErrants(node.Mysqld.NextId(), unread));
+            _reading.Begin(new ReadErrants(unread), (found, failure) => WasRead(unread, status.ServerUuid, found, failure));
         }
 
-        if (_tracker.MayTakeIn(node.Now) && ToTakeIn(leads, leader, status) is { } missing)
+        if (MayBegin(_takingIn) && ToTakeIn(leads, leader, status) is { } missing)
         {
-            Begin(new CommitErrants(node.Mysqld.NextId(), missing, leads));
+            _takingIn.Begin(new CommitErrants(missing, leads), Ended);
         }
 
         var stoppedAtXaEnd =
             status is { ApplierErrorNumber: Errants.UnknownBranch, ApplierRunning: false };
-        if (stoppedAtXaEnd && _tracker.MayPass(node.Now) && node.Options.Rules.PassKnownXaEnds)
+        if (stoppedAtXaEnd && MayBegin(_passing) && node.Options.Rules.PassKnownXaEnds)
         {
             var hasNoLeader = node.State.Current is not { Closed: false };
-            Begin(new PassKnownEnd(node.Mysqld.NextId(), Force: hasNoLeader));
-        }
-
-        void Begin(Effect effect)
-        {
-            _tracker.Began(effect, status.ServerUuid);
-            node.Out.Begin(effect);
+            _passing.Begin(new PassKnownEnd(Force: hasNoLeader), Passed);
         }
     }
 
-    /// <summary>Whether this result is that of an effect about errant transactions.</summary>
-    public bool Ended(EffectDone done)
+    /// <summary>After a restart of mysqld, earlier effects have ended.</summary>
+    private void ResetIfRestarted()
     {
-        var isOwnEffect = _tracker.Ended(done.Id, done.Result, node.Now + node.Timing.Lease);
-        if (!isOwnEffect)
+        if (node.Mysqld.Stops != _mysqldRun)
         {
-            return false;
+            _mysqldRun = node.Mysqld.Stops;
+            _reading.Abandon();
+            _takingIn.Abandon();
+            _passing.Abandon();
+            _heldUntil = Instant.Zero;
+            EndedOtherwise = "";
+            _tracker.ForgetLogs();
         }
+    }
 
-        if (done.Result.Failure is { } why)
-        {
-            node.Out.Event(EventCodes.EffectFailed, $"handling errant transactions failed: {why.Text}");
-        }
+    private bool MayBegin(EffectSlot slot) => !slot.IsBusy && node.Now >= _heldUntil;
+
+    private void WasRead(GtidSet asked, string serverUuid, ErrantsRead? found, Reason? failure)
+    {
+        _tracker.Read(asked, serverUuid, found);
 
         // These were written by a leader without followers, or right before this node led. A client may have been told, so the leader
         // commits them.
-        var ends = XaEnd.Gtids(done.Result.Ends);
+        var ends = XaEnd.Gtids(found?.Ends ?? []);
         if (!Known.Contains(ends) && node.Options.Rules.KeepLateXaEnds)
         {
             node.KeepLocal(node.Local with { Errant = node.Local.Errant.Union(ends) });
         }
 
-        if (!done.Result.Set.IsEmpty && node.Local.Written is { } written)
+        if (found is { Data.IsEmpty: false } && node.Local.Written is { } written)
         {
             // These changed data, so a leader cannot commit them.
-            node.KeepLocal(node.Local with { Written = written.Union(done.Result.Set) });
+            node.KeepLocal(node.Local with { Written = written.Union(found.Data) });
+        }
+
+        Ended(failure);
+    }
+
+    private void Passed(Reason? failure)
+    {
+        EndedOtherwise = failure?.Is(ReasonCodes.EndedOtherwise) == true ? failure.Text : "";
+        Ended(failure);
+    }
+
+    private void Ended(Reason? failure)
+    {
+        if (failure is not null)
+        {
+            _heldUntil = node.Now + node.Timing.Lease;
+            node.Out.Event(EventCodes.EffectFailed, $"handling errant transactions failed: {failure.Text}");
         }
 
         node.Mysqld.ProbeNow();
         node.Reporter.ReportSoon();
-        return true;
     }
 
     private ErrantTransactions? ToTakeIn(bool leads, MemberReport? leader, MysqldStatus status)

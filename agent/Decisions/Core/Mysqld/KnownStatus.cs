@@ -1,4 +1,5 @@
 using MySqlHa.Failover;
+using MySqlHa.Model;
 
 namespace MySqlHa.Core;
 
@@ -8,16 +9,18 @@ internal static class KnownStatus
     /// <summary>Null: it has to be queried.</summary>
     public static MysqldStatus? After(MysqldStatus? before, Effect ended, EffectResult result) => (before, ended) switch
     {
-        ({ } status, PromoteServer promoted) when result.Ok => status with
+        ({ } status, PromoteServer promoted) when promoted.ValueIn(result) is { } begun => status with
         {
             Writable = true,
             ReadOnlyToClients = promoted.ReadOnly,
-            OfflineMode = status.OfflineMode || promoted.ClosesWith(result.Set) || result.ClosedToClients,
-            Executed = status.Executed.Union(result.Set),
+            OfflineMode = status.OfflineMode || promoted.ClosesWith(begun.First) || begun.SetsAside,
+            Executed = status.Executed.Union(begun.First),
             SemiSyncSource = promoted.AcksNeeded > 0,
         },
-        ({ } status, DemoteServer) when result.Ok => status with { Writable = false, Executed = status.Executed.Union(result.Set) },
-        ({ } status, AwaitApplied) when result.Ok => status with { Executed = status.Executed.Union(result.Set) },
+        ({ } status, DemoteServer demote) when demote.ValueIn(result) is { } demoted =>
+            status with { Writable = false, Executed = status.Executed.Union(demoted.Final) },
+        ({ } status, AwaitApplied wait) when result.Ok =>
+            status with { Executed = status.Executed.Union(wait.ValueIn(result) ?? GtidSet.Empty) },
         _ => null,
     };
 }

@@ -10,6 +10,7 @@ namespace MySqlHa.Core;
 internal sealed class LeaderClients(NodeContext node)
 {
     private readonly ClientWatch _watch = new(node.Timing, node.Options.Rules);
+    private readonly EffectSlot _probing = new(node.Effects);
 
     /// <summary>The busy sessions at the last check, longest first.</summary>
     public ImmutableArray<ClientSession> Sessions => _watch.Sessions;
@@ -40,6 +41,7 @@ internal sealed class LeaderClients(NodeContext node)
     {
         if (node.Mysqld is not { State: MysqldState.Running, Role: MysqldRole.Leading, Status.Writable: true })
         {
+            _probing.Abandon();
             _watch.Forget();
             return;
         }
@@ -50,27 +52,25 @@ internal sealed class LeaderClients(NodeContext node)
             return; // the leader changes, or has just changed: clients come first
         }
 
-        if (_watch.Watch(node.Now, switchover, node.Switchover.Index, node.Switchover.Since, node.Mysqld.NextId) is { } look)
+        if (_watch.Watch(node.Now, switchover, node.Switchover.Index, node.Switchover.Since, _probing.IsBusy) is { } look)
         {
-            node.Out.Begin(look with { Ends = look.Ends && node.Options.Rules.EndClientsOnRequest });
+            var index = switchover is null ? 0 : node.Switchover.Index;
+            _probing.Begin(
+                look with { Ends = look.Ends && node.Options.Rules.EndClientsOnRequest },
+                (found, _) => Found(look, index, found ?? ClientsFound.None));
         }
     }
 
-    /// <summary>Whether this result is that of <see cref="ProbeClients"/>.</summary>
-    public bool Ended(EffectDone done)
+    private void Found(ProbeClients asked, long index, ClientsFound found)
     {
         var before = (_watch.ClearFor, _watch.Sessions);
         var commitsEnd = node.State.Current is { } open
             && open.Ackers.Select(node.Reports.Fresh.GetValueOrDefault).OfType<MemberReport>()
                 .Count(r => SwitchoverPreparation.ReceivesFromLeader(node.State, r)) >= open.AcksNeeded;
-        if (_watch.Ended(node.Now, done.Id, done.Result, commitsEnd) is not { } asked)
-        {
-            return false;
-        }
-
+        _watch.Found(node.Now, asked.Grace, index, found, commitsEnd);
         if (asked.Ends)
         {
-            LogEnded(done.Result, asked.Grace.WaitsFor, "an operator forced the switchover");
+            node.Out.SessionsEnded(found.Sessions.Where(asked.Grace.WaitsFor), "an operator forced the switchover");
         }
 
         if (_watch.LongCommit is { } large)
@@ -81,16 +81,6 @@ internal sealed class LeaderClients(NodeContext node)
         if (before.ClearFor != _watch.ClearFor || !before.Sessions.Select(s => s.Id).SequenceEqual(_watch.Sessions.Select(s => s.Id)))
         {
             node.Reporter.ReportSoon();
-        }
-
-        return true;
-    }
-
-    public void LogEnded(EffectResult result, Func<ClientSession, bool> which, string why)
-    {
-        foreach (var session in result.Sessions.Where(which))
-        {
-            node.Out.Event(EventCodes.SessionEnded, $"{session}: ended, because {why}");
         }
     }
 }

@@ -19,7 +19,8 @@ internal sealed class LinkDriver(NodeContext node)
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(5);
 
     private readonly LeaderReadiness _leader = new(node);
-    private RunLinkStep? _step;
+    private readonly EffectSlot _stepping = new(node.Effects);
+    private bool _stepsForRequest;
     private LinkRecord? _proposed;
     private Call? _call;
     private LinkRecord? _prepared;
@@ -107,7 +108,7 @@ internal sealed class LinkDriver(NodeContext node)
 
         AwaitDrain();
         Settle();
-        var isIdle = _proposed is null && _step is null && _prepared is null;
+        var isIdle = _proposed is null && !_stepping.IsBusy && _prepared is null;
         var hasWork = _call is not null || LinkPolicy.Next(Link) is not null;
         if (isIdle && hasWork && _leader.IsReady && !LinkPolicy.IsBehind(node.State, node.Local))
         {
@@ -124,41 +125,31 @@ internal sealed class LinkDriver(NodeContext node)
         return true;
     }
 
-    /// <summary>Whether this result is that of <see cref="RunLinkStep"/>.</summary>
-    public bool Ended(EffectDone done)
+    private void Ended(RunLinkStep step, LinkStepResult? result, Reason? failure)
     {
-        if (_step is not { } step || step.Id != done.Id)
-        {
-            return false;
-        }
-
         // A request that is repeated quickly must not postpone the regular step that it waits for.
         if (step.Request is null)
         {
             _next = node.Now + Every;
         }
 
-        _step = null;
-        var result = done.Result;
         var changes = step.Step is LinkStep.Close or LinkStep.DrainSource or LinkStep.DrainCluster;
         if (!node.State.IsOpenFor(node.Self, step.Epoch) || (step.Link?.Revision ?? 0) != Revision)
         {
             Answer(Unknown());
         }
-        else if (result.Failure is { } refusal && step.Request is not null)
+        else if (failure is not null && step.Request is not null)
         {
-            Answer(result.Answer ?? Refused(refusal.Text));
+            Answer(result?.Answer ?? Refused(failure.Text));
         }
-        else if (result.Failure is { } failure && changes)
+        else if (failure is not null && changes)
         {
             Undo(failure);
         }
         else
         {
-            Record(step, result);
+            Record(step, result, failure);
         }
-
-        return true;
     }
 
     private void Undo(Reason failure)
@@ -172,18 +163,18 @@ internal sealed class LinkDriver(NodeContext node)
         node.Mysqld.ProbeNow(); // the step may have switched read_only on
     }
 
-    private void Record(RunLinkStep step, EffectResult result)
+    private void Record(RunLinkStep step, LinkStepResult? result, Reason? failure)
     {
-        var progress = result.Failure is { Text: var why }
+        var progress = failure is { Text: var why }
             ? new LinkProgress { Problem = why, WaitsFor = [why] }
-            : result.LinkProgress;
+            : result?.Progress;
         Note(progress);
         if (step.Request is not null && _call is not null)
         {
-            _call = _call with { Since = node.Now, Findings = result.Answer?.Findings };
+            _call = _call with { Since = node.Now, Findings = result?.Answer?.Findings };
         }
 
-        if (result is not { Ok: true, Link: { } returned })
+        if (failure is not null || result?.Link is not { } returned)
         {
             return;
         }
@@ -193,7 +184,7 @@ internal sealed class LinkDriver(NodeContext node)
         {
             // On the way back nobody can log in early, because the source's accounts are still locked.
             var target = step.Step == LinkStep.PrepareSwitch ? node.Self : default(NodeId?);
-            Drain = new DrainOrder(step.Id, node.Now + LongestDrain, target, Switchover: null);
+            Drain = new DrainOrder(_stepping.Id, node.Now + LongestDrain, target, Switchover: null);
             _prepared = next;
         }
         else
@@ -260,8 +251,9 @@ internal sealed class LinkDriver(NodeContext node)
 
     private void Begin(LinkStep step, LinkRequest? request)
     {
-        _step = new RunLinkStep(node.Mysqld.NextId(), node.CurrentEpoch, step, Link, request);
-        node.Out.Begin(_step);
+        var effect = new RunLinkStep(node.CurrentEpoch, step, Link, request);
+        _stepsForRequest = request is not null;
+        _stepping.Begin(effect, (result, failure) => Ended(effect, result, failure));
     }
 
     private void Propose(LinkRecord next)
@@ -315,7 +307,7 @@ internal sealed class LinkDriver(NodeContext node)
 
     private void Settle()
     {
-        if (_call is not { } call || _step?.Request is not null || _prepared is not null)
+        if (_call is not { } call || (_stepping.IsBusy && _stepsForRequest) || _prepared is not null)
         {
             return;
         }

@@ -14,9 +14,7 @@ internal sealed class MysqldProbe(NodeContext node)
         if (node.Mysqld.ProbeIsDue(node.Now))
         {
             var changes = _phase.Switchover || node.State.Current is not { Closed: false, Established: true };
-            var probe = new ProbeMysqld(node.Mysqld.NextId(), changes);
-            node.Mysqld.Started(probe, node.Now);
-            node.Out.Begin(probe);
+            node.Mysqld.Started(node.Effects.Begin(new ProbeMysqld(changes)), node.Now);
         }
     }
 

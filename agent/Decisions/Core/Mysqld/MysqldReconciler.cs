@@ -71,7 +71,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         RoomMayReturn = node.Room.MayReturn,
         WaitsForRoom = node.Host.WaitsForRoom,
         Unguarded = node.Host.IsUnguarded,
-        AtRest = node.Effects.ReadAtRestFor,
+        AtRest = node.Results.ReadAtRestFor,
         SuccessorMayCome = node.Now - Instant.Later(node.Mysqld.StoppedAt, node.StartedAt) < node.Timing.Lease * 2,
         StoppedLately = node.Now - node.Mysqld.StoppedAt < node.Timing.FirstCommit,
         DifferenceStands = Difference is not null,
@@ -90,9 +90,9 @@ internal sealed class MysqldReconciler(NodeContext node)
         HeldCommits = _heldCommits,
         AcksAreOverdue = _ackersHoldSince is { } held && node.Now - held >= node.Timing.Lease * 2,
         DonorWaitsInVain = node.Clones.DonorWaitsInVain,
-        MarkerAcknowledged = node.Effects.MarkerAcknowledged == node.State.Current?.Number,
-        MarkedAfter = node.Effects.MarkedAfter,
-        AttachedAt = node.Effects.AttachedAt,
+        MarkerAcknowledged = node.Results.MarkerAcknowledged == node.State.Current?.Number,
+        MarkedAfter = node.Results.MarkedAfter,
+        AttachedAt = node.Results.AttachedAt,
         RelayLogSurvivesPowerLoss = node.Options.RelayLogSurvivesPowerLoss,
         Turn = node.Turns.Seen,
         TurnIsChecked = node.Turns.IsChecked,
@@ -109,7 +109,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         }
 
         node.Out.Event(EventCodes.Fence, $"the agent is killing mysqld: {why.Text}");
-        Begin(new KillMysqld(node.Mysqld.NextId(), why));
+        Begin(new KillMysqld(why));
         return true;
     }
 
@@ -131,7 +131,7 @@ internal sealed class MysqldReconciler(NodeContext node)
 
     /// <summary>
     /// This node may have lost transactions that it acknowledged. Its acknowledgements count again when a marker has shown that it holds
-    /// everything. Its promise is no longer valid, except if the node again holds everything that it named (<see cref="MysqldEffects"/>).
+    /// everything. Its promise is no longer valid, except if the node again holds everything that it named (<see cref="StepResults"/>).
     /// </summary>
     public void DoubtAckHistory()
     {
@@ -149,7 +149,6 @@ internal sealed class MysqldReconciler(NodeContext node)
 
     private bool Do(MysqldAction act)
     {
-        var mysqld = node.Mysqld;
         var local = node.Local;
         switch (act)
         {
@@ -159,21 +158,21 @@ internal sealed class MysqldReconciler(NodeContext node)
                 node.Repairs.Replaced();
                 DiscardAckHistory(0);
                 var adopt = node.State.Adopter == node.Self && node.State.Current is null;
-                return Begin(new InitialiseData(mysqld.NextId(), local.ClusterSecret, [.. node.State.Members.Keys], adopt));
+                return Begin(new InitialiseData(local.ClusterSecret, [.. node.State.Members.Keys], adopt));
             case MysqldAction.Rewind rewind:
-                return Begin(new RewindBinlog(mysqld.NextId(), rewind.Epoch, rewind.ServerUuid, rewind.Began, rewind.Keep));
+                return Begin(new RewindBinlog(rewind.Epoch, rewind.ServerUuid, rewind.Began, rewind.Keep));
             case MysqldAction.ForgoRewind:
                 ForgoRewind();
                 return true;
             case MysqldAction.RequireAcks require:
-                node.Effects.ForgetMarker(); // the next acknowledged marker proves that commits confirmed meanwhile are replicated
-                return Begin(new RequireAcks(mysqld.NextId(), require.Epoch, require.Count));
+                node.Results.ForgetMarker(); // the next acknowledged marker proves that commits confirmed meanwhile are replicated
+                return Begin(new RequireAcks(require.Epoch, require.Count));
             case MysqldAction.Start:
                 ForgoRewind();
-                return Begin(new StartMysqld(mysqld.NextId()) { Settings = node.Settings.ToStartWith() });
+                return Begin(new StartMysqld() { Settings = node.Settings.ToStartWith() });
             case MysqldAction.ChangeProgram change:
                 ForgoRewind();
-                return Begin(new CloseData(mysqld.NextId(), change.Program));
+                return Begin(new CloseData(change.Program));
             case MysqldAction.TakeProgram take:
                 return Note(local with { Program = take.Program });
             case MysqldAction.Kill kill:
@@ -181,16 +180,16 @@ internal sealed class MysqldReconciler(NodeContext node)
             case MysqldAction.Release release:
                 return Note(local with { Released = release.Epoch, Written = node.Errants.WrittenAsLeader ?? local.Written });
             case MysqldAction.MakePromise promise:
-                node.Effects.PromiseWith(promise.AckHistory);
-                return Begin(new StopReceiving(mysqld.NextId(), promise.Epoch));
+                node.Results.PromiseWith(promise.AckHistory);
+                return Begin(new StopReceiving(promise.Epoch));
             case MysqldAction.PromiseAtRest promise:
-                node.Effects.PromiseWith(promise.AckHistory);
-                return Begin(new ReadOwnLog(mysqld.NextId(), promise.Epoch, promise.Began));
+                node.Results.PromiseWith(promise.AckHistory);
+                return Begin(new ReadOwnLog(promise.Epoch, promise.Began));
             case MysqldAction.Follow follow when node.State.Members.TryGetValue(follow.Leader, out var leader):
                 return Follow(follow, leader);
             case MysqldAction.DropRelayLog drop:
                 DoubtAckHistory();
-                return Begin(new DropRelayLog(mysqld.NextId()) { Extra = drop.Extra });
+                return Begin(new DropRelayLog() { Extra = drop.Extra });
             case MysqldAction.NoteDefect found:
                 node.Repairs.Found(found.Defect);
                 return true;
@@ -199,44 +198,42 @@ internal sealed class MysqldReconciler(NodeContext node)
             case MysqldAction.Discard discard:
                 ForgoRewind();
                 DiscardAckHistory(node.CurrentEpoch);
-                return Begin(new DiscardData(mysqld.NextId(), discard.Keep));
+                return Begin(new DiscardData(discard.Keep));
             case MysqldAction.InstallCopy install:
                 ForgoRewind();
-                return Begin(new InstallCopy(mysqld.NextId(), install.CopyMark, install.Lost));
+                return Begin(new InstallCopy(install.CopyMark, install.Lost));
             case MysqldAction.StartApplier:
-                return Begin(new StartApplier(mysqld.NextId()));
+                return Begin(new StartApplier());
             case MysqldAction.NoteChecked:
                 node.KeepLocal(local with { Unchecked = "" });
                 return true;
             case MysqldAction.ConfirmAckHistory whole:
                 return Note(local with { Attachment = whole.Attachment });
             case MysqldAction.AwaitApplied wait:
-                return Begin(new AwaitApplied(mysqld.NextId(), wait.Set));
+                return Begin(new AwaitApplied(wait.Set));
             case MysqldAction.Promote promote:
                 return Promote(promote);
             case MysqldAction.ForgetSource:
-                return Begin(new ForgetSource(mysqld.NextId()));
+                return Begin(new ForgetSource());
             case MysqldAction.SetAccess set:
-                return Begin(new SetAccess(mysqld.NextId(), set.Access));
+                return Begin(new SetAccess(set.Access));
             case MysqldAction.Mark mark:
                 Mark(mark);
                 return false;
             case MysqldAction.OpenToClients:
-                return Begin(new OpenServerToClients(mysqld.NextId()));
+                return Begin(new OpenServerToClients());
             case MysqldAction.EnableEvents:
-                var events = new EnableEvents(mysqld.NextId());
-                mysqld.Started(events, node.Now);
-                node.Out.Begin(events);
+                node.Mysqld.Started(node.Effects.Begin(new EnableEvents()), node.Now);
                 return true;
             case MysqldAction.Demote demote:
-                return Begin(new DemoteServer(mysqld.NextId(), demote.Epoch, node.Timing.Lease * 2));
+                return Begin(new DemoteServer(demote.Epoch, node.Timing.Lease * 2));
             case MysqldAction.Reseed reseed when node.State.Members.TryGetValue(reseed.Donor, out var donor):
                 node.Busy.LogEnded("this node's data is cloned again");
                 ForgoRewind();
                 DiscardAckHistory(node.CurrentEpoch);
-                return Begin(new ReseedServer(mysqld.NextId(), AtNewestAddress(donor), reseed.Extra, reseed.Why));
+                return Begin(new ReseedServer(AtNewestAddress(donor), reseed.Extra, reseed.Why));
             case MysqldAction.AbandonClone:
-                node.Out.Begin(new AbandonClone(mysqld.NextId()));
+                _ = node.Effects.Begin(new AbandonClone());
                 return true;
             default:
                 return false;
@@ -246,7 +243,7 @@ internal sealed class MysqldReconciler(NodeContext node)
     private bool Follow(MysqldAction.Follow follow, MemberInfo leader)
     {
         node.KeepLocal(node.Local with { Attachment = follow.Attachment, Rewindable = 0, Written = follow.Written ?? node.Local.Written });
-        return Begin(new FollowSource(node.Mysqld.NextId(), follow.Epoch, AtNewestAddress(leader), follow.SemiSync)
+        return Begin(new FollowSource(follow.Epoch, AtNewestAddress(leader), follow.SemiSync)
         {
             // Read from the stored record, because the agent may have been restarted since.
             ReportedFinalSet = node.Local.Released >= node.Local.Led && node.Options.Rules.EndWaitsAfterFinalSet,
@@ -264,8 +261,8 @@ internal sealed class MysqldReconciler(NodeContext node)
         });
         node.Repairs.Promoted();
         node.Switchover.ForgetProblem();
-        node.Effects.ForgetFinalSet();
-        return Begin(new PromoteServer(node.Mysqld.NextId(), promote.Epoch, promote.AcksNeeded, promote.Access, promote.After)
+        node.Results.ForgetFinalSet();
+        return Begin(new PromoteServer(promote.Epoch, promote.AcksNeeded, promote.Access, promote.After)
         {
             ReadOnly = promote.ReadOnly,
             ClosedToClients = promote.ClosedToClients,
@@ -304,9 +301,8 @@ internal sealed class MysqldReconciler(NodeContext node)
     /// <summary>Always returns true, for callers that report that something changed.</summary>
     public bool Begin(Effect effect)
     {
-        node.Mysqld.Started(effect, node.Now);
+        node.Mysqld.Started(node.Effects.Begin(effect), node.Now);
         Activity = node.Mysqld.Activity;
-        node.Out.Begin(effect);
         node.Reporter.ReportSoon();
         return true;
     }
@@ -322,8 +318,6 @@ internal sealed class MysqldReconciler(NodeContext node)
         }
 
         _nextMarker = node.Now + node.Timing.Heartbeat;
-        var marker = new WriteMarker(node.Mysqld.NextId(), mark.Epoch);
-        node.Mysqld.MarkerStarted(marker, node.Reports.StampsIn(mark.Epoch));
-        node.Out.Begin(marker);
+        node.Mysqld.MarkerStarted(node.Effects.Begin(new WriteMarker(mark.Epoch)), node.Reports.StampsIn(mark.Epoch));
     }
 }

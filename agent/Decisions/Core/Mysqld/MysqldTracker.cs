@@ -10,7 +10,6 @@ internal sealed class MysqldTracker(Timing timing)
     private static readonly TimeSpan LongLogin = TimeSpan.FromSeconds(5);
     private const int MaxDoublings = 5;
     private readonly Dictionary<long, (long Epoch, ImmutableSortedDictionary<NodeId, ReportStamp> Witnesses)> _markers = [];
-    private long _nextId = 1;
     private (long Id, Instant Since)? _probe;
     private Instant _silentFrom = Instant.Zero; // silence before it does not count
     private Instant _steppedAt = Instant.Zero;
@@ -20,7 +19,7 @@ internal sealed class MysqldTracker(Timing timing)
     private Instant? _timedOutSince; // a status query that has to log in fails after a while, and the next one continues its wait
     private Instant _nextProbe = Instant.Zero;
     private Instant _probedAt = Instant.Zero;
-    private long _firstValidProbe;
+    private bool _isProbeOutdated; // a step has ended since the status query began
     private bool _killSent;
     private int _clonesFailed;
     private Instant _accessHeldUntil = Instant.Zero;
@@ -125,8 +124,6 @@ internal sealed class MysqldTracker(Timing timing)
         }
     }
 
-    public long NextId() => _nextId++;
-
     public void Started(Effect effect, Instant now)
     {
         switch (effect)
@@ -137,6 +134,7 @@ internal sealed class MysqldTracker(Timing timing)
                 return;
             case ProbeMysqld:
                 _probe = (effect.Id, now);
+                _isProbeOutdated = false;
                 _probedAt = now;
                 _nextProbe = now + ProbeInterval;
                 return;
@@ -197,7 +195,7 @@ internal sealed class MysqldTracker(Timing timing)
         {
             _timedOutSince = result.Status is null && now - _probe.Value.Since >= LongLogin ? _timedOutSince ?? _probe.Value.Since : null;
             _probe = null;
-            if (result.Status is { } status && id >= _firstValidProbe && State == MysqldState.Running)
+            if (result.Status is { } status && !_isProbeOutdated && State == MysqldState.Running)
             {
                 Status = status;
                 Applier.Observe(status);
@@ -218,7 +216,7 @@ internal sealed class MysqldTracker(Timing timing)
 
         var ended = UnderWay;
         UnderWay = null;
-        _firstValidProbe = _nextId;
+        _isProbeOutdated = true;
         Status = result.Status ?? (State != MysqldState.Running ? Status : KnownStatus.After(Status, ended, result));
         Applier.TrackFailure(result.Status);
         _nextProbe = result.Status is not null ? now + ProbeInterval
@@ -328,10 +326,10 @@ internal sealed class MysqldTracker(Timing timing)
                 State = result.Ok ? MysqldState.Absent : State;
                 Starts.Reset();
                 break;
-            case ReseedServer:
+            case ReseedServer reseed:
                 Stops++;
                 _clonesFailed = result.Ok ? 0 : _clonesFailed + 1;
-                State = result.DataLost ? MysqldState.Absent : MysqldState.Stopped;
+                State = reseed.ValueIn(result) is { DataLost: true } ? MysqldState.Absent : MysqldState.Stopped;
                 if (!result.Ok)
                 {
                     Starts.Failed(now);
@@ -361,9 +359,9 @@ internal sealed class MysqldTracker(Timing timing)
             case ForgetSource:
                 _sourceHeldUntil = result.Ok ? Instant.Zero : now + timing.Lease;
                 break;
-            case DemoteServer demote when result.Ok:
+            case DemoteServer demote when demote.ValueIn(result) is { } demoted:
                 SetRole(MysqldRole.Demoted, demote.Epoch);
-                FinalSet = result.Set;
+                FinalSet = demoted.Final;
                 DemotedAt = now;
                 break;
         }
@@ -381,7 +379,7 @@ internal sealed class MysqldTracker(Timing timing)
         _timedOutSince = null;
         _commits.Observe(Instant.Zero, null);
         _events.Forget();
-        _firstValidProbe = _nextId;
+        _isProbeOutdated = true;
         _nextProbe = Instant.Zero;
     }
 }

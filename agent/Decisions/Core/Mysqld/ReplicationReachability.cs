@@ -11,7 +11,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class ReplicationReachability(NodeContext node)
 {
-    private long _underWay; // the measurement's id; 0: none
+    private MeasureReach? _measuring; // null: no measurement is under way, or its result is no longer wanted
     private Instant _next = Instant.Zero;
     private Instant? _receiverOffSince;
     private (long Epoch, Instant Since)? _cutOff;
@@ -28,39 +28,20 @@ internal sealed class ReplicationReachability(NodeContext node)
         if (!IsWanted())
         {
             Reached = null;
-            _underWay = 0;
+            _measuring = null;
             return;
         }
 
-        if (_underWay != 0 || node.Now < _next)
+        if (_measuring is not null || node.Now < _next)
         {
             return;
         }
 
         _next = node.Now + (node.Timing.Lease / 4);
-        _underWay = node.Mysqld.NextId();
         var others = node.Raft!.Configuration.Voters.Remove(node.Self)
             .Where(node.State.Members.ContainsKey).Select(v => node.State.Members[v] with { Address = node.AddressOf(v)! });
-        node.Out.Begin(new MeasureReach(_underWay, [.. others], node.Timing.Lease / 2));
-    }
-
-    /// <summary>Whether this is the result of a measurement. The result of an abandoned one is ignored.</summary>
-    public bool Ended(EffectDone done)
-    {
-        if (done.Id == _underWay)
-        {
-            _underWay = 0;
-            var reached = done.Result.Reached;
-            if (reached is null != Reached is null || (reached is not null && !reached.SetEquals(Reached!)))
-            {
-                node.Reporter.ReportSoon();
-            }
-
-            Reached = reached;
-            return true;
-        }
-
-        return done.Result.Reached is not null;
+        var measure = _measuring = new MeasureReach([.. others], node.Timing.Lease / 2);
+        _ = node.Effects.Begin(measure, (reached, _) => Measured(measure, reached));
     }
 
     /// <summary>On the controller: tracks since when another leader would have been better connected.</summary>
@@ -72,6 +53,22 @@ internal sealed class ReplicationReachability(NodeContext node)
     }
 
     public void ForgetCutOff() => _cutOff = null;
+
+    private void Measured(MeasureReach measure, ImmutableSortedSet<NodeId>? reached)
+    {
+        if (!ReferenceEquals(measure, _measuring))
+        {
+            return;
+        }
+
+        _measuring = null;
+        if (reached is null != Reached is null || (reached is not null && !reached.SetEquals(Reached!)))
+        {
+            node.Reporter.ReportSoon();
+        }
+
+        Reached = reached;
+    }
 
     /// <summary>Measures only if the problem lasts longer than an ordinary change of leader.</summary>
     private bool IsWanted()

@@ -8,9 +8,9 @@ namespace MySqlHa.Core;
 internal sealed class RoomKeeper(NodeContext node)
 {
     private readonly SortedDictionary<long, Instant> _endedAt = [];
+    private readonly EffectSlot _search = new(node.Effects);
+    private readonly EffectSlot _ending = new(node.Effects);
     private bool _fills;
-    private (long Id, bool Fills)? _search;
-    private long _ending;
     private Instant _nextSearch = Instant.Zero;
     private Instant _patientUntil = Instant.Zero;
     private Instant? _ranOutSince;
@@ -35,11 +35,11 @@ internal sealed class RoomKeeper(NodeContext node)
     public void Advance()
     {
         var followsUp = _endedAt.Count > 0 && node.Now >= _nextSearch;
-        if (CanAct && _search is null && (_fills || followsUp))
+        if (CanAct && !_search.IsBusy && (_fills || followsUp))
         {
-            _search = (node.Mysqld.NextId(), _fills);
+            var fills = _fills;
             _fills = false;
-            node.Out.Begin(new FindRoomUsers(_search.Value.Id));
+            _search.Begin(new FindRoomUsers(), (use, failure) => Found(use, failure, fills));
         }
     }
 
@@ -47,37 +47,31 @@ internal sealed class RoomKeeper(NodeContext node)
     {
         _endedAt.Clear();
         _fills = false;
-        _search = null;
+        _search.Abandon();
         _patientUntil = Instant.Zero;
         _ranOutSince = null;
     }
 
-    /// <summary>Whether this result is that of <see cref="FindRoomUsers"/> or <see cref="EndClients"/>.</summary>
-    public bool Ended(EffectDone done)
+    private void Found(RoomUse? use, Reason? failure, bool fills)
     {
-        if (done.Id == _ending && done.Result.Failure is { } why)
-        {
-            node.Out.Event(EventCodes.EffectFailed, $"ending the clients that fill the disk failed: {why.Text}");
-        }
-
-        if (_search is not { } search || search.Id != done.Id)
-        {
-            return done.Id == _ending;
-        }
-
-        _search = null;
         _nextSearch = node.Now + node.Timing.Heartbeat;
-        if (done.Result.Room is { } use)
+        if (use is not null)
         {
-            Remedy(use, search.Fills);
+            Remedy(use, fills);
         }
         else
         {
-            node.Out.Event(EventCodes.EffectFailed, $"finding the clients that fill the disk failed: {done.Result.Failure?.Text}");
+            node.Out.Event(EventCodes.EffectFailed, $"finding the clients that fill the disk failed: {failure?.Text}");
             _endedAt.Clear();
         }
+    }
 
-        return true;
+    private void Ended(Reason? failure)
+    {
+        if (failure is not null)
+        {
+            node.Out.Event(EventCodes.EffectFailed, $"ending the clients that fill the disk failed: {failure.Text}");
+        }
     }
 
     private void Remedy(RoomUse use, bool fills)
@@ -95,8 +89,7 @@ internal sealed class RoomKeeper(NodeContext node)
         Record(remedy.Sessions, EventCodes.SessionEnded, $"ended, because {why}");
         if (!remedy.IsEmpty)
         {
-            _ending = node.Mysqld.NextId();
-            node.Out.Begin(new EndClients(_ending, remedy));
+            _ending.Begin(new EndClients(remedy), Ended);
         }
 
         var isAwaited = _endedAt.Count > 0;

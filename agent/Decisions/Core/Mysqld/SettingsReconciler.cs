@@ -12,7 +12,9 @@ internal sealed class SettingsReconciler(NodeContext node)
 {
     private const int MaxTrials = 2;
     private readonly SettingsTracker _tracker = new();
-    private readonly Dictionary<long, (long Token, NodeId From)> _trials = []; // by effect
+    private readonly EffectSlot _applying = new(node.Effects);
+    private long _mysqldRun = -1;
+    private int _trials;
     private Instant _unsettledSince = Instant.Never;
     private (ClusterSettings Of, SettingsTaken Taken) _wanted = (ClusterSettings.None, SettingsTaken.None);
 
@@ -74,12 +76,12 @@ internal sealed class SettingsReconciler(NodeContext node)
     }
 
     /// <summary>mysqld was started, or did not come up.</summary>
-    public void Started(EffectResult result)
+    public void Started(Reason? failure, bool endedByItself)
     {
         var before = node.Local.Settings;
-        var after = result.Ok ? before.Started()
-            : result is { EndedInStart: true, Failure: { } why } && node.Local.Defect is not { Damaged: true }
-                && node.Options.Rules.FallBackToGoodSettings ? before.Failed(why.Text)
+        var after = failure is null ? before.Started()
+            : endedByItself && node.Local.Defect is not { Damaged: true } && node.Options.Rules.FallBackToGoodSettings
+                ? before.Failed(failure.Text)
             : before;
         if (after == before)
         {
@@ -104,8 +106,14 @@ internal sealed class SettingsReconciler(NodeContext node)
         Defaults.Advance();
         var wanted = Wanted;
         var local = node.Local.Settings;
-        _tracker.ResetIfRestarted(node.Mysqld.Stops);
-        if (!MayBeSet() || (wanted.Version > 0 && wanted.Version == local.Refused) || !_tracker.IsDue(wanted, node.Now))
+        if (node.Mysqld.Stops != _mysqldRun)
+        {
+            _mysqldRun = node.Mysqld.Stops;
+            _applying.Abandon();
+            _tracker.Reset();
+        }
+
+        if (!MayBeSet() || _applying.IsBusy || (wanted.Version > 0 && wanted.Version == local.Refused) || !_tracker.IsDue(wanted, node.Now))
         {
             return;
         }
@@ -128,50 +136,16 @@ internal sealed class SettingsReconciler(NodeContext node)
         }
 
         var effect = new ApplySettings(
-            node.Mysqld.NextId(),
             SettingValues.Empty.SetItems(wanted.Values.Where(v => changed.Contains(v.Key))),
             [.. changed.Where(k => !wanted.Values.ContainsKey(k) && !node.Options.OwnSettings.Contains(k))]);
-        _tracker.Began(effect.Id, wanted);
-        node.Out.Begin(effect);
-    }
-
-    /// <summary>Whether this result is that of <see cref="ApplySettings"/> or <see cref="CheckSettings"/>.</summary>
-    public bool Ended(EffectDone done)
-    {
-        if (_trials.Remove(done.Id, out var asked))
-        {
-            ImmutableArray<Reason> against = done.Result.Failure is { } why
-                ? [new Reason(RequestCodes.NotTried, $"the leader could not try the settings: {why.Text}")]
-                : done.Result.NotTaken;
-            node.Send(asked.From, new SettingsTrialResult(asked.Token, against, done.Result.AtStartOnly));
-            return true;
-        }
-
-        var pending = _tracker.PendingRestart;
-        var problems = _tracker.Problems;
-        if (!_tracker.Ended(done.Id, done.Result, node.Local.Settings.Begun, node.Now + (node.Timing.Lease * 10)))
-        {
-            return false;
-        }
-
-        node.Reporter.ReportSoon();
-        if (!_tracker.PendingRestart.IsEmpty && !_tracker.PendingRestart.SequenceEqual(pending))
-        {
-            node.Out.Event(EventCodes.RestartPending, $"mysqld has to be restarted to apply {string.Join(", ", _tracker.PendingRestart)}");
-        }
-
-        foreach (var problem in _tracker.Problems.Except(problems))
-        {
-            node.Out.Event(EventCodes.EffectFailed, $"changing a setting failed: {problem.Text}");
-        }
-
-        return true;
+        _tracker.Began(wanted);
+        _applying.Begin(effect, (result, failure) => Applied(wanted, result ?? SettingsResult.None, failure));
     }
 
     /// <summary>The controller wants to know whether this leader's mysqld would accept some settings.</summary>
     public void Requested(NodeId from, SettingsTrial ask)
     {
-        if (node.Raft?.Leader != from || node.Mysqld is not { State: MysqldState.Running, Status: not null } || _trials.Count >= MaxTrials)
+        if (node.Raft?.Leader != from || node.Mysqld is not { State: MysqldState.Running, Status: not null } || _trials >= MaxTrials)
         {
             node.Send(from, new SettingsTrialResult(
                 ask.Token,
@@ -180,9 +154,9 @@ internal sealed class SettingsReconciler(NodeContext node)
             return;
         }
 
-        var effect = new CheckSettings(node.Mysqld.NextId(), SettingValues.Ordered(ask.Set), SettingValues.Ordered(ask.All));
-        _trials[effect.Id] = (ask.Token, from);
-        node.Out.Begin(effect);
+        var effect = new CheckSettings(SettingValues.Ordered(ask.Set), SettingValues.Ordered(ask.All));
+        _trials++;
+        _ = node.Effects.Begin(effect, (result, failure) => Tried(from, ask, result ?? SettingsResult.None, failure));
     }
 
     public IEnumerable<Reason> Problems()
@@ -210,6 +184,41 @@ internal sealed class SettingsReconciler(NodeContext node)
         {
             yield return new Reason(RequestCodes.RestartPending, $"a restart of mysqld is pending for {string.Join(", ", pending)}");
         }
+    }
+
+    private void Applied(SettingsTaken wanted, SettingsResult result, Reason? failure)
+    {
+        var pending = _tracker.PendingRestart;
+        var problems = _tracker.Problems;
+        var retryAt = node.Now + (node.Timing.Lease * 10);
+        if (failure is null)
+        {
+            _tracker.Applied(wanted, result, node.Local.Settings.Begun, retryAt);
+        }
+        else
+        {
+            _tracker.Failed(failure, retryAt);
+        }
+
+        node.Reporter.ReportSoon();
+        if (!_tracker.PendingRestart.IsEmpty && !_tracker.PendingRestart.SequenceEqual(pending))
+        {
+            node.Out.Event(EventCodes.RestartPending, $"mysqld has to be restarted to apply {string.Join(", ", _tracker.PendingRestart)}");
+        }
+
+        foreach (var problem in _tracker.Problems.Except(problems))
+        {
+            node.Out.Event(EventCodes.EffectFailed, $"changing a setting failed: {problem.Text}");
+        }
+    }
+
+    private void Tried(NodeId from, SettingsTrial ask, SettingsResult result, Reason? failure)
+    {
+        _trials--;
+        var against = failure is null
+            ? result.NotTaken
+            : [new Reason(RequestCodes.NotTried, $"the leader could not try the settings: {failure.Text}")];
+        node.Send(from, new SettingsTrialResult(ask.Token, against, result.AtStartOnly));
     }
 
     private bool MayBeSet()

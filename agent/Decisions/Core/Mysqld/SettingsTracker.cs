@@ -9,10 +9,8 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class SettingsTracker
 {
-    private long _mysqldRun = -1;
     private long? _tried;
     private SettingsTaken? _done;
-    private (long Id, SettingsTaken Wanted)? _underWay;
 
     /// <summary>Settings that mysqld reads only when it starts, and that have changed since.</summary>
     public ImmutableArray<string> PendingRestart { get; private set; } = [];
@@ -26,22 +24,16 @@ internal sealed class SettingsTracker
     public long? Version => _done?.Version;
 
     /// <summary>After a restart of mysqld, settings that were changed at runtime are gone, and so are pending ones.</summary>
-    /// <param name="mysqldRun">A number that changes with each start of mysqld.</param>
-    public void ResetIfRestarted(long mysqldRun)
+    public void Reset()
     {
-        if (mysqldRun != _mysqldRun)
-        {
-            _mysqldRun = mysqldRun;
-            _tried = null;
-            _done = null;
-            _underWay = null;
-            PendingRestart = [];
-            Problems = [];
-            RetryAt = Instant.Never;
-        }
+        _tried = null;
+        _done = null;
+        PendingRestart = [];
+        Problems = [];
+        RetryAt = Instant.Never;
     }
 
-    public bool IsDue(SettingsTaken wanted, Instant now) => _underWay is null && (_tried != wanted.Version || now >= RetryAt);
+    public bool IsDue(SettingsTaken wanted, Instant now) => _tried != wanted.Version || now >= RetryAt;
 
     /// <summary>There was nothing to change.</summary>
     public void Done(SettingsTaken wanted)
@@ -53,35 +45,22 @@ internal sealed class SettingsTracker
         RetryAt = Instant.Never;
     }
 
-    public void Began(long id, SettingsTaken wanted)
+    public void Began(SettingsTaken wanted) => _tried = wanted.Version;
+
+    public void Failed(Reason failure, Instant retryAt)
     {
-        _underWay = (id, wanted);
-        _tried = wanted.Version;
+        Problems = [failure];
+        RetryAt = retryAt;
     }
 
-    /// <summary>Whether this effect was under way here.</summary>
-    public bool Ended(long id, EffectResult result, SettingsTaken begun, Instant retryAt)
+    /// <summary>A setting that mysqld reads only when it starts is pending if mysqld was started with another value.</summary>
+    public void Applied(SettingsTaken wanted, SettingsResult result, SettingsTaken begun, Instant retryAt)
     {
-        if (_underWay is not { } ended || ended.Id != id)
-        {
-            return false;
-        }
-
-        _underWay = null;
-        if (result.Failure is { } failure)
-        {
-            Problems = [failure];
-            RetryAt = retryAt;
-            return true;
-        }
-
-        // A setting that mysqld reads only when it starts is pending if mysqld was started with another value.
-        _done = ended.Wanted;
+        _done = wanted;
         PendingRestart =
-            [.. result.AtStartOnly.Where(k => ended.Wanted.Values.GetValueOrDefault(k) != begun.Values.GetValueOrDefault(k))
+            [.. result.AtStartOnly.Where(k => wanted.Values.GetValueOrDefault(k) != begun.Values.GetValueOrDefault(k))
                 .Order(StringComparer.Ordinal)];
         Problems = result.NotTaken;
         RetryAt = result.NotTaken.IsEmpty ? Instant.Never : retryAt;
-        return true;
     }
 }

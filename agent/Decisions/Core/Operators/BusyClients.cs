@@ -25,13 +25,7 @@ internal sealed class BusyClients(NodeContext node)
 
     public string? AtWorkOn(NodeId member) => member == node.Self ? AtWork : node.Reports.Of(member)?.AtWork;
 
-    public void LogEnded(string why)
-    {
-        foreach (var session in _sessions)
-        {
-            node.Out.Event(EventCodes.SessionEnded, $"{session}: ended, because {why}");
-        }
-    }
+    public void LogEnded(string why) => node.Out.SessionsEnded(_sessions, why);
 
     /// <summary>Whether the request waits for the target's clients. It is handled again when they are done or time is up.</summary>
     public bool Delays(NodeId from, ForwardedRequest ask, NodeId target)

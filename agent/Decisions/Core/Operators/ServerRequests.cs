@@ -9,8 +9,6 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class ServerRequests(NodeContext node)
 {
-    private readonly Dictionary<long, (NodeId From, ForwardedRequest Ask)> _underWay = []; // by effect
-
     /// <summary>An operator's request arrived at this node.</summary>
     public void Called(OperatorCalled call, ServerRequest request)
     {
@@ -56,22 +54,8 @@ internal sealed class ServerRequests(NodeContext node)
             return;
         }
 
-        var effect = new RunRequest(node.Mysqld.NextId(), request);
-        _underWay[effect.Id] = (from, ask);
-        node.Out.Begin(effect);
-    }
-
-    /// <summary>Whether this result is that of <see cref="RunRequest"/>.</summary>
-    public bool Ended(EffectDone done)
-    {
-        if (!_underWay.Remove(done.Id, out var asked))
-        {
-            return false;
-        }
-
-        Answer(asked.From, asked.Ask, done.Result.Answer ?? new OperatorAnswer(
-            OperatorOutcome.Unknown, done.Result.Failure ?? new Reason(RequestCodes.TimedOut, "the server did not answer in time")));
-        return true;
+        _ = node.Effects.Begin(new RunRequest(request), (answer, failure) => Answer(from, ask, answer ?? new OperatorAnswer(
+            OperatorOutcome.Unknown, failure ?? new Reason(RequestCodes.TimedOut, "the server did not answer in time"))));
     }
 
     private Reason? Obstacle(NodeId? destination) =>
@@ -115,7 +99,7 @@ internal sealed class ServerRequests(NodeContext node)
                 : OperatorRequestHandler.Refused(ReasonCodes.MysqldDown, "the mysqld of this node does not run");
         }
 
-        if (!node.State.IsOpenFor(node.Self, epoch) || node.Mysqld.Role != MysqldRole.Leading || node.Effects.MarkerAcknowledged != epoch)
+        if (!node.State.IsOpenFor(node.Self, epoch) || node.Mysqld.Role != MysqldRole.Leading || node.Results.MarkerAcknowledged != epoch)
         {
             return OperatorRequestHandler.Refused(ReasonCodes.NoLeader, "the leader is changing; try again");
         }

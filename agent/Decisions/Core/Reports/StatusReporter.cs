@@ -67,7 +67,7 @@ internal sealed class StatusReporter(NodeContext node)
     {
         var mysqld = node.Mysqld;
         var local = node.Local;
-        var effects = node.Effects;
+        var effects = node.Results;
         var host = node.Host;
         return new MemberReport
         {
@@ -208,7 +208,7 @@ internal sealed class StatusReporter(NodeContext node)
             yield return new Reason(ReasonCodes.DiffersFromLeader, difference);
         }
 
-        if (node.Mysqld.Role == MysqldRole.Following && node.Effects.IsCatchingUp)
+        if (node.Mysqld.Role == MysqldRole.Following && node.Results.IsCatchingUp)
         {
             yield return new Reason(
                 ReasonCodes.CatchingUp, "this node does not yet have everything that the leader had when it began to follow");

@@ -13,7 +13,7 @@ internal sealed class StandbyDriver(NodeContext node)
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(25);
 
     private readonly LeaderReadiness _leader = new(node);
-    private (RunStandbyStep Effect, StandbyInput Input)? _step;
+    private readonly EffectSlot _stepping = new(node.Effects);
     private (NodeId From, ForwardedRequest Ask, Instant Since)? _caller;
     private StandbyCall? _call;
     private OperatorAnswer? _answer;
@@ -106,7 +106,7 @@ internal sealed class StandbyDriver(NodeContext node)
         }
 
         Remember();
-        var isIdle = _proposed is null && _step is null && !(_hasFailed && node.Now < _next);
+        var isIdle = _proposed is null && !_stepping.IsBusy && !(_hasFailed && node.Now < _next);
         if (isIdle && _leader.IsReady && IsInUse && !StandbyGate.IsBehind(node.State, node.Local))
         {
             var input = Observe();
@@ -124,16 +124,8 @@ internal sealed class StandbyDriver(NodeContext node)
         return true;
     }
 
-    /// <summary>Whether this result is that of <see cref="RunStandbyStep"/>.</summary>
-    public bool Ended(EffectDone done)
+    private void Ended(RunStandbyStep effect, StandbyInput input, StandbyResult result)
     {
-        if (_step is not var (effect, input) || effect.Id != done.Id)
-        {
-            return false;
-        }
-
-        var result = done.Result.Standby ?? new StandbyResult { Problem = done.Result.Failure?.Text };
-        _step = null;
         _next = node.Now + Every;
         _hasFailed = result.Problem is not null;
         if (result.Turn is { } turn)
@@ -153,8 +145,6 @@ internal sealed class StandbyDriver(NodeContext node)
             Note(result, input.Record.Phase);
             Make(StandbyPolicy.After(input, effect.Step, result), input);
         }
-
-        return true;
     }
 
     private void Remember()
@@ -210,9 +200,8 @@ internal sealed class StandbyDriver(NodeContext node)
         }
         else if (move.Step is { } step && MayRun(step) && (!move.IsRoutine || node.Now >= _next))
         {
-            var effect = new RunStandbyStep(node.Mysqld.NextId(), node.CurrentEpoch, step, input.Record, move.Turn ?? input.Newest);
-            _step = (effect, input);
-            node.Out.Begin(effect);
+            var effect = new RunStandbyStep(node.CurrentEpoch, step, input.Record, move.Turn ?? input.Newest);
+            _stepping.Begin(effect, (result, failure) => Ended(effect, input, result ?? new StandbyResult { Problem = failure?.Text }));
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class TurnWatch(NodeContext node)
     /// <summary>It is shorter than the silence after which a standby takes the turn.</summary>
     private static readonly TimeSpan Valid = TimeSpan.FromSeconds(5);
 
-    private ReadTurn? _reading;
+    private readonly EffectSlot _reading = new(node.Effects);
     private Instant? _begun;
     private Instant _majorityAt = Instant.Zero;
     private Instant _isolatedAt = Instant.Zero;
@@ -38,7 +38,7 @@ internal sealed class TurnWatch(NodeContext node)
 
     public Instant NextDeadline => IsIdle && Due > node.Now ? Due : Instant.Never;
 
-    private bool IsIdle => node.Options.BackupsConfigured == true && node.State.Current is not null && _reading is null;
+    private bool IsIdle => node.Options.BackupsConfigured == true && node.State.Current is not null && !_reading.IsBusy;
 
     private Instant Due => _begun is { } begun ? begun + Interval : Instant.Zero;
 
@@ -69,9 +69,8 @@ internal sealed class TurnWatch(NodeContext node)
 
         var record = StandbyGate.RecordOf(node.State);
         var known = Seen?.Number >= record.Turn.Number ? Seen : null;
-        _reading = new ReadTurn(node.Mysqld.NextId(), record.Root, known);
         _begun = node.Now;
-        node.Out.Begin(_reading);
+        _reading.Begin(new ReadTurn(record.Root, known), Ended);
     }
 
     public void Saw(Turn turn)
@@ -83,29 +82,22 @@ internal sealed class TurnWatch(NodeContext node)
         }
     }
 
-    /// <summary>Whether this result is that of <see cref="ReadTurn"/>.</summary>
-    public bool Ended(EffectDone done)
+    private void Ended(StandbyResult? result, Reason? failure)
     {
-        if (_reading?.Id != done.Id)
-        {
-            return false;
-        }
-
-        _reading = null;
-        Failure = done.Result.Failure?.Text ?? done.Result.Standby?.Problem;
-        if (done.Result.Standby?.Turn is { } turn)
+        Failure = failure?.Text ?? result?.Problem;
+        if (result?.Turn is { } turn)
         {
             Saw(turn);
             _failingSince = null;
             KeepsFailing = false;
             _checkedUntil = _begun!.Value + Valid;
-            return true;
+            return;
         }
 
         var begun = _begun!.Value;
         _failingSince ??= begun >= _isolatedAt ? begun : null;
         KeepsFailing = _failingSince is { } since && begun - since >= (Seen is null ? CutOffAtStart : CutOff);
-        if (done.Result.Standby is { IsUnreadable: true })
+        if (result is { IsUnreadable: true })
         {
             _checkedUntil = Instant.Zero;
         }
@@ -113,8 +105,6 @@ internal sealed class TurnWatch(NodeContext node)
         {
             _checkedUntil = begun + (ReadTurn.Timeout * 2) + Valid;
         }
-
-        return true;
     }
 
     /// <summary>A failure while the node was frozen, or cut off from its own cluster, says nothing about the time after that.</summary>

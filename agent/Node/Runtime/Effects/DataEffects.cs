@@ -70,7 +70,7 @@ internal sealed class DataEffects(
     {
         var held = BinlogHeld.Read(Directory);
         return held.Refusal is null
-            ? new EffectResult { Set = held.Transactions.Union(read.Began), ServerUuid = held.ServerUuid }
+            ? read.Returns(new ServerAtRest(held.ServerUuid, held.Transactions.Union(read.Began)))
             : EffectResults.Failed(ReasonCodes.LogUnread, $"this node's transactions are known only when its mysqld runs: {held.Refusal}");
     }
 
@@ -85,7 +85,7 @@ internal sealed class DataEffects(
         {
             case RewindOutcome.Cut cut:
                 EffectLog.Archived(logger, cut.Transactions.ToString(), cut.Archive);
-                return new EffectResult { Archived = new ArchivedTail(self, cut.Transactions, cut.Archive, now) };
+                return rewind.Returns(new ArchivedTail(self, cut.Transactions, cut.Archive, now));
             case RewindOutcome.Refused refused:
                 return EffectResults.Failed(ReasonCodes.NotRewound, refused.Sentence);
             default:
@@ -109,10 +109,10 @@ internal sealed class DataEffects(
             // The logs are copied while mysqld is down, so that they do not change meanwhile.
             await host.KillExpectedlyAsync();
             archived = await ArchiveAsync(reseed.Extra);
-            var again = await host.StartAsync();
+            var (again, _) = await host.StartAsync();
             if (!again.Ok || host.Server is not { } fresh)
             {
-                return again with { Archived = archived };
+                return reseed.Returns(new CloneResult(archived), again);
             }
 
             server = fresh;
@@ -136,7 +136,7 @@ internal sealed class DataEffects(
 
         if (problem is null)
         {
-            return new EffectResult { Archived = archived };
+            return reseed.Returns(new CloneResult(archived));
         }
 
         if (running is not null)
@@ -153,11 +153,8 @@ internal sealed class DataEffects(
         // If the directory is marked as incomplete, it is never served and has to be created again. If it could not be marked, or the clone
         // was refused before, the old data is unchanged.
         var lost = DataDirectory.Inspect(Directory) == DataDirectoryState.HalfInitialised;
-        return EffectResults.Failed(ReasonCodes.CloneFailed, $"clone from {reseed.Donor.Address.Host} failed: {problem}") with
-        {
-            DataLost = lost,
-            Archived = archived,
-        };
+        var failed = EffectResults.Failed(ReasonCodes.CloneFailed, $"clone from {reseed.Donor.Address.Host} failed: {problem}");
+        return reseed.Returns(new CloneResult(archived, lost), failed);
     }
 
     /// <summary>I5: copies the logs with these transactions to the archive. Null: there are none.</summary>
@@ -192,7 +189,7 @@ internal sealed class DataEffects(
 
         var archived = await ArchiveAsync(Logged().Minus(discard.Keep));
         DataDirectory.MarkIncomplete(Directory);
-        return new EffectResult { Archived = archived };
+        return discard.Returns(archived);
     }
 
     /// <summary>R26. The lost writes are archived only from data that has them.</summary>
@@ -207,7 +204,7 @@ internal sealed class DataEffects(
 
         var archived = Staged.Has(install.Mark) ? await ArchiveAsync(install.Lost.Common(Logged())) : null;
         Staged.Install(install.Mark);
-        return new EffectResult { Archived = archived };
+        return install.Returns(archived);
     }
 
     /// <summary>Kills the mysqld that receives a clone, if there is one. The clone then fails as after a crash of that process.</summary>

@@ -169,12 +169,12 @@ internal sealed class EffectRunner : IAsyncDisposable
             catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException or InvalidOperationException
                 or OperationCanceledException)
             {
-                result = EffectResults.Failed(ReasonCodes.EffectFailed, e.Message) with { DataLost = effect is RepairTables };
+                result = Interrupted(effect, ReasonCodes.EffectFailed, e);
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
                 EffectLog.Broke(_logger, effect.GetType().Name, e);
-                result = EffectResults.Failed(ReasonCodes.EffectBroke, e.Message) with { DataLost = effect is RepairTables };
+                result = Interrupted(effect, ReasonCodes.EffectBroke, e);
             }
 
             _loop.PostOrWait(new EffectDone(effect.Id, result));
@@ -206,6 +206,13 @@ internal sealed class EffectRunner : IAsyncDisposable
         await ProxyAnswers.DisposeAsync();
     }
 
+    /// <summary>A repair may have changed rows before.</summary>
+    private static EffectResult Interrupted(Effect effect, ReasonCode code, Exception cause)
+    {
+        var failed = EffectResults.Failed(code, cause.Message);
+        return effect is RepairTables repair ? repair.Returns(new RepairResult(IsIncomplete: true), failed) : failed;
+    }
+
     private async Task<EffectResult> DoAsync(Effect effect, Task kept, CancellationToken leads, CancellationToken life)
     {
         if (effect is InitialiseData or DiscardData or CloseData or ReadOwnLog or RewindBinlog or PurgeLogs { Stopped: true }
@@ -221,10 +228,10 @@ internal sealed class EffectRunner : IAsyncDisposable
                 return await _data.InitialiseAsync(initialise);
             case DiscardData discard:
                 return await _data.DiscardAsync(discard);
-            case RunRequest { Request: CompareRequest compare }:
-                return new EffectResult { Answer = await Verifier.Requested.AnswerAsync(compare, _host.AgentEnded) };
+            case RunRequest { Request: CompareRequest compare } asked:
+                return asked.Returns(await Verifier.Requested.AnswerAsync(compare, _host.AgentEnded));
             case ReadTurn turn:
-                return new EffectResult { Standby = await Standby.ReadTurnAsync(turn.Root, turn.Known, ReadTurn.Timeout) };
+                return turn.Returns(await Standby.ReadTurnAsync(turn.Root, turn.Known, ReadTurn.Timeout));
             case InstallCopy install:
                 Verifier.DataReplaced(byClone: false);
                 return await _data.InstallAsync(install);
@@ -235,20 +242,20 @@ internal sealed class EffectRunner : IAsyncDisposable
             case RewindBinlog rewind:
                 return await _data.RewindAsync(rewind);
             case PurgeLogs { Stopped: true } purge:
-                return new EffectResult { Freed = await FreeDiskAsync(purge.Had), Set = BinlogPurge.Committed(_options.MysqldDirectory) };
-            case StartMysqld:
+                return purge.Returns(new PurgeResult(await FreeDiskAsync(purge.Had), BinlogPurge.Committed(_options.MysqldDirectory)));
+            case StartMysqld start:
                 DiskWatch.RequireRoom(_options.Data); // an agent that has just started may not have detected a full disk yet
-                var started = await _host.StartAsync();
-                await Verifier.StartedAsync(started.EndedInStart);
-                return started;
+                var (started, endedByItself) = await _host.StartAsync();
+                await Verifier.StartedAsync(endedByItself);
+                return start.Returns(new StartResult(endedByItself), started);
             case MeasureReach measure:
                 return await MeasureAsync(measure);
             case ReadRelayLog read:
                 var extract = RelayLogExtract.Read(_options.MysqldDirectory, read.Wanted, LastCommits.MostBytes);
-                return new EffectResult { Set = extract.Set, Events = extract.Events };
+                return read.Returns(new RelayLogPiece(extract.Set, extract.Events));
             case ReadErrants read:
                 var found = _host.Errants.Read(read.Errant, life);
-                return new EffectResult { Ends = found.Ends, Set = found.Data, NotFound = found.NotFound };
+                return read.Returns(new ErrantsRead(found.Data, found.NotFound, found.Ends));
         }
 
         await _host.Adopted;
@@ -277,19 +284,21 @@ internal sealed class EffectRunner : IAsyncDisposable
     private async Task<EffectResult> DoOnServerAsync(
         LocalServer server, Effect effect, Task kept, CancellationToken leads, CancellationToken life)
     {
-        var step = effect is RunRequest { Request: LinkRequest check }
-            ? new RunLinkStep(0, 0, LinkStep.Enrol, null, check)
-            : effect as RunLinkStep;
-        if (step is not null)
+        if (effect is RunRequest { Request: LinkRequest check } asked)
+        {
+            return asked.Returns((await _link.RunAsync(server, LinkStep.Enrol, null, check, leads, life)).Answer);
+        }
+
+        if (effect is RunLinkStep step)
         {
             var done = await _link.RunAsync(server, step.Step, step.Link, step.Request, leads, life);
             var failure = done.Answer is { Outcome: not OperatorOutcome.Done } refused ? refused.Reason : null;
-            return new EffectResult { Link = done.Link, LinkProgress = done.Progress, Answer = done.Answer, Failure = failure };
+            return step.Returns(new LinkStepResult(done.Link, done.Progress, done.Answer), new EffectResult { Failure = failure });
         }
 
         if (effect is RunStandbyStep standby)
         {
-            return new EffectResult { Standby = await Standby.RunAsync(server, standby.Step, standby.Record, standby.Turn, leads) };
+            return standby.Returns(await Standby.RunAsync(server, standby.Step, standby.Record, standby.Turn, leads));
         }
 
         if (effect is PromoteServer)
@@ -298,10 +307,12 @@ internal sealed class EffectRunner : IAsyncDisposable
             _ = Task.Run(() => ProxyAnswers.Evidence.Keep(always: true), CancellationToken.None);
         }
 
-        var archived = effect is DropRelayLog drop ? await ArchiveOnceAsync(drop.Extra) : null;
-        return effect is ReseedServer reseed
-            ? await ReseedAsync(server, reseed)
-            : await _server.DoAsync(server, effect, kept, life) with { Archived = archived };
+        return effect switch
+        {
+            ReseedServer reseed => await ReseedAsync(server, reseed),
+            DropRelayLog drop => drop.Returns(await ArchiveOnceAsync(drop.Extra), await _server.DoAsync(server, effect, kept, life)),
+            _ => await _server.DoAsync(server, effect, kept, life),
+        };
     }
 
     /// <summary>The deletion of a relay log is repeated for as long as the applier rolls back.</summary>
@@ -361,6 +372,6 @@ internal sealed class EffectRunner : IAsyncDisposable
         var answers = await Task.WhenAll(measure.Others.Select(async other =>
             (other.Id, Reached: await Greeting.WaitAsync(
                 _options.Listen, other.Address.Host, other.Address.MysqlPort, measure.Deadline, _host.AgentEnded))));
-        return new EffectResult { Reached = [.. answers.Where(a => a.Reached).Select(a => a.Id)] };
+        return measure.Returns([.. answers.Where(a => a.Reached).Select(a => a.Id)]);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(10);
     private readonly NewNames _behind = new();
 
-    public async Task<EffectResult> FindUsersAsync(LocalServer server, CancellationToken life)
+    public async Task<EffectResult> FindUsersAsync(LocalServer server, FindRoomUsers find, CancellationToken life)
     {
         var outcome = await server.DiskUsersAsync(Within(options.Timing.Lease * 2, life));
         if (outcome is not Outcome<ImmutableArray<DiskUser>>.Done { Value: var users })
@@ -41,7 +41,7 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
 
         var fast = users.Any(IsCertain) ? [] : await FastWriters.AmongAsync(users, WrittenBy, life);
         var found = users.Select(user => UserOf(user, writesFast: fast.Contains(user.Session.Id)));
-        return new EffectResult { Room = new RoomUse(DiskWatch.Measure(options.Data).Free, [.. found]) };
+        return find.Returns(new RoomUse(DiskWatch.Measure(options.Data).Free, [.. found]));
     }
 
     public async Task<EffectResult> EndAsync(LocalServer server, RoomRemedy remedy, CancellationToken life)
@@ -70,7 +70,7 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
                 NameReaders(readers, ended: isScarce);
             }
 
-            return Of(outcome) with { Freed = logs.Bytes - BinlogSizes.Read(options.MysqldDirectory).Bytes };
+            return purge.Returns(new PurgeResult(logs.Bytes - BinlogSizes.Read(options.MysqldDirectory).Bytes), Of(outcome));
         }
 
         return purge.Rotate && logs.LastBytes >= WorthRotating

@@ -38,30 +38,30 @@ internal sealed class ServerEffects(
     public async Task<EffectResult> DoAsync(LocalServer server, Effect effect, Task kept, CancellationToken life) => effect switch
     {
         ProbeMysqld probe => await ProbeAsync(server, probe, life),
-        StopReceiving => await PromiseAsync(server, life),
+        StopReceiving stop => await PromiseAsync(server, stop, life),
         ReceiveCommits commits => await ReceiveAsync(server, commits, life),
         FollowSource follow => await FollowAsync(server, follow, life),
-        AwaitApplied wait => await AwaitAppliedAsync(server, wait.Set, life),
+        AwaitApplied wait => await AwaitAppliedAsync(server, wait, life),
         PromoteServer promote => await PromoteAsync(server, promote, kept, life),
         DemoteServer demote => await DemoteAsync(server, demote, life),
         DropRelayLog => await WithStatusAsync(server, await PatientlyAsync(server, Lease * 5, server.DropRelayLogAsync, life), life),
         StartApplier => await StartApplierAsync(server, life),
         RepairTables repair => await RepairAsync(server, repair, life),
         ProbeClients clients => await ClientsAsync(server, clients, life),
-        FreeApplier free => await FreeAsync(server, free.Ends, life),
+        FreeApplier free => await FreeAsync(server, free, life),
         ForgetSource => await WithStatusAsync(server, await server.ForgetSourceAsync(Within(Lease * 2, life)), life),
         RequireAcks require => await WithStatusAsync(server, await server.RearmAsync(require.Count, Within(Lease * 2, life)), life),
         DelayCommits delay => Of(await server.DelayCommitsAsync(
             Math.Max(delay.Microseconds, setup.OwnCommitDelay ?? delay.Usual), Within(Lease * 5, life))),
         HoldAccountStatements hold => Hold(server, hold.Mode),
         PurgeLogs purge => await _room.PurgeAsync(server, purge, life),
-        FindRoomUsers => await _room.FindUsersAsync(server, life),
+        FindRoomUsers find => await _room.FindUsersAsync(server, find, life),
         EndClients end => await _room.EndAsync(server, end.Remedy, life),
         SetAccess set => await SetAccessAsync(server, set.Access, life),
         WriteMarker marker => Of(await server.MarkerAsync(marker.Epoch, life)),
         OpenServerToClients => await OpenAsync(server, life),
         EnableEvents => Of(await server.EnableEventsAsync(life)),
-        RunRequest asked => await RequestedAsync(server, asked.Request, life),
+        RunRequest asked => await RequestedAsync(server, asked, life),
         CommitErrants order => await ImportAsync(server, order, life),
         PassKnownEnd pass => await PassKnownEndAsync(server, pass, life),
         ApplySettings apply => await _settings.ApplyAsync(server, apply, life),
@@ -114,16 +114,17 @@ internal sealed class ServerEffects(
             backups.RequestCopy();
         }
 
-        return await WithStatusAsync(server, outcome, life) with { DataLost = hasChanged && outcome is not Outcome<Nothing>.Done };
+        var result = await WithStatusAsync(server, outcome, life);
+        return repair.Returns(new RepairResult(IsIncomplete: hasChanged && !result.Ok), result);
     }
 
-    private async Task<EffectResult> PromiseAsync(LocalServer server, CancellationToken life)
+    private async Task<EffectResult> PromiseAsync(LocalServer server, StopReceiving stop, CancellationToken life)
     {
         _ = Task.Run(() => ShortenLogAsync(server, life), life);
         // A receiver that is connecting stops only after that attempt. The status queries notice a mysqld that hangs sooner.
         var outcome = await PatientlyAsync(server, options.Timing.HungTimeout, server.PromiseAsync, life);
         return outcome is Outcome<GtidSet>.Done done
-            ? await StatusAsync(server, life) with { Set = done.Value, Failure = null }
+            ? stop.Returns(done.Value, await StatusAsync(server, life) with { Failure = null })
             : Of(outcome);
     }
 
@@ -153,7 +154,7 @@ internal sealed class ServerEffects(
         };
         var outcome = await PatientlyAsync(server, Lease * 5, limit => server.FollowAsync(order, limit), life);
         var result = await WithStatusAsync(server, outcome, life);
-        return outcome is Outcome<Following>.Done { Value.Lost: { IsEmpty: false } lost } ? result with { Set = lost } : result;
+        return outcome is Outcome<Following>.Done { Value.Lost: { IsEmpty: false } lost } ? follow.Returns(lost, result) : result;
     }
 
     private async Task<EffectResult> ReceiveAsync(LocalServer server, ReceiveCommits commits, CancellationToken life)
@@ -169,10 +170,10 @@ internal sealed class ServerEffects(
         return await WithStatusAsync(server, outcome, life);
     }
 
-    private async Task<EffectResult> AwaitAppliedAsync(LocalServer server, GtidSet set, CancellationToken life)
+    private async Task<EffectResult> AwaitAppliedAsync(LocalServer server, AwaitApplied wait, CancellationToken life)
     {
-        var outcome = await server.AwaitAppliedAsync(set, options.Timing.Heartbeat, Within(Lease * 2, life));
-        return outcome is Outcome<bool>.Done { Value: true } ? new EffectResult { Set = set } : Of(outcome);
+        var outcome = await server.AwaitAppliedAsync(wait.Set, options.Timing.Heartbeat, Within(Lease * 2, life));
+        return outcome is Outcome<bool>.Done { Value: true } ? wait.Returns(wait.Set) : Of(outcome);
     }
 
     private async Task<EffectResult> PromoteAsync(LocalServer server, PromoteServer promote, Task kept, CancellationToken life)
@@ -198,7 +199,7 @@ internal sealed class ServerEffects(
 
         // No status query follows, because clients wait, and the promotion has read the result back.
         return outcome is Outcome<Promoted>.Done done
-            ? new EffectResult { Set = done.Value.First, ClosedToClients = setsAside }
+            ? promote.Returns(new PromoteResult(done.Value.First, setsAside))
             : await WithStatusAsync(server, outcome, life);
     }
 
@@ -216,7 +217,7 @@ internal sealed class ServerEffects(
             server, demote.Deadline, limit => server.DemoteAsync(Timeout.InfiniteTimeSpan, options.Timing.LongStatement, limit), life);
         // No status query follows, because the next leader waits for the set.
         return outcome is Outcome<Demoted>.Done { Value: var done }
-            ? new EffectResult { Set = done.Final, Sessions = [.. done.Ended.Select(SessionOf)] }
+            ? demote.Returns(new DemoteResult(done.Final, [.. done.Ended.Select(SessionOf)]))
             : Of(outcome);
     }
 
@@ -241,39 +242,38 @@ internal sealed class ServerEffects(
         return new EffectResult();
     }
 
-    private async Task<EffectResult> RequestedAsync(LocalServer server, ServerRequest request, CancellationToken life)
+    private async Task<EffectResult> RequestedAsync(LocalServer server, RunRequest asked, CancellationToken life)
     {
+        var request = asked.Request;
         if (request is BackupRequest or ListBackupsRequest or KeepKeyRequest or VerifyBackupsRequest)
         {
-            return new EffectResult { Answer = await backups.AnswerAsync(request, Within(RequestTimeout, life)) };
+            return asked.Returns(await backups.AnswerAsync(request, Within(RequestTimeout, life)));
         }
 
         var outcome = await server.HandleAsync(request, setup.WantedAccounts(loop), Within(RequestTimeout, life));
         return outcome switch
         {
             Outcome<OperatorAnswer>.Done { Value.Rotation: not null } done =>
-                new EffectResult { Answer = await NotesUpkeep.SpreadAsync(done.Value, loop, life) },
+                asked.Returns(await NotesUpkeep.SpreadAsync(done.Value, loop, life)),
             Outcome<OperatorAnswer>.Done { Value.ToolLogins: not null } done =>
-                new EffectResult { Answer = await ToolSessionUpkeep.AwaitAsync(done.Value, loop, life) },
-            Outcome<OperatorAnswer>.Done done => new EffectResult { Answer = done.Value },
+                asked.Returns(await ToolSessionUpkeep.AwaitAsync(done.Value, loop, life)),
+            Outcome<OperatorAnswer>.Done done => asked.Returns(done.Value),
             Outcome<OperatorAnswer>.Refused or Outcome<OperatorAnswer>.Failed =>
-                new EffectResult { Answer = new OperatorAnswer(OperatorOutcome.Refused, Of(outcome).Failure!) },
+                asked.Returns(new OperatorAnswer(OperatorOutcome.Refused, Of(outcome).Failure!)),
             _ => Of(outcome),
         };
     }
 
-    private async Task<EffectResult> FreeAsync(LocalServer server, bool ends, CancellationToken life)
+    private async Task<EffectResult> FreeAsync(LocalServer server, FreeApplier free, CancellationToken life)
     {
         // The search times out before the effect does, so that a long search is not repeated for ever.
         var search = Within(Lease * 4, life);
         var outcome = await server.FreeApplierAsync(
-            ends, (branches, enough) => ErrantLog.Prepared(options.MysqldDirectory, branches, enough, search), Within(Lease * 6, life));
+            free.Ends, (branches, enough) => ErrantLog.Prepared(options.MysqldDirectory, branches, enough, search),
+            Within(Lease * 6, life));
         return outcome is Outcome<LockHolders>.Done { Value: var found }
-            ? new EffectResult
-            {
-                Sessions = [.. found.Sessions.Select(SessionOf), .. found.Branches.Select(xid => ClientSession.OfPrepared(xid, 0))],
-                UnknownHolder = found.Unknown,
-            }
+            ? free.Returns(new ApplierBlockers(
+                [.. found.Sessions.Select(SessionOf), .. found.Branches.Select(xid => ClientSession.OfPrepared(xid, 0))], found.Unknown))
             : Of(outcome);
     }
 
@@ -282,19 +282,19 @@ internal sealed class ServerEffects(
         bool IsEnded(ServerSession session) => clients.Ends && clients.Grace.WaitsFor(SessionOf(session));
         var outcome = await server.ClientsAtWorkAsync(options.Timing.LongStatement, IsEnded, Within(Lease * 2, life));
         await verifier.ReadAlteredTablesAsync(life);
-        return outcome is Outcome<ClientsAtWork>.Done { Value: var found }
-            ? new EffectResult
-            {
-                // Appliers and prepared transactions are never ended, so a forced switchover goes on in spite of them.
-                Sessions =
-                [
-                    .. found.Sessions.Select(SessionOf),
-                    .. found.Appliers.Where(_ => !clients.Ends).Select(SessionOf),
-                    .. found.Prepared.Where(_ => !clients.Ends).Select(b => ClientSession.OfPrepared(b.Xid, b.Milliseconds)),
-                ],
-                Commit = found.Commit is { } commit ? new LargeCommit(SessionOf(commit.Session), commit.Rows) : null,
-            }
-            : Of(outcome);
+        if (outcome is not Outcome<ClientsAtWork>.Done { Value: var found })
+        {
+            return Of(outcome);
+        }
+
+        // Appliers and prepared transactions are never ended, so a forced switchover goes on in spite of them.
+        return clients.Returns(new ClientsFound(
+            [
+                .. found.Sessions.Select(SessionOf),
+                .. found.Appliers.Where(_ => !clients.Ends).Select(SessionOf),
+                .. found.Prepared.Where(_ => !clients.Ends).Select(b => ClientSession.OfPrepared(b.Xid, b.Milliseconds)),
+            ],
+            found.Commit is { } commit ? new LargeCommit(SessionOf(commit.Session), commit.Rows) : null));
     }
 
     private static async Task<EffectResult> ImportAsync(LocalServer server, CommitErrants order, CancellationToken life)

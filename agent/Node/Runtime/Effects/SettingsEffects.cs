@@ -33,7 +33,7 @@ internal sealed class SettingsEffects(MysqldSetup setup)
                 : v.Value is null ? null : SettingRules.CheckLimits(v.Key, v.Value))).ToLookup(v => v.Against is null);
         var outcome = await server.ApplySettingsAsync(
             values[true].ToDictionary(v => v.Key, v => v.Value), ServerCalls.Within(SetTimeout, life));
-        return ResultOf(outcome, values[false].Select(v => v.Against!));
+        return apply.Returns(ResultOf(outcome, values[false].Select(v => v.Against!)), EffectResults.Of(outcome));
     }
 
     public async Task<EffectResult> CheckAsync(LocalServer server, CheckSettings check, CancellationToken life)
@@ -53,29 +53,30 @@ internal sealed class SettingsEffects(MysqldSetup setup)
             }
         }
 
-        var asked = good.Count == 0 && against.Count > 0
-            ? new EffectResult()
-            : ResultOf(await server.CheckSettingsAsync(good, ServerCalls.Within(CheckTimeout, life)), [], given: good);
-        var result = asked with { NotTaken = [.. against, .. asked.NotTaken] };
-        if (!result.Ok || !result.NotTaken.IsEmpty)
+        if (good.Count == 0 && against.Count > 0)
         {
-            return result;
+            return check.Returns(new SettingsResult([], [.. against]));
+        }
+
+        var outcome = await server.CheckSettingsAsync(good, ServerCalls.Within(CheckTimeout, life));
+        var asked = ResultOf(outcome, [], given: good);
+        if (asked is not { NotTaken.IsEmpty: true } || against.Count > 0)
+        {
+            var all = asked is null ? null : asked with { NotTaken = [.. against, .. asked.NotTaken] };
+            return check.Returns(all, EffectResults.Of(outcome));
         }
 
         // mysqld's program checks what a running server cannot: settings that need a restart, and combinations.
         var wrong = await SettingsCheck.RunAsync(setup.Options, check.All, ServerCalls.Within(CheckTimeout, life));
-        return result with { NotTaken = [.. wrong.Select(w => new Reason(RequestCodes.BadValue, w))] };
+        return check.Returns(asked with { NotTaken = [.. wrong.Select(w => new Reason(RequestCodes.BadValue, w))] });
     }
 
-    private static EffectResult ResultOf(
+    private static SettingsResult? ResultOf(
         Outcome<SettingsOutcome> outcome, IEnumerable<Reason> besides, Dictionary<string, string>? given = null) =>
         outcome is Outcome<SettingsOutcome>.Done { Value: var done }
-            ? new EffectResult
-            {
-                AtStartOnly = done.AtStartOnly,
-                NotTaken = [.. done.NotTaken.Select(n => NotTaken(n.Key, n.Value, given?.GetValueOrDefault(n.Key))), .. besides],
-            }
-            : EffectResults.Of(outcome);
+            ? new SettingsResult(
+                done.AtStartOnly, [.. done.NotTaken.Select(n => NotTaken(n.Key, n.Value, given?.GetValueOrDefault(n.Key))), .. besides])
+            : null;
 
     /// <summary>Not every message of a server names the value, so it is added.</summary>
     private static Reason NotTaken(string name, string why, string? value)

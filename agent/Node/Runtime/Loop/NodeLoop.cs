@@ -184,7 +184,7 @@ internal sealed class NodeLoop : IRingReceiver
                 {
                     // Its lease is no longer renewed, so mysqld is killed now.
                     Effects!.Leading.Ends(EndedByFullDisk ? LeaderEnd.DiskFull : LeaderEnd.Fenced, BootClock.Now);
-                    Effects.Begin(new KillMysqld(0, new Reason(ReasonCodes.NoMemory, "its agent cannot write its state to disk")));
+                    Effects.Begin(new KillMysqld(new Reason(ReasonCodes.NoMemory, "its agent cannot write its state to disk")));
                     Proxies!.TellEnd();
                 }
 

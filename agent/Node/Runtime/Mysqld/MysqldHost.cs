@@ -117,7 +117,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     }
 
     /// <summary>Done when mysqld answers, its effects lock is taken, and it is prepared for writes.</summary>
-    public async Task<EffectResult> StartAsync()
+    public async Task<(EffectResult Result, bool EndedByItself)> StartAsync()
     {
         if (_starting is null)
         {
@@ -138,7 +138,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             {
                 running.Kill();
                 _ = await running.Exited;
-                return failure;
+                return (failure, false);
             }
 
             if (!File.Exists(options.ClientFile))
@@ -148,11 +148,11 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
             ClientFile.Write(options.ElectionFile, setup.Accounts.Election);
             var seen = await probe.ProbeAsync(server, running.Pid, ServerCalls.Within(StartTimeout, _ended.Token));
-            return seen with { MysqldPid = running.Pid };
+            return (seen with { MysqldPid = running.Pid }, false);
         }
         catch (SupervisionException e) when (e.Error == SupervisionError.ExitedDuringStart && !_startUnwanted)
         {
-            return EffectResults.Failed(ReasonCodes.EffectFailed, e.Message) with { EndedInStart = true };
+            return (EffectResults.Failed(ReasonCodes.EffectFailed, e.Message), true);
         }
         catch (OperationCanceledException) when (_startUnwanted)
         {
@@ -162,7 +162,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
                 _ = await unwanted.Exited;
             }
 
-            return EffectResults.Failed(ReasonCodes.Killed, "mysqld was killed during startup");
+            return (EffectResults.Failed(ReasonCodes.Killed, "mysqld was killed during startup"), false);
         }
         finally
         {

@@ -122,7 +122,7 @@ public sealed class DataEffectsTests : IAsyncDisposable
         _effects.Staged.Complete(CopyMark, Cluster, Self.Hex);
     }
 
-    private Task<EffectResult> DiscardAsync() => _effects.DiscardAsync(new DiscardData(1, GtidSet.Empty));
+    private Task<EffectResult> DiscardAsync() => _effects.DiscardAsync(new DiscardData(GtidSet.Empty));
 
-    private Task<EffectResult> InstallAsync() => _effects.InstallAsync(new InstallCopy(1, CopyMark, GtidSet.Empty));
+    private Task<EffectResult> InstallAsync() => _effects.InstallAsync(new InstallCopy(CopyMark, GtidSet.Empty));
 }

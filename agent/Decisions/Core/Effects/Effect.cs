@@ -6,20 +6,21 @@ namespace MySqlHa.Core;
 
 /// <summary>
 /// An operation on the node's mysqld. The runner carries it out beside the loop, and answers with an <see cref="EffectDone"/> of the same
-/// id. At most one is under way at a time. Exceptions, which never wait: <see cref="KillMysqld"/>, <see cref="ProbeMysqld"/>,
-/// <see cref="MeasureReach"/>, <see cref="WriteMarker"/>, <see cref="EnableEvents"/>, <see cref="ApplySettings"/>,
-/// <see cref="CheckSettings"/>, <see cref="PurgeLogs"/>, <see cref="DelayCommits"/>, <see cref="RunRequest"/>, <see cref="RunLinkStep"/>,
-/// <see cref="ProbeClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, <see cref="FindRoomUsers"/>,
-/// <see cref="EndClients"/>, <see cref="ReadRelayLog"/>, and those about errant transactions.
+/// id. Of the steps that <see cref="MysqldPolicy"/> orders, one is under way at a time, apart from markers, scheduled events and the kill.
+/// Each other effect belongs to a part of the node, and waits for no step.
 /// </summary>
-public closed record Effect(long Id);
+public closed record Effect
+{
+    /// <summary>Set by <see cref="PendingEffects"/>.</summary>
+    public long Id { get; init; }
+}
 
 /// <summary>Create the data directory, with the cluster's accounts in it.</summary>
 /// <param name="Adopt">Use the node's existing data instead of new data: add the accounts, and mark the directory as the agent's.</param>
-public sealed record InitialiseData(long Id, string ClusterSecret, ImmutableArray<NodeId> Members, bool Adopt = false) : Effect(Id);
+public sealed record InitialiseData(string ClusterSecret, ImmutableArray<NodeId> Members, bool Adopt = false) : Effect;
 
 /// <summary>Start mysqld read-only, closed to clients, without replication; done when it answers.</summary>
-public sealed record StartMysqld(long Id) : Effect(Id)
+public sealed record StartMysqld : Effect, IEffect<StartResult>
 {
     /// <summary>The cluster's settings that this node uses.</summary>
     public SettingsTaken Settings { get; init; } = SettingsTaken.None;
@@ -29,53 +30,54 @@ public sealed record StartMysqld(long Id) : Effect(Id)
 /// Change settings on the running mysqld. Settings that are unset return to this node's default. The result names those that need a
 /// restart.
 /// </summary>
-public sealed record ApplySettings(long Id, ImmutableSortedDictionary<string, string> Set, ImmutableArray<string> Unset) : Effect(Id);
+public sealed record ApplySettings(ImmutableSortedDictionary<string, string> Set, ImmutableArray<string> Unset)
+    : Effect, IEffect<SettingsResult>;
 
 /// <summary>Check whether mysqld would accept these settings, now or at its next start. Nothing is changed.</summary>
 /// <param name="All">All settings with which mysqld would then be started.</param>
-public sealed record CheckSettings(
-    long Id, ImmutableSortedDictionary<string, string> Set, ImmutableSortedDictionary<string, string> All) : Effect(Id);
+public sealed record CheckSettings(ImmutableSortedDictionary<string, string> Set, ImmutableSortedDictionary<string, string> All)
+    : Effect, IEffect<SettingsResult>;
 
 /// <summary>
 /// While mysqld is down: archive the transactions beyond <paramref name="Keep"/> in its last binary log, and cut them off. A failure says
 /// why that was not possible.
 /// </summary>
-public sealed record RewindBinlog(long Id, long Epoch, string ServerUuid, GtidSet Began, GtidSet Keep) : Effect(Id);
+public sealed record RewindBinlog(long Epoch, string ServerUuid, GtidSet Began, GtidSet Keep) : Effect, IEffect<ArchivedTail>;
 
 /// <summary>
 /// While mysqld is down: the present program recovers the data without clients, and shuts down. A newer one may refuse crashed data.
 /// </summary>
 /// <param name="Next">The program that the node takes afterwards, also after a failure.</param>
-public sealed record CloseData(long Id, ProgramOrder Next) : Effect(Id);
+public sealed record CloseData(ProgramOrder Next) : Effect;
 
 /// <summary>While mysqld is down: read from its binary log which transactions it holds.</summary>
 /// <param name="Began">The transactions with which the last epoch that it led began. The engine has them.</param>
-public sealed record ReadOwnLog(long Id, long Epoch, GtidSet Began) : Effect(Id);
+public sealed record ReadOwnLog(long Epoch, GtidSet Began) : Effect, IEffect<ServerAtRest>;
 
 /// <summary>SIGKILL at once, even while another effect is under way. <see cref="MysqldExited"/> reports the death.</summary>
-public sealed record KillMysqld(long Id, Reason Why) : Effect(Id);
+public sealed record KillMysqld(Reason Why) : Effect;
 
 /// <summary>Read the server's status.</summary>
 /// <param name="LeaderChanges">A switchover or failover is under way, and may wait for this server.</param>
-public sealed record ProbeMysqld(long Id, bool LeaderChanges) : Effect(Id);
+public sealed record ProbeMysqld(bool LeaderChanges) : Effect;
 
 /// <summary>Find out which of these mysqlds can be reached from the address that this node's receiver uses.</summary>
 /// <param name="Deadline">The time limit for all of them together. A server that has not answered by then counts as not reached.</param>
-public sealed record MeasureReach(long Id, ImmutableArray<MemberInfo> Others, TimeSpan Deadline) : Effect(Id);
+public sealed record MeasureReach(ImmutableArray<MemberInfo> Others, TimeSpan Deadline) : Effect, IEffect<ImmutableSortedSet<NodeId>>;
 
 /// <summary>
 /// Stop the receiver, then the replica side of semi-synchronous replication, then read which transactions the server holds (R1).
 /// </summary>
-public sealed record StopReceiving(long Id, long Epoch) : Effect(Id);
+public sealed record StopReceiving(long Epoch) : Effect, IEffect<GtidSet>;
 
 /// <summary>Read the first of these transactions from the relay log, up to <see cref="LastCommits.MostBytes"/>.</summary>
-public sealed record ReadRelayLog(long Id, GtidSet Wanted) : Effect(Id);
+public sealed record ReadRelayLog(GtidSet Wanted) : Effect, IEffect<RelayLogPiece>;
 
 /// <summary>Receive what another member has read from its relay log. Nothing is acknowledged, and the receiver is off afterwards.</summary>
-public sealed record ReceiveCommits(long Id, GtidSet Set, byte[] Events) : Effect(Id);
+public sealed record ReceiveCommits(GtidSet Set, byte[] Events) : Effect;
 
 /// <summary>The relay log cannot be read: stop both replication threads, delete it and forget the source.</summary>
-public sealed record DropRelayLog(long Id) : Effect(Id)
+public sealed record DropRelayLog : Effect, IEffect<ArchivedTail>
 {
     /// <summary>Transactions in it that are archived first.</summary>
     public GtidSet Extra { get; init; } = GtidSet.Empty;
@@ -83,18 +85,19 @@ public sealed record DropRelayLog(long Id) : Effect(Id)
 
 /// <summary>
 /// Make these tables equal to the leader's, and those at which the applier stops meanwhile. Then purge the binary logs, which may have
-/// wrong rows. The effect fails at once when the epoch ends; <see cref="EffectResult.DataLost"/> tells whether it had changed anything.
+/// wrong rows. The effect fails at once when the epoch ends.
 /// </summary>
-public sealed record RepairTables(long Id, long Epoch, MemberInfo Leader, ImmutableArray<TableName> Tables) : Effect(Id)
+public sealed record RepairTables(long Epoch, MemberInfo Leader, ImmutableArray<TableName> Tables) : Effect, IEffect<RepairResult>
 {
     /// <summary>See <see cref="DataDefect.StopWords"/>.</summary>
     public ImmutableArray<TableName>? StopWords { get; init; }
 }
 
 /// <summary>While mysqld is down: archive the transactions beyond <paramref name="Keep"/>, and mark the data as incomplete.</summary>
-public sealed record DiscardData(long Id, GtidSet Keep) : Effect(Id);
+public sealed record DiscardData(GtidSet Keep) : Effect, IEffect<ArchivedTail>;
 
-public sealed record FollowSource(long Id, long Epoch, MemberInfo Leader, bool SemiSync) : Effect(Id)
+/// <summary>Receive from the leader. Returns the received transactions that are lost; if there are any, the receiver stays off.</summary>
+public sealed record FollowSource(long Epoch, MemberInfo Leader, bool SemiSync) : Effect, IEffect<GtidSet>
 {
     /// <summary>
     /// This server no longer leads, and its final GTID set, if any, was reported. A commit that still waits for an acknowledgement is
@@ -103,8 +106,8 @@ public sealed record FollowSource(long Id, long Epoch, MemberInfo Leader, bool S
     public bool ReportedFinalSet { get; init; }
 }
 
-/// <summary>Wait for at most a heartbeat until these transactions are applied. If they are, they are the result's set.</summary>
-public sealed record AwaitApplied(long Id, GtidSet Set) : Effect(Id);
+/// <summary>Wait for at most a heartbeat until these transactions are applied. If they are, it returns them.</summary>
+public sealed record AwaitApplied(GtidSet Set) : Effect, IEffect<GtidSet>;
 
 /// <summary>
 /// Make the server the writable source. The runner reads <see cref="CoreOutput.LeaseUntil"/> again right before the statement that makes it
@@ -114,7 +117,8 @@ public sealed record AwaitApplied(long Id, GtidSet Set) : Effect(Id);
 /// The old leader's final set, which is applied; the receiver is removed later (<see cref="ForgetSource"/>). Null: everything is applied,
 /// and the receiver is stopped first.
 /// </param>
-public sealed record PromoteServer(long Id, long Epoch, int AcksNeeded, ReplicationAccess Access, GtidSet? After = null) : Effect(Id)
+public sealed record PromoteServer(long Epoch, int AcksNeeded, ReplicationAccess Access, GtidSet? After = null)
+    : Effect, IEffect<PromoteResult>
 {
     /// <summary>R21: read_only stays on, so only the agent and the link can write.</summary>
     public bool ReadOnly { get; init; }
@@ -129,14 +133,14 @@ public sealed record PromoteServer(long Id, long Epoch, int AcksNeeded, Replicat
 }
 
 /// <summary>On a leader: remove the settings of its former source, after everything received is applied.</summary>
-public sealed record ForgetSource(long Id) : Effect(Id);
+public sealed record ForgetSource : Effect;
 
 /// <summary>On a leader whose semi-synchronous replication is off: switch it on again, so that commits wait for acknowledgements.</summary>
-public sealed record RequireAcks(long Id, long Epoch, int Count) : Effect(Id);
+public sealed record RequireAcks(long Epoch, int Count) : Effect;
 
 /// <summary>Delay each group of commits by this many microseconds before it is synced.</summary>
 /// <param name="Usual">The delay in the cluster's configuration, which is the minimum.</param>
-public sealed record DelayCommits(long Id, int Microseconds, int Usual) : Effect(Id);
+public sealed record DelayCommits(int Microseconds, int Usual) : Effect;
 
 /// <summary>What happens to CREATE USER, GRANT and similar statements of clients.</summary>
 public enum AccountStatementMode
@@ -147,17 +151,17 @@ public enum AccountStatementMode
 }
 
 /// <summary>The mode lasts until the next effect of this kind, or until mysqld or the agent ends.</summary>
-public sealed record HoldAccountStatements(long Id, AccountStatementMode Mode) : Effect(Id);
+public sealed record HoldAccountStatements(AccountStatementMode Mode) : Effect;
 
 /// <summary>
 /// Purge as many of the oldest binary logs as the disk needs, if their transactions are all in <paramref name="Had"/> and archived.
 /// </summary>
 /// <param name="Rotate">If the last log is long, begin a new one first, so that the long one can be purged next time.</param>
-public sealed record PurgeLogs(long Id, GtidSet Had, bool Rotate) : Effect(Id)
+public sealed record PurgeLogs(GtidSet Had, bool Rotate) : Effect, IEffect<PurgeResult>
 {
     /// <summary>
     /// mysqld is down, so the agent deletes the files, except those that are not archived for the backups yet. If the disk stays full,
-    /// it deletes its reserve. The result's set has the transactions before the last log.
+    /// it deletes its reserve.
     /// </summary>
     public bool Stopped { get; init; }
 
@@ -168,161 +172,81 @@ public sealed record PurgeLogs(long Id, GtidSet Had, bool Rotate) : Effect(Id)
 /// <summary>
 /// Create and unlock the replication accounts of some members, and lock those of others, without writing to the binary log.
 /// </summary>
-public sealed record SetAccess(long Id, ReplicationAccess Access) : Effect(Id);
+public sealed record SetAccess(ReplicationAccess Access) : Effect;
 
 /// <summary>START REPLICA SQL_THREAD, after it had ended.</summary>
-public sealed record StartApplier(long Id) : Effect(Id);
+public sealed record StartApplier : Effect;
 
 /// <summary>Find out which clients' sessions the applier waits for.</summary>
 /// <param name="Ends">Also end these sessions.</param>
-public sealed record FreeApplier(long Id, bool Ends) : Effect(Id);
+public sealed record FreeApplier(bool Ends) : Effect, IEffect<ApplierBlockers>;
 
 /// <summary>Find out which clients of this leader delay a switchover.</summary>
 /// <param name="Ends">Also end the sessions that <paramref name="Grace"/> waits for.</param>
-public sealed record ProbeClients(long Id, ClientGrace Grace, bool Ends) : Effect(Id);
+public sealed record ProbeClients(ClientGrace Grace, bool Ends) : Effect, IEffect<ClientsFound>;
 
 /// <summary>Find out which clients may be filling the disk.</summary>
-public sealed record FindRoomUsers(long Id) : Effect(Id);
+public sealed record FindRoomUsers : Effect, IEffect<RoomUse>;
 
 /// <summary>End statements and sessions of clients, and use the reserve. The effect does not wait for their rollbacks.</summary>
-public sealed record EndClients(long Id, RoomRemedy Remedy) : Effect(Id);
+public sealed record EndClients(RoomRemedy Remedy) : Effect;
 
 /// <summary>Commit a marker. The effect ends when W followers have acknowledged it.</summary>
-public sealed record WriteMarker(long Id, long Epoch) : Effect(Id);
+public sealed record WriteMarker(long Epoch) : Effect;
 
-public sealed record OpenServerToClients(long Id) : Effect(Id);
+public sealed record OpenServerToClients : Effect;
 
-/// <summary>Carry out an operator's request on this server. The result has the answer.</summary>
-public sealed record RunRequest(long Id, ServerRequest Request) : Effect(Id);
+/// <summary>Carry out an operator's request on this server.</summary>
+public sealed record RunRequest(ServerRequest Request) : Effect, IEffect<OperatorAnswer>;
 
 /// <summary>
 /// Enable the scheduled events that ran on the previous leader. Each one costs a commit that waits for its acknowledgement.
 /// </summary>
-public sealed record EnableEvents(long Id) : Effect(Id);
+public sealed record EnableEvents : Effect;
 
 /// <summary>
 /// R21. A <see cref="DemoteServer"/> cancels the step, and removes the link's channel before the server becomes read-only.
 /// </summary>
 /// <param name="Request">The request whose first step it is.</param>
-public sealed record RunLinkStep(long Id, long Epoch, LinkStep Step, LinkRecord? Link, LinkRequest? Request) : Effect(Id);
+public sealed record RunLinkStep(long Epoch, LinkStep Step, LinkRecord? Link, LinkRequest? Request) : Effect, IEffect<LinkStepResult>;
 
 /// <summary>R25: read the newest turn from the backups of the cluster <paramref name="Root"/>. It needs no mysqld.</summary>
 /// <param name="Known">The result if no later one exists; null: search all turns.</param>
-public sealed record ReadTurn(long Id, string Root, Turn? Known) : Effect(Id)
+public sealed record ReadTurn(string Root, Turn? Known) : Effect, IEffect<StandbyResult>
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 }
 
 /// <summary>R25. A <see cref="DemoteServer"/> cancels the step and removes the channel, as for a link.</summary>
 /// <param name="Turn">The turn to append; for other steps the newest one.</param>
-public sealed record RunStandbyStep(long Id, long Epoch, StandbyStep Step, StandbyRecord Record, Turn Turn) : Effect(Id);
+public sealed record RunStandbyStep(long Epoch, StandbyStep Step, StandbyRecord Record, Turn Turn) : Effect, IEffect<StandbyResult>;
 
 /// <summary>R26: archive <paramref name="Lost"/>, and exchange the data of the stopped mysqld for the copy with this mark.</summary>
-public sealed record InstallCopy(long Id, GtidSet Mark, GtidSet Lost) : Effect(Id);
+public sealed record InstallCopy(GtidSet Mark, GtidSet Lost) : Effect, IEffect<ArchivedTail>;
 
 /// <summary>Read in this server's binary log what these errant transactions did.</summary>
-public sealed record ReadErrants(long Id, GtidSet Errant) : Effect(Id);
+public sealed record ReadErrants(GtidSet Errant) : Effect, IEffect<ErrantsRead>;
 
 /// <summary>
 /// Commit these errant transactions under their own GTIDs: ends of XA transactions as they were, all others as empty transactions.
 /// </summary>
 /// <param name="AsLeader">Only while this server is writable. Each commit waits for its acknowledgements.</param>
-public sealed record CommitErrants(long Id, ErrantTransactions Errant, bool AsLeader) : Effect(Id);
+public sealed record CommitErrants(ErrantTransactions Errant, bool AsLeader) : Effect;
 
 /// <summary>
 /// The applier stopped at the end of an XA transaction that has already ended on this server. If both ended the same way, continue after
 /// it. Otherwise the effect fails.
 /// </summary>
 /// <param name="Force">Continue in any case: there is no leader, and this node may have to lead with its data as it is.</param>
-public sealed record PassKnownEnd(long Id, bool Force) : Effect(Id);
+public sealed record PassKnownEnd(bool Force) : Effect;
 
 /// <summary>Make the server read-only, and wait until the statement returns. After the deadline the effect fails.</summary>
-public sealed record DemoteServer(long Id, long Epoch, TimeSpan Deadline) : Effect(Id);
+public sealed record DemoteServer(long Epoch, TimeSpan Deadline) : Effect, IEffect<DemoteResult>;
 
 /// <summary>
 /// Archive <paramref name="Extra"/> (if any), clone from the donor, give the server a new uuid; mysqld is stopped at the end.
 /// </summary>
-public sealed record ReseedServer(long Id, MemberInfo Donor, GtidSet Extra, Reason Why) : Effect(Id);
+public sealed record ReseedServer(MemberInfo Donor, GtidSet Extra, Reason Why) : Effect, IEffect<CloneResult>;
 
 /// <summary>End the clone that is under way. This effect has no result of its own: <see cref="ReseedServer"/> fails.</summary>
-public sealed record AbandonClone(long Id) : Effect(Id);
-
-/// <summary>How an effect ended.</summary>
-public sealed record EffectResult
-{
-    public bool FailedWith(ReasonCode code) => Failure?.Is(code) == true;
-
-    /// <summary>A promotion has locked clients out, because the server has tables to set aside.</summary>
-    public bool ClosedToClients { get; init; }
-
-    public Reason? Failure { get; init; }
-
-    /// <summary>The server's status after the effect. The next decision is based on it.</summary>
-    public MysqldStatus? Status { get; init; }
-
-    /// <summary>
-    /// <see cref="StopReceiving"/>: received and executed transactions. <see cref="DemoteServer"/>: executed transactions when no commit
-    /// was left. <see cref="FollowSource"/>: received transactions that are lost; if there are any, the receiver stays off.
-    /// <see cref="ReadErrants"/>: transactions that changed data, and so are not errant.
-    /// </summary>
-    public GtidSet Set { get; init; } = GtidSet.Empty;
-    public int MysqldPid { get; init; }
-
-    /// <summary><see cref="ReadRelayLog"/>: the transactions of <see cref="Set"/>.</summary>
-    public byte[] Events { get; init; } = [];
-
-    /// <summary><see cref="ReadOwnLog"/>: the server_uuid in the log.</summary>
-    public string ServerUuid { get; init; } = "";
-
-    /// <summary><see cref="MeasureReach"/>: the nodes whose mysqld answered.</summary>
-    public ImmutableSortedSet<NodeId>? Reached { get; init; }
-    public ArchivedTail? Archived { get; init; }
-
-    /// <summary>
-    /// <see cref="FreeApplier"/>: the sessions that the applier waits for, or waited for. <see cref="ProbeClients"/>: those that delay the
-    /// switchover. <see cref="DemoteServer"/>: those that were ended.
-    /// </summary>
-    public ImmutableArray<ClientSession> Sessions { get; init; } = [];
-
-    /// <summary><see cref="ProbeClients"/>: a large commit that delays the others; null: there is none.</summary>
-    public LargeCommit? Commit { get; init; }
-
-    /// <summary><see cref="FreeApplier"/>: the applier waits for a lock, and MySQL does not say which session holds it.</summary>
-    public bool UnknownHolder { get; init; }
-
-    /// <summary><see cref="ReadErrants"/>: transactions that are in no binary log of this server.</summary>
-    public GtidSet NotFound { get; init; } = GtidSet.Empty;
-
-    /// <summary><see cref="ReadErrants"/>: the transactions that ended an XA transaction.</summary>
-    public ImmutableArray<XaEnd> Ends { get; init; } = [];
-
-    /// <summary>The old data is deleted, and the new data is not complete: the directory has to be created again.</summary>
-    public bool DataLost { get; init; }
-
-    /// <summary><see cref="StartMysqld"/>: mysqld ended by itself before it answered.</summary>
-    public bool EndedInStart { get; init; }
-
-    /// <summary><see cref="ApplySettings"/>, <see cref="CheckSettings"/>: settings that mysqld reads only when it starts.</summary>
-    public ImmutableArray<string> AtStartOnly { get; init; } = [];
-
-    /// <summary><see cref="ApplySettings"/>, <see cref="CheckSettings"/>: a reason for each setting that mysqld refuses.</summary>
-    public ImmutableArray<Reason> NotTaken { get; init; } = [];
-
-    /// <summary><see cref="RunRequest"/>.</summary>
-    public OperatorAnswer? Answer { get; init; }
-
-    /// <summary><see cref="FindRoomUsers"/>.</summary>
-    public RoomUse? Room { get; init; }
-
-    /// <summary><see cref="PurgeLogs"/>: how many bytes were freed.</summary>
-    public long Freed { get; init; }
-
-    /// <summary><see cref="RunLinkStep"/>: the record to log; null: the step is repeated later.</summary>
-    public LinkRecord? Link { get; init; }
-    public LinkProgress? LinkProgress { get; init; }
-
-    /// <summary><see cref="ReadTurn"/>, <see cref="RunStandbyStep"/>.</summary>
-    public StandbyResult? Standby { get; init; }
-
-    public bool Ok => Failure is null;
-}
+public sealed record AbandonClone : Effect;

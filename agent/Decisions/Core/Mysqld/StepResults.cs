@@ -5,10 +5,10 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>
-/// Handles the results of effects on this node's mysqld. Records which leader the node follows, and what it promised, held and
-/// acknowledged.
+/// Handles the results of the effects that <see cref="MysqldTracker"/> follows. Records which leader the node follows, and what it
+/// promised, held and acknowledged.
 /// </summary>
-internal sealed class MysqldEffects(NodeContext node)
+internal sealed class StepResults(NodeContext node)
 {
     /// <summary>
     /// A receiver that is trying to connect stops only after that attempt, so the stop is tried this many times before mysqld is killed.
@@ -69,14 +69,6 @@ internal sealed class MysqldEffects(NodeContext node)
             return;
         }
 
-        if (node.Reach.Ended(done) || node.Settings.Ended(done) || node.Binlogs.Ended(done) || node.Throttle.Ended(done)
-            || node.Errants.Ended(done) || node.Server.Ended(done) || node.Applier.Ended(done) || node.Clients.Ended(done)
-            || node.AccountHold.Ended(done) || node.Link.Ended(done) || node.Turns.Ended(done) || node.Standby.Ended(done)
-            || node.Room.Ended(done) || node.Transfer.Ended(done))
-        {
-            return;
-        }
-
         if (node.Mysqld.EventsEnded(done.Id, done.Result, node.Now))
         {
             LogFailure("enabling scheduled events", done.Result);
@@ -129,49 +121,49 @@ internal sealed class MysqldEffects(NodeContext node)
         {
             case StopReceiving stop when result.Ok:
                 _failedStops = 0;
-                KeepPromise(stop.Epoch, result.Set);
+                KeepPromise(stop.Epoch, stop.ValueIn(result)!);
                 break;
             case ReceiveCommits when result.Ok:
                 node.Transfer.Fetched();
                 break;
-            case FollowSource when !result.Set.IsEmpty:
+            case FollowSource follow when follow.ValueIn(result) is { IsEmpty: false } lost:
                 node.Out.Event(
                     EventCodes.RelayLogLost,
-                    $"{result.Set.Count} received transactions were deleted with the relay log; they are fetched again");
+                    $"{lost.Count} received transactions were deleted with the relay log; they are fetched again");
                 node.Mysql.DoubtAckHistory();
                 break;
             case FollowSource follow when result.Ok:
                 Follows(follow);
                 break;
-            case DemoteServer demote when result.Ok:
-                _final = new FinalGtidSet(demote.Epoch, result.Set);
-                node.Clients.LogEnded(result, _ => true, "it kept this server from becoming read-only");
+            case DemoteServer demote when demote.ValueIn(result) is { } demoted:
+                _final = new FinalGtidSet(demote.Epoch, demoted.Final);
+                node.Out.SessionsEnded(demoted.Ended, "it kept this server from becoming read-only");
                 break;
-            case PromoteServer promote when result.Ok:
-                _began = (promote.Epoch, result.Set);
+            case PromoteServer promote when promote.ValueIn(result) is { } promoted:
+                _began = (promote.Epoch, promoted.First);
                 Announce(promote);
                 break;
-            case StartMysqld:
-                node.Settings.Started(result);
+            case StartMysqld start:
+                node.Settings.Started(result.Failure, start.ValueIn(result) is { EndedByItself: true });
                 break;
             case CloseData close:
                 node.KeepLocal(node.Local with { Program = close.Next, Settings = node.Local.Settings.TriedAgain() });
                 break;
             case ReadOwnLog read:
-                _readAtRest = (node.Mysqld.Stops, read.Epoch, result.Ok ? new ServerAtRest(result.ServerUuid, result.Set) : null);
-                if (result.Ok)
+                _readAtRest = (node.Mysqld.Stops, read.Epoch, read.ValueIn(result));
+                if (_readAtRest.Server is { } atRest)
                 {
-                    KeepPromise(read.Epoch, result.Set);
+                    KeepPromise(read.Epoch, atRest.Holds);
                 }
 
                 break;
-            case RewindBinlog:
-                Rewound(result);
+            case RewindBinlog rewind:
+                Rewound(rewind.ValueIn(result));
                 break;
-            case RepairTables:
-                node.Repairs.Ended(result);
+            case RepairTables repair:
+                node.Repairs.Ended(repair, result);
                 break;
-            case DiscardData or DropRelayLog when result is { Ok: true, Archived: { } archived }:
+            case DiscardData or DropRelayLog when result.Ok && ((IEffect<ArchivedTail>)ended).ValueIn(result) is { } archived:
                 node.KeepLocal(node.Local with { Archived = archived });
                 break;
             case InstallCopy install:
@@ -180,9 +172,9 @@ internal sealed class MysqldEffects(NodeContext node)
                     node.Repairs.Replaced();
                 }
 
-                node.KeepLocal(node.Local with { InstalledCopy = install.Mark, Archived = result.Archived ?? node.Local.Archived });
+                node.KeepLocal(node.Local with { InstalledCopy = install.Mark, Archived = install.ValueIn(result) ?? node.Local.Archived });
                 break;
-            case ReseedServer:
+            case ReseedServer reseed:
                 if (result.Ok)
                 {
                     node.Repairs.Replaced();
@@ -190,7 +182,7 @@ internal sealed class MysqldEffects(NodeContext node)
 
                 node.KeepLocal(node.Local with
                 {
-                    Archived = result.Archived ?? node.Local.Archived,
+                    Archived = reseed.ValueIn(result)?.Archived ?? node.Local.Archived,
                     Unchecked = LocalRecord.Cloned,
                     ReinitAsked = node.Local.ReinitAsked && !result.Ok,
                     Settings = result.Ok ? node.Local.Settings.TriedAgain() : node.Local.Settings, // they may depend on the data
@@ -229,9 +221,9 @@ internal sealed class MysqldEffects(NodeContext node)
         node.Mysqld.ProbeNow();
     }
 
-    private void Rewound(EffectResult result)
+    private void Rewound(ArchivedTail? cut)
     {
-        if (result.Archived is { } cut)
+        if (cut is not null)
         {
             node.Out.Event(
                 EventCodes.Rewound,
@@ -241,8 +233,8 @@ internal sealed class MysqldEffects(NodeContext node)
         node.KeepLocal(node.Local with
         {
             Rewindable = 0,
-            Archived = result.Archived ?? node.Local.Archived,
-            Unchecked = result.Archived is null ? node.Local.Unchecked : LocalRecord.Rewound,
+            Archived = cut ?? node.Local.Archived,
+            Unchecked = cut is null ? node.Local.Unchecked : LocalRecord.Rewound,
         });
     }
 
