@@ -8,7 +8,7 @@ namespace MySqlHa.Core;
 /// <summary>
 /// One node as a pure step function: gossip, Raft, the controller's decisions, and the care for its own mysqld. It uses no clock, socket,
 /// disk, SQL or process, and the same inputs at the same instants give the same outputs, so the agent and the simulator run the same code.
-/// This class only decides which part handles an input, and in which order the parts advance. Each part has a file of its own.
+/// This class only decides which part handles an input. <see cref="NodeContext"/> lists the parts, and each has a file of its own.
 /// </summary>
 public sealed class NodeCore
 {
@@ -74,29 +74,7 @@ public sealed class NodeCore
     public bool MustReboot => _node.Reboot.IsDue;
 
     /// <summary>When <see cref="Tick"/> is due, at the latest.</summary>
-    public Instant NextDeadline
-    {
-        get
-        {
-            var next = Instant.Earlier(_node.Gossip.NextDeadline, _node.Log.NextDeadline);
-            next = Instant.Earlier(next, _node.Join.NextDeadline);
-            next = Instant.Earlier(next, _node.Mysqld.NextDeadline(_node.Now));
-            next = Instant.Earlier(next, _node.Reporter.NextDeadline);
-            next = Instant.Earlier(next, _node.Leases.NextDeadline);
-            next = Instant.Earlier(next, _node.Epochs.NextDeadline);
-            next = Instant.Earlier(next, _node.Controller.NextDeadline);
-            next = Instant.Earlier(next, _node.Settings.NextDeadline);
-            next = Instant.Earlier(next, _node.Delegated.NextDeadline);
-            next = Instant.Earlier(next, _node.Busy.NextDeadline);
-            next = Instant.Earlier(next, _node.Binlogs.NextDeadline);
-            next = Instant.Earlier(next, _node.Switchover.NextDeadline);
-            next = Instant.Earlier(next, _node.Drain.NextDeadline);
-            next = Instant.Earlier(next, _node.Link.NextDeadline);
-            next = Instant.Earlier(next, _node.Turns.NextDeadline);
-            next = Instant.Earlier(next, _node.Standby.NextDeadline);
-            return Instant.Earlier(next, _node.Operators.NextDeadline);
-        }
-    }
+    public Instant NextDeadline => _node.Parts.Aggregate(Instant.Never, (next, part) => Instant.Earlier(next, part.NextDeadline));
 
     /// <summary>For an agent that cannot continue because its disk is full: the transactions whose binary logs may be deleted.</summary>
     public GtidSet PurgeableLogs() => _node.Binlogs.PurgeableWhenStopped();
@@ -179,7 +157,7 @@ public sealed class NodeCore
                 _node.Out.Event(noted.What);
                 break;
             case ActivityNoted activity:
-                _node.Mysql.Activity = activity.Text;
+                _node.Steps.Activity = activity.Text;
                 break;
             case OperatorCalled call:
                 _node.Operators.Called(call);
@@ -200,12 +178,12 @@ public sealed class NodeCore
     {
         _node.Out.Event(EventCodes.MysqldExited, $"mysqld is gone: {exited.How}");
         _node.Mysqld.Exited(_node.Now);
-        _node.Applier.MysqldExited();
-        _node.Host.MysqldExited();
-        _node.Binlogs.MysqldExited();
-        _node.Room.MysqldExited();
-        _node.Busy.MysqldExited();
-        _node.Reporter.ReportSoon();
+        foreach (var part in _node.Parts)
+        {
+            part.MysqldExited();
+        }
+
+        _node.ReportSoon();
     }
 
     /// <summary>Handles a message of another node, or of this node to itself.</summary>
@@ -305,61 +283,27 @@ public sealed class NodeCore
         }
     }
 
-    /// <summary>
-    /// Advances each part. One part may wait for what another one learns, so the parts in the middle are repeated until nothing changes.
-    /// </summary>
+    /// <summary>One part may wait for what another one learns, so the rounds are repeated until nothing changes.</summary>
     private void Advance()
     {
-        _node.Ring.Tick();
-        _node.Ring.Drain();
-        _node.Greeter.GreetMembers();
-        _node.Join.Advance();
-        _node.Log.Tick();
-        _node.Busy.Advance();
-        for (var round = 0; round < MaxRounds; round++)
+        foreach (var part in _node.Parts)
         {
-            var changed = _node.Log.Drain();
-            _node.Changes.Observe();
-            changed |= _node.Controller.Control();
-            changed |= _node.Leases.Renew();
-            changed |= _node.Epochs.Ask();
-            changed |= AdvanceMysqld();
-            if (!changed)
+            part.BeforeRounds();
+        }
+
+        _node.NeedsAnotherRound = true;
+        for (var round = 0; round < MaxRounds && _node.NeedsAnotherRound; round++)
+        {
+            _node.NeedsAnotherRound = false;
+            foreach (var part in _node.Parts)
             {
-                break;
+                part.Advance();
             }
         }
 
-        _node.Operators.SettleCalls();
-        _node.Reach.Measure();
-        _node.Reporter.Advance();
-        _node.Routing.Advance();
-        _node.Ring.AnnounceLeadership();
-    }
-
-    /// <summary>First everything that runs on mysqld beside the main step, then the main step that its role requires.</summary>
-    private bool AdvanceMysqld()
-    {
-        _node.Probe.Advance();
-        _node.Applier.Watch();
-        _node.Clients.Watch();
-        _node.Drain.Advance();
-        _node.Settings.Advance();
-        _node.Binlogs.Advance();
-        _node.Room.Advance();
-        _node.Throttle.Advance();
-        _node.Errants.Advance();
-        _node.Transfer.Advance();
-        _node.Switchover.WatchHandOver();
-        _node.Mysql.ForgetNamedArchive();
-        _node.Mysql.WatchDifference();
-        _node.Receiver.Watch();
-        _node.Clones.WatchAckers();
-        _node.Clones.WatchDonor();
-        _node.Turns.Advance();
-        var changed = _node.Mysql.Advance();
-        _node.AccountHold.Advance();
-        changed |= _node.Standby.Advance();
-        return _node.Link.Advance() || changed;
+        foreach (var part in _node.Parts)
+        {
+            part.AfterRounds();
+        }
     }
 }

@@ -63,7 +63,7 @@ internal sealed class Saboteur(World world, CoreFaults faults)
 
         if (faults.KillsSlowServers && context.Mysqld.View(context.Now) is { Hung: true } or { Unanswered: true })
         {
-            _ = context.Mysql.Kill(new Reason("mysqld-hangs", "mysqld is slow to answer"));
+            _ = context.Steps.Kill(new Reason("mysqld-hangs", "mysqld is slow to answer"));
         }
     }
 

@@ -5,13 +5,14 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>Decides which servers this node's proxy sends clients to.</summary>
-internal sealed class ClientRouting(NodeContext node)
+internal sealed class ClientRouting(
+    NodeState node, RingMembers ring, SwitchoverProgress switchovers, ProxyDrain drain, MachineReboot reboot) : NodePart
 {
     private (ClusterState State, ImmutableSortedDictionary<NodeId, MemberReport> Reports) _basis =
         (ClusterState.Empty, ImmutableSortedDictionary<NodeId, MemberReport>.Empty);
 
     private Instant _writerSeen = Instant.Zero;
-    private bool _membersChanged;
+    private long _ringChanges;
 
     /// <summary>The present routes.</summary>
     public ClientRoutes Routes { get; private set; } = ClientRoutes.None;
@@ -29,10 +30,7 @@ internal sealed class ClientRouting(NodeContext node)
     private bool StaysReadOnly =>
         node.State.Standby is { Phase: not (StandbyPhase.Primary or StandbyPhase.Closing or StandbyPhase.Promoting) };
 
-    /// <summary>Gossip has news of a member.</summary>
-    public void MembersChanged() => _membersChanged = true;
-
-    public void Advance()
+    public override void AfterRounds()
     {
         var reports = node.Reports.Fresh;
         if (Routes.Writer is not null)
@@ -42,14 +40,14 @@ internal sealed class ClientRouting(NodeContext node)
 
         var sameBasis = ReferenceEquals(_basis.State, node.State)
             && ReferenceEquals(_basis.Reports, reports);
-        if (sameBasis && !_membersChanged && !LeaderlessForLong)
+        if (sameBasis && _ringChanges == ring.Changes && !LeaderlessForLong)
         {
             return;
         }
 
         _basis = (node.State, reports);
-        _membersChanged = false;
-        node.Switchover.ChooseSuccessor(reports);
+        _ringChanges = ring.Changes;
+        switchovers.ChooseSuccessor(reports);
         Staleness.Observe();
         var routes = IsLinked ? RoutesOf(node.State.Link!) : RoutesBy(reports);
         if (node.State.Standby?.HasData(node.State.ClusterId) == false)
@@ -73,11 +71,11 @@ internal sealed class ClientRouting(NodeContext node)
             epoch.Established,
             IsLinked ? null : Routes.Writer)
         {
-            Step = node.Drain.Step,
-            Wait = node.Drain.Wait,
-            Reboots = node.Reboot.ClosesSessions,
-            Round = node.Drain.Round,
-            Next = node.Drain.Next is { } next ? Target(next) : null,
+            Step = drain.Step,
+            Wait = drain.Wait,
+            Reboots = reboot.ClosesSessions,
+            Round = drain.Round,
+            Next = drain.Next is { } next ? Target(next) : null,
             Link = node.State.Link is { } link ? LinkPolicy.RouteOf(link) : null,
             ReadOnly = StaysReadOnly && !IsLinked,
         };
@@ -103,8 +101,8 @@ internal sealed class ClientRouting(NodeContext node)
             [.. node.Reports.All.Keys.Where(KeepsItsReaders).Order()])
         {
             Next = opensSoon ? Target(leader!.Node) : null,
-            Successor = node.Switchover.Successor is { } successor ? Target(successor.Node) : null,
-            SuccessorEpoch = node.Switchover.Successor?.Epoch + 1 ?? 0,
+            Successor = switchovers.Successor is { } successor ? Target(successor.Node) : null,
+            SuccessorEpoch = switchovers.Successor?.Epoch + 1 ?? 0,
             BinlogSources = BinlogSources(),
             Stale = Staleness.Servers,
         };
@@ -197,7 +195,7 @@ internal sealed class ClientRouting(NodeContext node)
         return report.Checks?.MayShowOtherIds(leader?.Checks) == true;
     }
 
-    private bool IsHeard(NodeId member) => node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
+    private bool IsHeard(NodeId member) => ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
 
     private bool IsWithdrawn(MemberReport report) => report.Tags.NoLoad
         || node.State.Rolling?.RebootOf(report.Node) is not null

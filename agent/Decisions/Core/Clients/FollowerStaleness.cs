@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// that the leader reported then. That needs no common clock, and holds for an idle cluster and a slow network. While the leader is not
 /// heard, the lag that the follower measures counts. If neither is known, the follower grows older.
 /// </summary>
-internal sealed class FollowerStaleness(NodeContext node)
+internal sealed class FollowerStaleness(NodeState node)
 {
     /// <summary>How many of the leader's sets are kept for the time of the limit.</summary>
     private const int Marks = 30;

@@ -9,6 +9,9 @@ namespace MySqlHa.Core;
 /// <param name="Switchover">Null: the direction of a link changes.</param>
 internal sealed record DrainOrder(long Id, Instant GiveUp, NodeId? Target, Switchover? Switchover)
 {
+    /// <summary>The link's next revision is proposed, and cannot be taken back.</summary>
+    public bool IsProposed { get; init; }
+
     public (long Id, bool IsOfLink) Key => (Id, Switchover is null);
 
     public ClientGrace Clients => Switchover?.Clients ?? ClientGrace.None;
@@ -19,7 +22,7 @@ internal sealed record DrainOrder(long Id, Instant GiveUp, NodeId? Target, Switc
 /// transactions. Held clients wait for the slowest transaction, so a hold that takes too long is released, and tried again for twice as
 /// long. From <see cref="DrainOrder.GiveUp"/> on, a hold is a last one: the change proceeds when its time is over, complete or not.
 /// </summary>
-internal sealed class ProxyDrain(NodeContext node)
+internal sealed class ProxyDrain(NodeState node, SwitchoverProgress switchovers, LeaderClients clients) : NodePart
 {
     /// <summary>A last hold is released too if the leader does not stop. Each repetition pauses all clients again.</summary>
     private const int MostLastHolds = 3;
@@ -87,7 +90,7 @@ internal sealed class ProxyDrain(NodeContext node)
     public NodeId? Next { get; private set; }
 
     /// <summary>See <see cref="MemberReport.Announced"/>.</summary>
-    public NodeId? Announced => node.State.Switchover is not null && _order == (node.Switchover.Index, false) ? Next : null;
+    public NodeId? Announced => node.State.Switchover is not null && _order == (switchovers.Index, false) ? Next : null;
 
     /// <summary>No hold can begin yet, so the next leader is not announced.</summary>
     public bool IsPreparing => _phase is Phase.Preparing or Phase.Released;
@@ -98,31 +101,45 @@ internal sealed class ProxyDrain(NodeContext node)
     /// <summary>See <see cref="MemberReport.Pinned"/>.</summary>
     public string? Pinned => node.Mysqld.Role == MysqldRole.Leading ? _proxies.Pinned : null;
 
-    public Instant NextDeadline => (_phase == Phase.Prepared ? HoldAt : _until) is var due && due > node.Now ? due : Instant.Never;
+    /// <summary>A change of a link's direction is prepared, and not logged yet; null: none.</summary>
+    public DrainOrder? OfLink { get; set; }
+
+    /// <summary>See <see cref="MemberReport.ClearFor"/>.</summary>
+    public long ClearFor => IsPreparing ? 0 : clients.ClearFor;
+
+    public bool ClientsInTheWay => switchovers.Current is not null && ClearFor != switchovers.Index;
+
+    /// <summary>Why this leader gives up the switchover; empty: it does not.</summary>
+    public string SwitchoverProblem => switchovers.Stuck.Length > 0 ? switchovers.Stuck
+        : switchovers.Current is { } current && node.Mysqld.Role == MysqldRole.Leading && ClientsInTheWay
+            ? clients.ProblemFor(current)
+        : "";
+
+    public override Instant NextDeadline => (_phase == Phase.Prepared ? HoldAt : _until) is var due && due > node.Now ? due : Instant.Never;
 
     /// <summary>A leader that does not hear a follower never learns that it is in place, while the controller waits for the hold.</summary>
-    private Instant HoldAt => Instant.Earlier(node.Switchover.ClientsToldAt, node.Switchover.PreparingSince + LongestPlacing);
+    private Instant HoldAt => Instant.Earlier(switchovers.ClientsToldAt, switchovers.PreparingSince + LongestPlacing);
 
     private bool IsStepDone => _proxies.Round is null || _proxies.Round == Round;
 
     /// <summary>A switchover does not concern sessions that are on a link's source.</summary>
     private DrainOrder? SwitchoverOrder =>
-        node.Switchover.Current is { } switchover && node.State.Link?.KeepsClusterReadOnly() != true
-            ? new DrainOrder(node.Switchover.Index, node.Switchover.Since + switchover.Clients.Timeout, switchover.Target, switchover)
+        switchovers.Current is { } switchover && node.State.Link?.KeepsClusterReadOnly() != true
+            ? new DrainOrder(switchovers.Index, switchovers.Since + switchover.Clients.Timeout, switchover.Target, switchover)
             : null;
 
     public void Noted(ProxiesNoted noted) => _proxies = noted;
 
-    public void Advance()
+    public override void Advance()
     {
         var readOnly = node.Mysqld is { Role: MysqldRole.Demoted } or { UnderWay: DemoteServer or PromoteServer };
         var isStopping = readOnly && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch);
-        if (_phase == Phase.Drained && (isStopping || node.Link is { Drain: not null, IsProposing: true }))
+        if (_phase == Phase.Drained && (isStopping || OfLink is { IsProposed: true }))
         {
             return; // the hold lasts until the change is logged, or this server is writable again
         }
 
-        if ((node.Link.Drain ?? SwitchoverOrder) is not { } order || node.State.Current!.Leader != node.Self)
+        if ((OfLink ?? SwitchoverOrder) is not { } order || node.State.Current!.Leader != node.Self)
         {
             Enter(Phase.Idle, Instant.Never);
             return;
@@ -215,13 +232,13 @@ internal sealed class ProxyDrain(NodeContext node)
         }
     }
 
-    private bool IsReady(Switchover switchover) => !node.Clients.InTheWay && (switchover.Behind.IsEmpty || node.Now >= HoldAt);
+    private bool IsReady(Switchover switchover) => !ClientsInTheWay && (switchover.Behind.IsEmpty || node.Now >= HoldAt);
 
     private void Enter(Phase phase, Instant until)
     {
         if (phase != _phase)
         {
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
 
         Round += phase is Phase.Preparing or Phase.Holding or Phase.Released ? 1 : 0;

@@ -4,7 +4,7 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>How many changes of leader there were, and how long each phase of the last one took.</summary>
-internal sealed class ChangeRecorder(NodeContext node)
+internal sealed class ChangeRecorder(NodeContext node) : NodePart
 {
     private readonly PhaseClock _phases = new();
     private readonly LeaderChangeCounters _counters = new();
@@ -15,7 +15,7 @@ internal sealed class ChangeRecorder(NodeContext node)
 
     public void Applied(ClusterState before, ClusterCommand command, bool isNews) => _counters.Applied(before, command, isNews);
 
-    public void Observe()
+    public override void Advance()
     {
         if (node.Log.CaughtUpWithStart)
         {

@@ -10,7 +10,7 @@ namespace MySqlHa.Core;
 /// The controller is the node that leads Raft. It decides for the cluster, one proposal at a time; the decisions are
 /// <see cref="ControllerPolicy"/>'s.
 /// </summary>
-internal sealed class ClusterController(NodeContext node)
+internal sealed class ClusterController(NodeContext node) : NodePart
 {
     private const string AgentStops = "the agent stops";
     private ControllerDecision _decision = ControllerDecision.Wait();
@@ -35,7 +35,7 @@ internal sealed class ClusterController(NodeContext node)
     /// <summary>Why the controller does what it does, or what it waits for.</summary>
     public ImmutableArray<Reason> Reasons => node.IsController ? _decision.Reasons : [];
 
-    public Instant NextDeadline => !node.IsController ? Instant.Never : Instant.Earlier(
+    public override Instant NextDeadline => !node.IsController ? Instant.Never : Instant.Earlier(
         Instant.Earlier(node.Leases.NextLapse, node.Operators.NextSettlement),
         Instant.Earlier(node.Observer.NextPlan, node.Switchover.ClientsTold ? Instant.Never : node.Switchover.ClientsToldAt));
 
@@ -53,10 +53,10 @@ internal sealed class ClusterController(NodeContext node)
         {
             Term = raft.Term;
             Since = node.Now;
-            node.Log.ForgetProposals();
+            node.Proposals.ForgetProposals();
             node.Leases.BecomeController();
             node.Observer.ForgetPlan();
-            node.Reach.ForgetCutOff();
+            node.Observer.ForgetCutOff();
             ForgetRequests();
             node.Out.Event(EventCodes.Controller, $"this node is the controller (term {raft.Term})");
         }
@@ -73,10 +73,12 @@ internal sealed class ClusterController(NodeContext node)
     /// <summary>The agent stops, so it hands Raft's leadership over, and nobody has to wait for an election.</summary>
     public void Resign() => _handsOver = !HandOver(AgentStops);
 
+    public override void Advance() => node.RepeatRoundIf(Control());
+
     /// <summary>Decides, and makes at most one proposal. Returns true if it made one.</summary>
-    public bool Control()
+    private bool Control()
     {
-        if (!node.IsController || node.Log.ProposalUnderWay)
+        if (!node.IsController || node.Proposals.ProposalUnderWay)
         {
             return false;
         }
@@ -90,12 +92,12 @@ internal sealed class ClusterController(NodeContext node)
         node.Operators.Settle();
         node.Delegated.Settle();
         node.Observer.WatchPlan();
-        node.Reach.WatchLeader();
+        node.Observer.WatchLeader();
         Decide();
         WatchDeparture();
         var command = _decision.Proposal ?? (_decision.Change is null ? Housekeeping() : null);
-        return command is not null ? node.Log.Propose(command)
-            : _decision.Change is { } change ? node.Log.ProposeVoters(change)
+        return command is not null ? node.Proposals.Propose(command)
+            : _decision.Change is { } change ? node.Proposals.ProposeVoters(change)
             : _decision.HandOver is { } why && node.Now - _movedAt > node.Timing.Lease ? HandOver(why.Text)
             : MoveAwayFromLeader();
     }

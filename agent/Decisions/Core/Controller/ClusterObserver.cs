@@ -17,11 +17,16 @@ internal sealed class ClusterObserver(NodeContext node)
 
     // The planned switchover that this controller found due, when that was, and how late it already was by the wall clock.
     private (PlannedSwitchover Plan, Instant Since, TimeSpan Late)? _planDue;
+    private (long Epoch, Instant Since)? _cutOff;
 
     /// <summary>When to check the plan again. If the wall clock is set forward meanwhile, the next heartbeat notices it.</summary>
     public Instant NextPlan => node.State.Plan is { } plan && plan.At > node.WallClock
         ? node.Now + TimeSpan.FromMilliseconds(plan.At - node.WallClock)
         : Instant.Never;
+
+    /// <summary>On the controller: for two leases, another leader would have been better connected.</summary>
+    private bool LeaderIsCutOffForLong => _cutOff is { } cut && cut.Epoch == node.State.Current?.Number
+        && node.Now - Instant.Later(cut.Since, node.Controller.Since) > node.Timing.Lease * 2;
 
     public ControllerInput Observe() => Observe(node.WallClock);
 
@@ -54,7 +59,7 @@ internal sealed class ClusterObserver(NodeContext node)
             ClientsTold = node.Switchover.ClientsTold,
             PreparationIndex = node.Switchover.Index,
             SwitchoverLongAgo = Since(node.Switchover.Since) > lease * 20,
-            LeaderCutOffForLong = node.Reach.LeaderIsCutOffForLong,
+            LeaderCutOffForLong = LeaderIsCutOffForLong,
             HasStandbyRequest = node.Standby.HasRequest,
             Learners = raft.Configuration.Learners,
             CaughtUp = raft.Configuration.Learners.IsEmpty ? [] : [.. raft.Configuration.Learners.Where(IsCaughtUp)],
@@ -89,6 +94,16 @@ internal sealed class ClusterObserver(NodeContext node)
     }
 
     public void ForgetPlan() => _planDue = null;
+
+    /// <summary>On the controller: tracks since when another leader would have been better connected.</summary>
+    public void WatchLeader()
+    {
+        var measured = node.Reports.AnyMeasuredReach && node.Reports.Fresh.Values.Any(r => r.Reaches is not null);
+        var epoch = measured && LeaderReachability.Better(Observe()) is not null ? node.State.Current!.Number : 0;
+        _cutOff = epoch == 0 ? null : _cutOff is { } known && known.Epoch == epoch ? known : (epoch, node.Now);
+    }
+
+    public void ForgetCutOff() => _cutOff = null;
 
     private bool IsCaughtUp(NodeId learner) => node.Raft!.MatchIndex(learner) >= node.AppliedIndex - 16
         && node.Raft.LastHeard(learner) is { } heard && node.Now - heard < node.Timing.Lease;

@@ -7,24 +7,16 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>
-/// The cluster's replicated log: takes proposals, applies committed entries to the cluster's state, and informs the other parts.
+/// The cluster's replicated log: applies committed entries to the cluster's state, and informs the other parts.
 /// </summary>
 /// <param name="node">The context that the parts share.</param>
 /// <param name="announced">The index up to which this agent published events before its restart; they are not published again.</param>
-internal sealed class ReplicatedLog(NodeContext node, long announced)
+internal sealed class ReplicatedLog(NodeContext node, long announced) : NodePart
 {
-    private long _proposedIndex;
-
     // Entries that were in the log when this agent started are replayed, so their times are unknown.
     private long _replayedUpTo;
 
-    public Instant NextDeadline => node.Raft?.NextDeadline ?? Instant.Never;
-
-    /// <summary>A proposal of this controller is not applied yet. There is one at a time.</summary>
-    public bool ProposalUnderWay => _proposedIndex > node.AppliedIndex;
-
-    /// <summary>The epoch that this controller has proposed to close: its leader gets no more leases. 0: none.</summary>
-    public long ClosingEpoch { get; private set; }
+    public override Instant NextDeadline => node.Raft?.NextDeadline ?? Instant.Never;
 
     /// <summary>All entries from before this agent's start are applied.</summary>
     public bool CaughtUpWithStart => node.Raft is not null && node.AppliedIndex >= _replayedUpTo;
@@ -60,7 +52,7 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
         node.AppliedIndex = 0;
     }
 
-    public void Tick()
+    public override void BeforeRounds()
     {
         if (node.Raft is { } raft && node.Now >= raft.NextDeadline)
         {
@@ -68,8 +60,10 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
         }
     }
 
+    public override void Advance() => node.RepeatRoundIf(Drain());
+
     /// <summary>Saves, sends and applies what Raft has ready. True: something changed.</summary>
-    public bool Drain()
+    private bool Drain()
     {
         if (node.Raft is not { } raft)
         {
@@ -112,39 +106,6 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
         }
 
         return ready.Committed.Length > 0 || ready.Reads.Length > 0 || ready.Restore is not null;
-    }
-
-    /// <summary>False: this node may not propose.</summary>
-    public bool Propose(ClusterCommand command)
-    {
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(command, FailoverJson.Default.ClusterCommand);
-        if (node.Raft!.Propose(node.Now, bytes) != ProposeOutcome.Accepted)
-        {
-            return false;
-        }
-
-        _proposedIndex = node.Raft.LastIndex;
-        ClosingEpoch = command is CloseEpoch close ? close.Epoch : ClosingEpoch;
-        return true;
-    }
-
-    public bool ProposeVoters(VoterChange change)
-    {
-        if (node.Raft!.ProposeConfiguration(node.Now, new RaftConfiguration(change.Voters, change.Learners)) != ProposeOutcome.Accepted)
-        {
-            return false;
-        }
-
-        _proposedIndex = node.Raft.LastIndex;
-        node.Out.Event(EventCodes.Voters, change.Why.Text);
-        return true;
-    }
-
-    /// <summary>Forgets the proposals of earlier terms. Called when this node becomes the controller.</summary>
-    public void ForgetProposals()
-    {
-        _proposedIndex = 0;
-        ClosingEpoch = 0;
     }
 
     private void Restore(RaftSnapshot snapshot)
@@ -190,7 +151,7 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
     private void NotifyParts(ClusterState before, ClusterCommand command, long index)
     {
         var isNews = index > announced;
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
         if (command is OpenEpoch or HandOver)
         {
             node.Leases.EpochOpened();

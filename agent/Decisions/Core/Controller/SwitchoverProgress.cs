@@ -8,12 +8,11 @@ namespace MySqlHa.Core;
 /// The present switchover as this node sees it: when it began, which node leads next, and whether all nodes know that. Clients are sent to
 /// the next leader a moment before the old one stops, so that no read-only server refuses their statements.
 /// </summary>
-internal sealed class SwitchoverProgress(NodeContext node)
+internal sealed class SwitchoverProgress(NodeState node) : NodePart
 {
     // The next leader that was announced to clients, and when. It stays the same as long as the switchover lasts, even if another node
     // would be chosen now.
     private (long Epoch, NodeId Node, Instant Told)? _successor;
-    private string _stuck = "";
     private Instant _clientsInTheWayAt = Instant.Zero;
 
     /// <summary>When this node heard of the switchover.</summary>
@@ -50,7 +49,7 @@ internal sealed class SwitchoverProgress(NodeContext node)
         node.Now >= LastMoment || node.Reports.Fresh.Values.All(r => r.Node == node.Self || r.AppliedIndex >= Index);
 
     /// <summary>When the old leader stops waiting for other nodes to hear of its successor.</summary>
-    public Instant NextDeadline => node.Mysqld.Role == MysqldRole.Leading
+    public override Instant NextDeadline => node.Mysqld.Role == MysqldRole.Leading
         && node.State.HandingOver()?.Number == node.Mysqld.RoleEpoch && node.Now < LastMoment
         ? LastMoment
         : Instant.Never;
@@ -58,10 +57,11 @@ internal sealed class SwitchoverProgress(NodeContext node)
     /// <summary>A hand-over has changed the leader a moment ago.</summary>
     public bool EndedLately => node.Now - Since < node.Timing.FirstCommit;
 
-    /// <summary>Why this leader gives up the switchover; empty: it does not.</summary>
-    public string Problem => _stuck.Length > 0 ? _stuck
-        : Current is { } switchover && node.Mysqld.Role == MysqldRole.Leading && node.Clients.InTheWay ? node.Clients.ProblemFor(switchover)
-        : "";
+    /// <summary>Why this leader, which is read-only already, gives up the switchover; empty: it does not.</summary>
+    public string Stuck { get; private set; } = "";
+
+    /// <summary>Grows with each switchover and hand-over.</summary>
+    public int Begun { get; private set; }
 
     private Instant LastMoment => Since + node.Timing.LastMoment;
 
@@ -111,22 +111,22 @@ internal sealed class SwitchoverProgress(NodeContext node)
     }
 
     /// <summary>If no node takes over from an old leader that is read-only already, the old leader continues to lead.</summary>
-    public void WatchHandOver()
+    public override void Advance()
     {
-        if (node.Mysqld.Role == MysqldRole.Demoted && node.State.Switchover is not null && _stuck.Length == 0
+        if (node.Mysqld.Role == MysqldRole.Demoted && node.State.Switchover is not null && Stuck.Length == 0
             && node.Local.Released < node.Mysqld.RoleEpoch && node.Now - node.Mysqld.DemotedAt > node.Timing.Lease * 3)
         {
-            _stuck = "no follower held every commit in time";
-            node.Reporter.ReportSoon();
+            Stuck = "no follower held every commit in time";
+            node.ReportSoon();
         }
     }
 
-    public void ForgetProblem() => _stuck = "";
+    public void ForgetProblem() => Stuck = "";
 
     private void Begin(long index)
     {
         Since = node.Now;
         Index = index;
-        node.Clients.ProbeSoon();
+        Begun++;
     }
 }

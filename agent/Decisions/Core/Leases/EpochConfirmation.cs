@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 /// R10: before a stopped mysqld is started, a majority has to confirm which epoch is the current one. This is Raft's ReadIndex; any node
 /// can request it, and the controller answers.
 /// </summary>
-internal sealed class EpochConfirmation(NodeContext node)
+internal sealed class EpochConfirmation(NodeState node) : NodePart
 {
     private const int MaxRounds = 64;
     private readonly Dictionary<long, (NodeId From, long AskId)> _rounds = [];
@@ -21,15 +21,17 @@ internal sealed class EpochConfirmation(NodeContext node)
     public bool IsFresh => !node.Options.Rules.ConfirmEpochBeforeStart
         || (_confirmedStops == node.Mysqld.Stops && _confirmedIndex >= 0 && node.AppliedIndex >= _confirmedIndex);
 
-    public Instant NextDeadline => IsNeeded ? _askedAt + node.Timing.Heartbeat : Instant.Never;
+    public override Instant NextDeadline => IsNeeded ? _askedAt + node.Timing.Heartbeat : Instant.Never;
 
     private bool IsNeeded => node.Raft is not null && _confirmedStops != node.Mysqld.Stops && node.Mysqld.State is not MysqldState.Running;
 
     /// <summary>The same for all requests since this agent started and mysqld last stopped.</summary>
     private long Series => (node.Local.Life * 1_000_000_000) + (node.Mysqld.Stops * 1_000_000);
 
+    public override void Advance() => node.RepeatRoundIf(Ask());
+
     /// <summary>Sends a request if one is due. True: it did.</summary>
-    public bool Ask()
+    private bool Ask()
     {
         if (!IsNeeded || node.Now < _askedAt + node.Timing.Heartbeat)
         {

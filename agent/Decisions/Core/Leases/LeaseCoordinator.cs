@@ -8,15 +8,17 @@ namespace MySqlHa.Core;
 /// Both sides of leases. A node whose mysqld may be writable requests a lease again and again. The controller grants it after a majority
 /// has confirmed that this node is still the controller.
 /// </summary>
-internal sealed class LeaseCoordinator
+internal sealed class LeaseCoordinator : NodePart
 {
-    private readonly NodeContext _node;
+    private readonly NodeState _node;
+    private readonly LogProposals _proposals;
     private readonly LeaseGrantor _grantor;
     private readonly LeaseHolder _holder;
 
-    public LeaseCoordinator(NodeContext node, CoreRestored restored)
+    public LeaseCoordinator(NodeState node, LogProposals proposals, CoreRestored restored)
     {
         _node = node;
+        _proposals = proposals;
         _grantor = new LeaseGrantor(node.Timing, node.Options.Rules);
         _holder = new LeaseHolder(node.Timing, node.Options.Rules);
         _holder.StartLife(node.Local.Life);
@@ -56,7 +58,10 @@ internal sealed class LeaseCoordinator
     /// <summary>This node holds the lease for the epoch that its mysqld serves, or else for the open one.</summary>
     public bool IsHeld => Holds(ServedEpoch ?? _node.CurrentEpoch);
 
-    public Instant NextDeadline
+    /// <summary>Sent along with each request for the lease of its epoch; null: the agent asks for no longer lease.</summary>
+    public AgentRestartRequest? RestartRequest { get; set; }
+
+    public override Instant NextDeadline
     {
         get
         {
@@ -90,8 +95,10 @@ internal sealed class LeaseCoordinator
     /// <summary>This node no longer belongs to the cluster.</summary>
     public void Drop() => _holder.Drop();
 
+    public override void Advance() => _node.RepeatRoundIf(Renew());
+
     /// <summary>Requests the lease if that is due. True: it did.</summary>
-    public bool Renew()
+    private bool Renew()
     {
         var epoch = Epoch;
         if (_node.Raft is null || epoch == 0)
@@ -110,7 +117,7 @@ internal sealed class LeaseCoordinator
         {
             // Sent to all voters: only the controller answers, and another node may have just become the controller.
             _node.Send(voter, request);
-            if (_node.Restart.RequestFor(epoch) is { } restart)
+            if (RestartRequest is { } restart && restart.Epoch == epoch)
             {
                 _node.Send(voter, restart);
             }
@@ -153,7 +160,7 @@ internal sealed class LeaseCoordinator
     /// <summary>On the controller: a leader requests its lease.</summary>
     public void Requested(NodeId from, LeaseRequest ask)
     {
-        if (!_node.IsController || _node.Log.ClosingEpoch == ask.Epoch
+        if (!_node.IsController || _proposals.ClosingEpoch == ask.Epoch
             || _grantor.Ask(_node.Now, _node.State, from, ask, IsFenced) is not { } round)
         {
             return;
@@ -165,7 +172,7 @@ internal sealed class LeaseCoordinator
     /// <summary>A majority has confirmed this controller after the request had arrived.</summary>
     public void Confirmed(ReadConfirmed read)
     {
-        if (read.Context > 0 && _node.Log.ClosingEpoch != _node.State.Current?.Number)
+        if (read.Context > 0 && _proposals.ClosingEpoch != _node.State.Current?.Number)
         {
             Grant(read.Context);
         }

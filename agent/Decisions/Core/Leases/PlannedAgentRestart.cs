@@ -9,10 +9,10 @@ namespace MySqlHa.Core;
 /// so the agent first requests a longer one from a majority, and the Raft log records it. The price: if the leader is lost completely
 /// before its agent is back, it is replaced that much later. No acknowledged write depends on it.
 /// </summary>
-internal sealed class PlannedAgentRestart(NodeContext node)
+internal sealed class PlannedAgentRestart(NodeState node, LeaseCoordinator leases, LogProposals proposals)
 {
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
-    private (long Epoch, Instant Asked, int Milliseconds, bool Granted)? _request;
+    private (long Epoch, Instant Asked, bool Granted)? _request;
 
     /// <summary>
     /// The agent can stop without a delay for others: Raft's leadership is handed over, and a leader's longer lease is granted.
@@ -22,28 +22,24 @@ internal sealed class PlannedAgentRestart(NodeContext node)
 
     public void Begin()
     {
-        var epoch = node.Leases.Epoch;
-        if (node.Raft is null || _request is not null || epoch == 0 || !node.Leases.Holds(epoch))
+        var epoch = leases.Epoch;
+        if (node.Raft is null || _request is not null || epoch == 0 || !leases.Holds(epoch))
         {
             return;
         }
 
-        _request = (epoch, node.Now, (int)node.Timing.Rest.TotalMilliseconds, false);
-        node.Leases.RenewSoon();
+        _request = (epoch, node.Now, false);
+        leases.RestartRequest = new AgentRestartRequest(epoch, (int)node.Timing.Rest.TotalMilliseconds, node.Local.Life);
+        leases.RenewSoon();
     }
-
-    /// <summary>The request to send along with the next lease request; null: none.</summary>
-    public AgentRestartRequest? RequestFor(long epoch) => _request is { Granted: false } request && request.Epoch == epoch
-        ? new AgentRestartRequest(epoch, request.Milliseconds, node.Local.Life)
-        : null;
 
     /// <summary>On the controller: proposes the longer lease that the leader requests.</summary>
     public void Requested(NodeId from, AgentRestartRequest ask)
     {
-        if (node.IsController && !node.Log.ProposalUnderWay && node.Log.ClosingEpoch != ask.Epoch && node.State.Switchover is null
+        if (node.IsController && !proposals.ProposalUnderWay && proposals.ClosingEpoch != ask.Epoch && node.State.Switchover is null
             && node.State.IsOpenFor(from, ask.Epoch))
         {
-            _ = node.Log.Propose(new ExtendLease(ask.Epoch, Math.Clamp(ask.Milliseconds, 1, (int)Longest.TotalMilliseconds), ask.Life));
+            _ = proposals.Propose(new ExtendLease(ask.Epoch, Math.Clamp(ask.Milliseconds, 1, (int)Longest.TotalMilliseconds), ask.Life));
         }
     }
 
@@ -60,14 +56,14 @@ internal sealed class PlannedAgentRestart(NodeContext node)
 
         if (applied.Milliseconds == 0)
         {
-            node.Leases.ExtensionIsOver(applied.Epoch);
+            leases.ExtensionIsOver(applied.Epoch);
             return;
         }
 
         var length = TimeSpan.FromMilliseconds(applied.Milliseconds);
         if (node.Options.Rules.ShareAgentRestarts || node.IsController)
         {
-            node.Leases.ExtendGranted(applied.Epoch, length, applied.Life);
+            leases.ExtendGranted(applied.Epoch, length, applied.Life);
         }
 
         if (_request is { Granted: false } request && request.Epoch == applied.Epoch
@@ -75,13 +71,14 @@ internal sealed class PlannedAgentRestart(NodeContext node)
         {
             // Counted from the first request, because it is not known which one was granted.
             _request = request with { Granted = true };
-            node.Leases.ExtendHeld(request.Epoch, request.Asked, length);
+            leases.RestartRequest = null;
+            leases.ExtendHeld(request.Epoch, request.Asked, length);
         }
     }
 
     /// <summary>On the controller: the command that ends the longer lease; null: it has not ended, or there is none.</summary>
     public ClusterCommand? EndIfOver() => node.State.Current is { Closed: false, RestMilliseconds: > 0 } current
-        && node.Leases.IsExtensionOver
+        && leases.IsExtensionOver
         ? new ExtendLease(current.Number, 0, 0)
         : null;
 }

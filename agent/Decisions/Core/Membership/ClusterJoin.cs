@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// How this node gets into a cluster: it founds one together with others, or joins an existing one. Also how members answer a node that
 /// wants to join.
 /// </summary>
-internal sealed class ClusterJoin(NodeContext node)
+internal sealed class ClusterJoin(NodeContext node) : NodePart
 {
     private static readonly TimeSpan AskEvery = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan NewcomerFresh = TimeSpan.FromSeconds(3);
@@ -25,13 +25,8 @@ internal sealed class ClusterJoin(NodeContext node)
     /// <summary>What a node without a cluster waits for.</summary>
     public Reason Waiting => _joining ?? _founding.Waiting;
 
-    /// <summary>
-    /// The node was accepted, but has received nothing since. It may have been removed meanwhile, so it repeats its request.
-    /// </summary>
-    public bool WaitsForTheLog => node.Raft is not null && node.Local.Joined && node.State.Members.IsEmpty;
-
-    public Instant NextDeadline =>
-        node.Raft is not null ? WaitsForTheLog ? _nextAsk : Instant.Never
+    public override Instant NextDeadline =>
+        node.Raft is not null ? node.WaitsForTheLog ? _nextAsk : Instant.Never
         : node.Local.RemovedBecause.Length > 0 ? Instant.Never
         : IsFounding ? _founding.NextDeadline
         : node.Ring.KnownClusters switch
@@ -54,11 +49,11 @@ internal sealed class ClusterJoin(NodeContext node)
             node.Gossip.Members.Any(m => (m.Address.Host, m.Address.RingPort) == s && node.Ring.IsOfThisGroup(m)));
 
     /// <summary>The next step towards a cluster, if this node has none.</summary>
-    public void Advance()
+    public override void BeforeRounds()
     {
         if (node.Raft is not null)
         {
-            if (WaitsForTheLog)
+            if (node.WaitsForTheLog)
             {
                 Ask(node.Local.ClusterId);
             }
@@ -269,7 +264,7 @@ internal sealed class ClusterJoin(NodeContext node)
     {
         var options = node.Options;
         node.Gossip.SetFacts(node.Now, new MemberFacts(options.Group.Group, options.Name, node.Local.ClusterId, options.AgentVersion));
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
     }
 
     private void Ask(string cluster)

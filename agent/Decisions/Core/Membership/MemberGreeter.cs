@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// Sends the first gossip message to nodes. Known members are greeted as configured peers are; a node that an operator adds is greeted by
 /// the controller until it asks to join.
 /// </summary>
-internal sealed class MemberGreeter(NodeContext node)
+internal sealed class MemberGreeter(NodeContext node) : NodePart
 {
     private const int MaxGreeted = NodeAddress.MaxPeers;
     private static readonly TimeSpan InviteEvery = TimeSpan.FromMilliseconds(250);
@@ -27,7 +27,7 @@ internal sealed class MemberGreeter(NodeContext node)
     /// Greets the members that the replicated state names. So a node without configured peers finds the others again, even if all of them
     /// have restarted.
     /// </summary>
-    public void GreetMembers()
+    public override void BeforeRounds()
     {
         if (ReferenceEquals(_greetedOf, node.State.Members))
         {

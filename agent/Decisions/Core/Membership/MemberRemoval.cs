@@ -55,7 +55,7 @@ internal sealed class MemberRemoval(NodeContext node)
     /// <summary>This node was removed: it stops voting, reporting and running mysqld.</summary>
     public void Notified(NodeId from, RemovedNotice notice)
     {
-        if (node.Raft is null || notice.ClusterId != node.Local.ClusterId || !(node.IsMember(from) || node.Join.WaitsForTheLog)
+        if (node.Raft is null || notice.ClusterId != node.Local.ClusterId || !(node.IsMember(from) || node.WaitsForTheLog)
             || (notice.Run != 0 && notice.Run != node.Options.Run))
         {
             return;

@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 /// Members whose agents are too old to share a ring with this one. They would misread or ignore what the log orders, so only gossip is
 /// exchanged with them. To both sides that is a partition, which loses no acknowledged commit.
 /// </summary>
-internal sealed class OlderAgents(NodeContext node)
+internal sealed class OlderAgents(NodeState node)
 {
     private const string Step = "stop all agents, install the new version on every node, and start them all"
         + " (docs/operation/upgrade-agent.md)";
@@ -16,7 +16,7 @@ internal sealed class OlderAgents(NodeContext node)
 
     public IEnumerable<Reason> Reasons =>
         from member in _versions.Keys
-        where node.IsMember(member) || node.Join.WaitsForTheLog
+        where node.IsMember(member) || node.WaitsForTheLog
         from problem in ProblemsOf(member)
         select problem with { Text = $"{node.NameOf(member)} {problem.Text}" };
 

@@ -8,12 +8,17 @@ namespace MySqlHa.Core;
 /// This node's side of gossip. A ring may contain several service groups, and gossip is all that they share: other messages go only to
 /// members of the same group.
 /// </summary>
-internal sealed class RingMembers(NodeContext node)
+internal sealed class RingMembers(NodeState node) : NodePart
 {
     /// <summary>The clusters of this service group that gossip knows.</summary>
     public List<string> KnownClusters => [.. Living
         .Where(m => m.Id != node.Self && (IsOfThisGroup(m) || !node.Options.Rules.JoinWithinGroup) && m.Facts.ClusterId.Length > 0)
         .Select(m => m.Facts.ClusterId).Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>Grows whenever gossip has news of a member.</summary>
+    public long Changes { get; private set; }
+
+    public override Instant NextDeadline => node.Gossip.NextDeadline;
 
     public IEnumerable<MemberRecord> Living => node.Gossip.Members.Where(m => m.Status is MemberStatus.Alive or MemberStatus.Suspect);
 
@@ -50,16 +55,18 @@ internal sealed class RingMembers(NodeContext node)
             or ForwardedRequest or AuditFrame or DrillOrder
         && from != node.Self && !node.IsMember(from) && node.Raft?.Configuration.Voters.Contains(from) != true;
 
-    public void Tick()
+    public override void BeforeRounds()
     {
         if (node.Now >= node.Gossip.NextDeadline)
         {
             node.Gossip.Tick(node.Now);
         }
+
+        Drain();
     }
 
     /// <summary>Sends the gossip messages that are ready, and publishes changes of members.</summary>
-    public void Drain()
+    private void Drain()
     {
         var output = node.Gossip.TakeOutput();
         foreach (var ((host, port), message) in output.Datagrams)
@@ -74,7 +81,7 @@ internal sealed class RingMembers(NodeContext node)
 
         foreach (var change in output.Changes.Where(IsNews))
         {
-            node.Routing.MembersChanged();
+            Changes++;
             var text = $"{change.After.Facts.Name} ({change.After.Address.Host}) {change.Reason}";
             node.Out.Event(EventOf(change.After.Status), text, change.After.Id);
             if (IsOfAnotherCluster(change.After))
@@ -85,7 +92,7 @@ internal sealed class RingMembers(NodeContext node)
     }
 
     /// <summary>Gossips whether this node leads, for other service groups. This group knows it from the Raft log.</summary>
-    public void AnnounceLeadership()
+    public override void AfterRounds()
     {
         var leads = node.Mysqld is { Role: MysqldRole.Leading, Status: { Writable: true, OfflineMode: false } } ? node.Mysqld.RoleEpoch : 0;
         if (leads != node.Gossip.Self.Facts.Leads)

@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 /// On a leader: makes account statements wait while too few followers are connected. A statement like CREATE USER blocks all logins until
 /// it is acknowledged, so no follower could connect any more, and only a kill of mysqld would end that.
 /// </summary>
-internal sealed class AccountStatementHold(NodeContext node)
+internal sealed class AccountStatementHold(NodeState node, SwitchoverProgress switchovers) : NodePart
 {
     private readonly EffectSlot _holding = new(node.Effects);
     private long _mysqldRun = -1; // identifies the current run of mysqld
@@ -17,7 +17,7 @@ internal sealed class AccountStatementHold(NodeContext node)
     /// <summary>An account statement would have to wait now.</summary>
     public bool IsOn => _mode is AccountStatementMode.Wait or AccountStatementMode.Fail && node.Mysqld.Stops == _mysqldRun;
 
-    public void Advance()
+    public override void Advance()
     {
         if (node.Mysqld.Stops != _mysqldRun)
         {
@@ -54,7 +54,7 @@ internal sealed class AccountStatementHold(NodeContext node)
         }
 
         // A switchover would wait for a waiting statement, and it may be the one that makes other followers count.
-        return node.Switchover.Current is not null && node.Options.Rules.EndHeldAccountStatements
+        return switchovers.Current is not null && node.Options.Rules.EndHeldAccountStatements
             ? AccountStatementMode.Fail
             : AccountStatementMode.Wait;
     }

@@ -8,7 +8,7 @@ namespace MySqlHa.Core;
 /// On a follower: ends clients' sessions whose locks block the applier, after a while, or at once if a change of leader waits for the
 /// applier.
 /// </summary>
-internal sealed class ApplierUnblocker(NodeContext node)
+internal sealed class ApplierUnblocker(NodeState node, MysqldSteps steps) : NodePart
 {
     private readonly ApplierWatch _watch = new(node.Timing, node.Options.ReaderPatience);
     private readonly EffectSlot _freeing = new(node.Effects);
@@ -17,7 +17,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
     /// <summary>The sessions that the applier waited for when this was last checked.</summary>
     public ImmutableArray<ClientSession> Sessions => _watch.Sessions;
 
-    public void Watch()
+    public override void Advance()
     {
         var waitedFor = BlockingSessions.AreInTheWay(node.State, node.Self);
         if (!node.Options.MysqldRules.EndBlockingReaders
@@ -29,7 +29,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
         if (waitedFor && _watch.NeedsRestart(node.Now) && _killedInEpoch != node.CurrentEpoch)
         {
             _killedInEpoch = node.CurrentEpoch; // at most once per epoch, in case the restart does not help
-            _ = node.Mysql.Kill(new Reason(
+            _ = steps.Kill(new Reason(
                 ReasonCodes.ApplierStands,
                 "the applier waits for a lock that no client session holds,"
                     + " and a change of leader waits for the applier"));
@@ -43,7 +43,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
         }
     }
 
-    public void MysqldExited()
+    public override void MysqldExited()
     {
         _freeing.Abandon();
         _watch.Exited();
@@ -67,7 +67,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
 
         if (!before.SequenceEqual(found.Sessions))
         {
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
     }
 }

@@ -4,7 +4,7 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>Purges binary logs early while the disk is short of room. <see cref="LogKeeping"/> says which.</summary>
-internal sealed class BinlogPurger(NodeContext node)
+internal sealed class BinlogPurger(NodeState node, HostConditions host) : NodePart
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan EveryRefused = TimeSpan.FromMinutes(10);
@@ -31,7 +31,7 @@ internal sealed class BinlogPurger(NodeContext node)
     /// <summary>See <see cref="MemberReport.LastExecuted"/>.</summary>
     public GtidSet? LastExecuted => _stayedDown && !_executed.IsEmpty ? _executed : null;
 
-    public Instant NextDeadline
+    public override Instant NextDeadline
     {
         get
         {
@@ -50,7 +50,7 @@ internal sealed class BinlogPurger(NodeContext node)
         node.Mysqld.State == MysqldState.Running && _room != DiskRoom.Enough && !_purging.IsBusy;
 
     private bool MayDelete =>
-        node.Host.IsDiskFull
+        host.IsDiskFull
         && node.Mysqld is { State: MysqldState.Stopped, Busy: false }
         && !DeletesFiles
         && OwnsFiles;
@@ -79,17 +79,17 @@ internal sealed class BinlogPurger(NodeContext node)
             _room = noted.Room;
             Problem = noted.Sentence;
             _next = Instant.Zero;
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
     }
 
     /// <summary>This also runs without a leader, because if all disks fill at the same time, perhaps no node can lead.</summary>
-    public void Advance()
+    public override void Advance()
     {
         var hasNoData = node.Mysqld.State
             is MysqldState.Absent or MysqldState.Initialising or MysqldState.Cloning;
         _executed = hasNoData ? GtidSet.Empty : node.Mysqld.Status?.Executed ?? _executed;
-        _stayedDown = node.Mysqld.Status is null && (_stayedDown || node.Host.IsDiskFull);
+        _stayedDown = node.Mysqld.Status is null && (_stayedDown || host.IsDiskFull);
         if (MayDelete && node.Now >= _nextDeletion)
         {
             DeleteFiles();
@@ -127,7 +127,7 @@ internal sealed class BinlogPurger(NodeContext node)
     }
 
     /// <summary>An effect that was under way ended with mysqld.</summary>
-    public void MysqldExited() => _purging.Abandon();
+    public override void MysqldExited() => _purging.Abandon();
 
     private void Purged(PurgeResult? result, Reason? failure)
     {

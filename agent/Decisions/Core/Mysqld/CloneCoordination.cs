@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 /// Tells the other members whether this node needs a clone, and whether this leader lacks followers that could acknowledge. Without that, a
 /// clone could wait for a commit that waits for the clone.
 /// </summary>
-internal sealed class CloneCoordination(NodeContext node, MysqldState found)
+internal sealed class CloneCoordination(NodeState node, MysqldState found) : NodePart
 {
     private Instant? _ackersMissingSince;
     private Instant? _donorWaitsSince;
@@ -46,15 +46,21 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
         if (needs != NeedsClone)
         {
             NeedsClone = needs;
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
+    }
+
+    public override void Advance()
+    {
+        WatchAckers();
+        WatchDonor();
     }
 
     /// <summary>
     /// The time counts through all epochs that this node has led since it last followed. After a restart of mysqld the followers are still
     /// missing: a marker would wait for them, and their clone for the marker.
     /// </summary>
-    public void WatchAckers()
+    private void WatchAckers()
     {
         var isDown = node.Mysqld.State != MysqldState.Running;
         var outlastsRestart = AckersMissing && node.Options.Rules.RememberMissingAckers;
@@ -70,7 +76,7 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
         }
     }
 
-    public void WatchDonor()
+    private void WatchDonor()
     {
         var waits = node.Mysqld.Donor is { } donor
             && node.State.Current is { Closed: false } open

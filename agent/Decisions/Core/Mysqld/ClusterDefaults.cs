@@ -18,7 +18,7 @@ public sealed record LeaderZoneMeasured(ClusterZone Zone) : CoreInput;
 /// R28: keeps the <see cref="SettingsRecord.Defaults"/> in this node's record. A new cluster is founded with them. One of an earlier
 /// release takes them from its leader, and they spread by reports, because agents of that release can apply no command for them.
 /// </summary>
-internal sealed class ClusterDefaults(NodeContext node)
+internal sealed class ClusterDefaults(NodeState node)
 {
     private (OwnZoneMeasured Zone, long Stops)? _own;
 
@@ -59,7 +59,7 @@ internal sealed class ClusterDefaults(NodeContext node)
     public void Measured(OwnZoneMeasured measured)
     {
         _own = (measured, node.Mysqld.Stops);
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
     }
 
     public void Offer(ClusterZone? zone)
@@ -67,7 +67,7 @@ internal sealed class ClusterDefaults(NodeContext node)
         if (zone is not null && zone.Precedes(node.Local.Zone))
         {
             node.KeepLocal(node.Local with { Zone = zone });
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
     }
 

@@ -6,7 +6,7 @@ namespace MySqlHa.Core;
 /// <summary>
 /// Flow control: a leader delays its commits while every follower lags too much. A server that no longer leads has no delay.
 /// </summary>
-internal sealed class CommitThrottle(NodeContext node)
+internal sealed class CommitThrottle(NodeState node, SwitchoverProgress switchovers) : NodePart
 {
     private const string Setting = "binlog_group_commit_sync_delay";
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
@@ -29,11 +29,11 @@ internal sealed class CommitThrottle(NodeContext node)
 
     /// <summary>A planned switchover needs followers that are nearly up to date.</summary>
     private TimeSpan Bound =>
-        node.Switchover.Current is { Behind.IsEmpty: false } && node.Options.FlowControl > Shortest
+        switchovers.Current is { Behind.IsEmpty: false } && node.Options.FlowControl > Shortest
             ? Shortest
             : node.Options.FlowControl;
 
-    public void Advance()
+    public override void Advance()
     {
         var isIdle = node.Mysqld is { State: MysqldState.Running, Status: not null, Busy: false };
         if (!isIdle || _delaying.IsBusy || node.Now < _next)

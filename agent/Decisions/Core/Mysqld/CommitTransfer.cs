@@ -4,18 +4,27 @@ using MySqlHa.Model;
 namespace MySqlHa.Core;
 
 /// <summary>R27: fetches <see cref="LastCommits"/> from another member, and answers such requests.</summary>
-internal sealed class CommitTransfer(NodeContext node)
+internal sealed class CommitTransfer(NodeState node, MysqldReconciler reconciler, MysqldSteps steps, StepResults results) : NodePart
 {
     /// <summary>The pauses between requests double up to this, because a holder cannot send a transaction that is too large.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
     private readonly EffectSlot _reading = new(node.Effects);
     private long _epoch;
+    private int _received;
     private Instant _nextRequest;
     private TimeSpan _pause;
 
-    public void Advance()
+    public override void Advance()
     {
+        if (_received != results.CommitsReceived)
+        {
+            // The rest, if there is any, is requested at once.
+            _received = results.CommitsReceived;
+            _nextRequest = node.Now;
+            _pause = node.Timing.Lease;
+        }
+
         if (node.State.Current is not { Closed: true } closed || !node.Options.Rules.FetchLastCommits)
         {
             return;
@@ -29,7 +38,7 @@ internal sealed class CommitTransfer(NodeContext node)
             _pause = node.Timing.Lease;
         }
 
-        if (node.Now < _nextRequest || LastCommits.ToFetch(node.Mysql.Observe()) is not { } last)
+        if (node.Now < _nextRequest || LastCommits.ToFetch(reconciler.Observe()) is not { } last)
         {
             return;
         }
@@ -51,13 +60,6 @@ internal sealed class CommitTransfer(NodeContext node)
         }
     }
 
-    /// <summary>The rest, if there is any, is requested at once.</summary>
-    public void Fetched()
-    {
-        _nextRequest = node.Now;
-        _pause = node.Timing.Lease;
-    }
-
     private void PassOn(NodeId to, CommitsRequest request, RelayLogPiece? read, Reason? failure)
     {
         if (read is null)
@@ -72,7 +74,7 @@ internal sealed class CommitTransfer(NodeContext node)
 
     private void Answered(NodeId from, CommitsResponse response)
     {
-        var isStillWanted = LastCommits.ToFetch(node.Mysql.Observe()) == new LastCommits(response.Epoch, from, response.Missing);
+        var isStillWanted = LastCommits.ToFetch(reconciler.Observe()) == new LastCommits(response.Epoch, from, response.Missing);
         if (!isStillWanted)
         {
             return;
@@ -81,6 +83,6 @@ internal sealed class CommitTransfer(NodeContext node)
         node.Out.Event(
             EventCodes.Duty,
             $"this node fetches the last {response.Sent.Count} transactions from {node.NameOf(from)}, which is far behind");
-        _ = node.Mysql.Begin(new ReceiveCommits(response.Sent, response.Events));
+        _ = steps.Begin(new ReceiveCommits(response.Sent, response.Events));
     }
 }

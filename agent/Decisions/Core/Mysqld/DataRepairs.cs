@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Core;
 
 /// <summary>R17: keeps the record of this node's defect, from the check that finds it until its repair ends.</summary>
-internal sealed class DataRepairs(NodeContext node)
+internal sealed class DataRepairs(NodeState node, HostConditions host)
 {
     private Instant? _wantedSince;
     private DataDefect? _underWay;
@@ -26,14 +26,14 @@ internal sealed class DataRepairs(NodeContext node)
         if (isWanted != IsWanted)
         {
             _wantedSince = isWanted ? node.Now : null;
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
     }
 
     /// <summary>A late finding is ignored if the data is being replaced, or if this node's rows have become the leader's.</summary>
     public void Found(DataDefect found)
     {
-        var unproved = (node.Host.Checks?.Unproved ?? []).Select(one => one.Table);
+        var unproved = (host.Checks?.Unproved ?? []).Select(one => one.Table);
         if (found is { Differs: true, NeedsClone: false, Tables: [var table] } && unproved.Contains(table))
         {
             found = found with { OnlyIds = true };
@@ -126,6 +126,6 @@ internal sealed class DataRepairs(NodeContext node)
     private void Keep(LocalRecord record)
     {
         node.KeepLocal(record);
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
     }
 }

@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 /// Handles errant transactions (<see cref="Errants"/>). Each node reads in its own binary log what they did. The leader commits those that
 /// changed no data, so that no node has to be cloned because of them.
 /// </summary>
-internal sealed class ErrantReconciler(NodeContext node)
+internal sealed class ErrantReconciler(NodeState node, MysqldSteps steps) : NodePart
 {
     private readonly ErrantTracker _tracker = new();
     private readonly EffectSlot _reading = new(node.Effects);
@@ -33,7 +33,7 @@ internal sealed class ErrantReconciler(NodeContext node)
 
     public void Hear(ErrantTransactions? errants) => _tracker.Hear(errants);
 
-    public void Advance()
+    public override void Advance()
     {
         ResetIfRestarted();
         if (node.Mysqld is not { State: MysqldState.Running, Status: { } status })
@@ -46,7 +46,7 @@ internal sealed class ErrantReconciler(NodeContext node)
         // A leader also checks transactions that its followers can no longer get, because their logs are purged.
         var unsure = leads
             ? Known.OnlyServer(status.ServerUuid).Common(status.Purged)
-            : Pending(leader).Union(node.Mysql.Surplus.OnlyServer(status.ServerUuid));
+            : Pending(leader).Union(steps.Surplus.OnlyServer(status.ServerUuid));
         if (leader is not null && MayBegin(_reading) && _tracker.ToRead(unsure) is { IsEmpty: false } unread)
         {
             _reading.Begin(new ReadErrants(unread), (found, failure) => WasRead(unread, status.ServerUuid, found, failure));
@@ -119,7 +119,7 @@ internal sealed class ErrantReconciler(NodeContext node)
         }
 
         node.Mysqld.ProbeNow();
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
     }
 
     private ErrantTransactions? ToTakeIn(bool leads, MemberReport? leader, MysqldStatus status)

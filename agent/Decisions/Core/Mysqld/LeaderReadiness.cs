@@ -3,7 +3,7 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>When a leader may run the steps of a link or of a standby.</summary>
-internal sealed class LeaderReadiness(NodeContext node)
+internal sealed class LeaderReadiness(NodeState node, LeaseCoordinator leases)
 {
     public bool Leads =>
         node.Mysqld.Role == MysqldRole.Leading
@@ -11,7 +11,7 @@ internal sealed class LeaderReadiness(NodeContext node)
 
     public bool IsReady =>
         Leads
-        && node.Leases.IsHeld
+        && leases.IsHeld
         && node.State.Current!.Established
         && node.Mysqld is { UnderWay: null, Status.Writable: true };
 

@@ -7,7 +7,8 @@ namespace MySqlHa.Core;
 /// R21, on a leader: runs the link's steps one at a time, and has each result logged before the next step. A new leader, or a new run of
 /// its agent, first logs a revision of its own, so that no proposal of an earlier one can still be applied.
 /// </summary>
-internal sealed class LinkDriver(NodeContext node)
+internal sealed class LinkDriver(
+    NodeState node, LeaseCoordinator leases, LogProposals proposals, AuditTrail audit, ProxyDrain drain) : NodePart
 {
     /// <summary>The pause between regular steps. Less would give fresher progress, and more queries on the source.</summary>
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
@@ -18,7 +19,7 @@ internal sealed class LinkDriver(NodeContext node)
     /// <summary>When the last hold of the proxies is due. More would spare long transactions, and keep the operator waiting.</summary>
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(5);
 
-    private readonly LeaderReadiness _leader = new(node);
+    private readonly LeaderReadiness _leader = new(node, leases);
     private readonly EffectSlot _stepping = new(node.Effects);
     private bool _stepsForRequest;
     private LinkRecord? _proposed;
@@ -43,13 +44,7 @@ internal sealed class LinkDriver(NodeContext node)
         }
     }
 
-    public Instant NextDeadline => _next > node.Now ? _next : Instant.Never;
-
-    /// <summary>A change of direction is prepared, and not logged yet; null: none.</summary>
-    public DrainOrder? Drain { get; private set; }
-
-    /// <summary>A revision is proposed, and cannot be taken back.</summary>
-    public bool IsProposing => _proposed is not null;
+    public override Instant NextDeadline => _next > node.Now ? _next : Instant.Never;
 
     private LinkRecord? Link => node.State.Link;
 
@@ -59,7 +54,7 @@ internal sealed class LinkDriver(NodeContext node)
     {
         if (request.Action == LinkAction.Start && node.Reports.Unheard() is [_, ..] unheard)
         {
-            node.Server.Answer(
+            audit.Answer(
                 from,
                 ask,
                 OperatorRequestHandler.Refused(
@@ -68,7 +63,7 @@ internal sealed class LinkDriver(NodeContext node)
         }
         else if (_call is not null || node.State.Switchover is not null)
         {
-            node.Server.Answer(
+            audit.Answer(
                 from,
                 ask,
                 Refused(
@@ -87,12 +82,14 @@ internal sealed class LinkDriver(NodeContext node)
             && node.State.IsOpenFor(from, next.Epoch)
             && next.Revision == Revision + 1)
         {
-            _ = node.Log.Propose(new SetLink(next));
+            _ = proposals.Propose(new SetLink(next));
         }
     }
 
+    public override void Advance() => node.RepeatRoundIf(Drive());
+
     /// <summary>Returns whether it has proposed something.</summary>
-    public bool Advance()
+    private bool Drive()
     {
         if (_proposed is { } proposed
             && (Revision >= proposed.Revision || !node.State.IsOpenFor(node.Self, proposed.Epoch)))
@@ -184,7 +181,7 @@ internal sealed class LinkDriver(NodeContext node)
         {
             // On the way back nobody can log in early, because the source's accounts are still locked.
             var target = step.Step == LinkStep.PrepareSwitch ? node.Self : default(NodeId?);
-            Drain = new DrainOrder(_stepping.Id, node.Now + LongestDrain, target, Switchover: null);
+            drain.OfLink = new DrainOrder(_stepping.Id, node.Now + LongestDrain, target, Switchover: null);
             _prepared = next;
         }
         else
@@ -276,20 +273,21 @@ internal sealed class LinkDriver(NodeContext node)
             Answer(Refused("the leader is changing; try again"));
         }
         else if (_prepared is not null
-            && !(node.Drain.IsDraining && node.Options.Rules.DrainForLink))
+            && !(drain.IsDraining && node.Options.Rules.DrainForLink))
         {
             if (_call is not null)
             {
-                _call = _call with { Since = Instant.Later(_call.Since, node.Drain.HeldSince) };
+                _call = _call with { Since = Instant.Later(_call.Since, drain.HeldSince) };
             }
 
             Propose(_prepared);
+            drain.OfLink = drain.OfLink! with { IsProposed = true };
             _prepared = null;
         }
 
         if (_prepared is null && _proposed is null)
         {
-            Drain = null;
+            drain.OfLink = null;
         }
     }
 
@@ -343,7 +341,7 @@ internal sealed class LinkDriver(NodeContext node)
         if (_call is { } call)
         {
             _call = null;
-            node.Server.Answer(call.From, call.Ask, answer);
+            audit.Answer(call.From, call.Ask, answer);
         }
     }
 

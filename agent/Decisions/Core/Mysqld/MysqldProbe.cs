@@ -3,12 +3,14 @@ using MySqlHa.Model;
 namespace MySqlHa.Core;
 
 /// <summary>Decides how often the node queries the status of its own mysqld.</summary>
-internal sealed class MysqldProbe(NodeContext node)
+internal sealed class MysqldProbe(NodeState node) : NodePart
 {
     private (long Epoch, bool Closed, bool Switchover) _phase;
     private Instant _fastUntil = Instant.Zero;
 
-    public void Advance()
+    public override Instant NextDeadline => node.Mysqld.NextDeadline(node.Now);
+
+    public override void Advance()
     {
         node.Mysqld.ProbeInterval = Interval();
         if (node.Mysqld.ProbeIsDue(node.Now))

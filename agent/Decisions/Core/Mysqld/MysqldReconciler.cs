@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 /// Makes this node's mysqld do what the cluster needs. <see cref="MysqldPolicy"/> decides the next step. This class stores what a restart
 /// has to know about it, and begins it.
 /// </summary>
-internal sealed class MysqldReconciler(NodeContext node)
+internal sealed class MysqldReconciler(NodeContext node) : NodePart
 {
     private (string? What, Instant Since) _difference;
     private Instant? _surplusSince;
@@ -20,23 +20,25 @@ internal sealed class MysqldReconciler(NodeContext node)
     /// <summary>What this node does with its mysqld, or what it waits for.</summary>
     public Reason Reason { get; private set; } = new(ReasonCodes.Starting, "the agent starts");
 
-    /// <summary>The progress of a long effect, as text; empty: none is under way.</summary>
-    public string Activity { get; set; } = "";
-
-    /// <summary>Transactions that the leader seems to lack; empty: none are known.</summary>
-    public GtidSet Surplus => _act is MysqldAction.Hold { Surplus: var surplus } ? surplus : GtidSet.Empty;
-
     /// <summary>Describes a difference from the leader's data that has lasted for longer than a moment; null: there is none.</summary>
     public string? Difference => _difference is { What: { } what } && node.Now - _difference.Since >= node.Timing.Lease * 3 ? what : null;
 
+    public override void Advance()
+    {
+        ForgetNamedArchive();
+        WatchDifference();
+        node.RepeatRoundIf(Decide());
+    }
+
     /// <summary>Decides the next step and begins it. True: something changed that another decision may depend on.</summary>
-    public bool Advance()
+    private bool Decide()
     {
         var observed = Observe();
         if (observed != _decidedOn)
         {
             _decidedOn = observed;
             _act = Preconditions.Checked(MysqldPolicy.Decide(observed), observed);
+            node.Steps.Surplus = _act is MysqldAction.Hold hold ? hold.Surplus : GtidSet.Empty;
             _surplusSince = _act.Why.Is(ReasonCodes.SurplusSeen) ? _surplusSince ?? node.Now : null;
             _heldCommits = Fencing.HeldByAckers(observed);
             _ackersHoldSince = _heldCommits.IsEmpty ? null : _ackersHoldSince ?? node.Now;
@@ -79,7 +81,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         EndedOtherwise = node.Errants.EndedOtherwise,
         SurplusPersists = _surplusSince is { } since && node.Now - since >= node.Timing.Lease,
         SuccessorIsKnown = node.Switchover.SuccessorIsKnown,
-        ClientsInTheWay = node.Clients.InTheWay || node.Drain.IsDraining,
+        ClientsInTheWay = node.Drain.ClientsInTheWay || node.Drain.IsDraining,
         Announced = node.Now - node.Mysqld.DemotedAt < node.Timing.Lease * 2 ? node.Drain.Announced : null,
         HandedOverLately = node.Switchover.EndedLately,
         ReinitAsked = node.Local.ReinitAsked,
@@ -100,20 +102,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         Rules = node.Options.MysqldRules,
     };
 
-    /// <summary>Kills mysqld at once, even while another effect is under way. False: there is nothing to kill.</summary>
-    public bool Kill(Reason why)
-    {
-        if (!node.Mysqld.CanBeKilled)
-        {
-            return false;
-        }
-
-        node.Out.Event(EventCodes.Fence, $"the agent is killing mysqld: {why.Text}");
-        Begin(new KillMysqld(why));
-        return true;
-    }
-
-    public void WatchDifference()
+    private void WatchDifference()
     {
         var leader = node.State.Current is { } open ? node.Reports.Of(open.Leader) : null;
         var what = DataCheck.DifferenceOf(node.Local, node.State, node.Mysqld.Status, leader);
@@ -121,29 +110,11 @@ internal sealed class MysqldReconciler(NodeContext node)
     }
 
     /// <summary>The cluster's history names this node's archive now, so the node need not report it any more.</summary>
-    public void ForgetNamedArchive()
+    private void ForgetNamedArchive()
     {
         if (node.Local.Archived is { } tail && node.State.Epochs.Any(e => e.Archived.Any(a => a.Node == tail.Node && a.Path == tail.Path)))
         {
             node.KeepLocal(node.Local with { Archived = null });
-        }
-    }
-
-    /// <summary>
-    /// This node may have lost transactions that it acknowledged. Its acknowledgements count again when a marker has shown that it holds
-    /// everything. Its promise is no longer valid, except if the node again holds everything that it named (<see cref="StepResults"/>).
-    /// </summary>
-    public void DoubtAckHistory()
-    {
-        if (node.Options.Rules.DoubtDroppedRelayLog)
-        {
-            node.KeepLocal(node.Local with
-            {
-                Attachment = node.Local.Attachment is { AckHistory: AckHistory.Complete } whole
-                    ? whole with { AckHistory = AckHistory.InDoubt }
-                    : node.Local.Attachment,
-                Promise = node.Local.Promise is { } made ? made with { BootId = "" } : null,
-            });
         }
     }
 
@@ -158,80 +129,80 @@ internal sealed class MysqldReconciler(NodeContext node)
                 node.Repairs.Replaced();
                 DiscardAckHistory(0);
                 var adopt = node.State.Adopter == node.Self && node.State.Current is null;
-                return Begin(new InitialiseData(local.ClusterSecret, [.. node.State.Members.Keys], adopt));
+                return node.Steps.Begin(new InitialiseData(local.ClusterSecret, [.. node.State.Members.Keys], adopt));
             case MysqldAction.Rewind rewind:
-                return Begin(new RewindBinlog(rewind.Epoch, rewind.ServerUuid, rewind.Began, rewind.Keep));
+                return node.Steps.Begin(new RewindBinlog(rewind.Epoch, rewind.ServerUuid, rewind.Began, rewind.Keep));
             case MysqldAction.ForgoRewind:
                 ForgoRewind();
                 return true;
             case MysqldAction.RequireAcks require:
                 node.Results.ForgetMarker(); // the next acknowledged marker proves that commits confirmed meanwhile are replicated
-                return Begin(new RequireAcks(require.Epoch, require.Count));
+                return node.Steps.Begin(new RequireAcks(require.Epoch, require.Count));
             case MysqldAction.Start:
                 ForgoRewind();
-                return Begin(new StartMysqld() { Settings = node.Settings.ToStartWith() });
+                return node.Steps.Begin(new StartMysqld() { Settings = node.Settings.ToStartWith() });
             case MysqldAction.ChangeProgram change:
                 ForgoRewind();
-                return Begin(new CloseData(change.Program));
+                return node.Steps.Begin(new CloseData(change.Program));
             case MysqldAction.TakeProgram take:
                 return Note(local with { Program = take.Program });
             case MysqldAction.Kill kill:
-                return Kill(kill.Why);
+                return node.Steps.Kill(kill.Why);
             case MysqldAction.Release release:
                 return Note(local with { Released = release.Epoch, Written = node.Errants.WrittenAsLeader ?? local.Written });
             case MysqldAction.MakePromise promise:
                 node.Results.PromiseWith(promise.AckHistory);
-                return Begin(new StopReceiving(promise.Epoch));
+                return node.Steps.Begin(new StopReceiving(promise.Epoch));
             case MysqldAction.PromiseAtRest promise:
                 node.Results.PromiseWith(promise.AckHistory);
-                return Begin(new ReadOwnLog(promise.Epoch, promise.Began));
+                return node.Steps.Begin(new ReadOwnLog(promise.Epoch, promise.Began));
             case MysqldAction.Follow follow when node.State.Members.TryGetValue(follow.Leader, out var leader):
                 return Follow(follow, leader);
             case MysqldAction.DropRelayLog drop:
-                DoubtAckHistory();
-                return Begin(new DropRelayLog() { Extra = drop.Extra });
+                node.Results.DoubtAckHistory();
+                return node.Steps.Begin(new DropRelayLog() { Extra = drop.Extra });
             case MysqldAction.NoteDefect found:
                 node.Repairs.Found(found.Defect);
                 return true;
             case MysqldAction.RepairTables when node.State.Members.TryGetValue(node.State.Current!.Leader, out var source):
-                return Begin(node.Repairs.Begin(AtNewestAddress(source)));
+                return node.Steps.Begin(node.Repairs.Begin(AtNewestAddress(source)));
             case MysqldAction.Discard discard:
                 ForgoRewind();
                 DiscardAckHistory(node.CurrentEpoch);
-                return Begin(new DiscardData(discard.Keep));
+                return node.Steps.Begin(new DiscardData(discard.Keep));
             case MysqldAction.InstallCopy install:
                 ForgoRewind();
-                return Begin(new InstallCopy(install.CopyMark, install.Lost));
+                return node.Steps.Begin(new InstallCopy(install.CopyMark, install.Lost));
             case MysqldAction.StartApplier:
-                return Begin(new StartApplier());
+                return node.Steps.Begin(new StartApplier());
             case MysqldAction.NoteChecked:
                 node.KeepLocal(local with { Unchecked = "" });
                 return true;
             case MysqldAction.ConfirmAckHistory whole:
                 return Note(local with { Attachment = whole.Attachment });
             case MysqldAction.AwaitApplied wait:
-                return Begin(new AwaitApplied(wait.Set));
+                return node.Steps.Begin(new AwaitApplied(wait.Set));
             case MysqldAction.Promote promote:
                 return Promote(promote);
             case MysqldAction.ForgetSource:
-                return Begin(new ForgetSource());
+                return node.Steps.Begin(new ForgetSource());
             case MysqldAction.SetAccess set:
-                return Begin(new SetAccess(set.Access));
+                return node.Steps.Begin(new SetAccess(set.Access));
             case MysqldAction.Mark mark:
                 Mark(mark);
                 return false;
             case MysqldAction.OpenToClients:
-                return Begin(new OpenServerToClients());
+                return node.Steps.Begin(new OpenServerToClients());
             case MysqldAction.EnableEvents:
                 node.Mysqld.Started(node.Effects.Begin(new EnableEvents()), node.Now);
                 return true;
             case MysqldAction.Demote demote:
-                return Begin(new DemoteServer(demote.Epoch, node.Timing.Lease * 2));
+                return node.Steps.Begin(new DemoteServer(demote.Epoch, node.Timing.Lease * 2));
             case MysqldAction.Reseed reseed when node.State.Members.TryGetValue(reseed.Donor, out var donor):
                 node.Busy.LogEnded("this node's data is cloned again");
                 ForgoRewind();
                 DiscardAckHistory(node.CurrentEpoch);
-                return Begin(new ReseedServer(AtNewestAddress(donor), reseed.Extra, reseed.Why));
+                return node.Steps.Begin(new ReseedServer(AtNewestAddress(donor), reseed.Extra, reseed.Why));
             case MysqldAction.AbandonClone:
                 _ = node.Effects.Begin(new AbandonClone());
                 return true;
@@ -243,7 +214,7 @@ internal sealed class MysqldReconciler(NodeContext node)
     private bool Follow(MysqldAction.Follow follow, MemberInfo leader)
     {
         node.KeepLocal(node.Local with { Attachment = follow.Attachment, Rewindable = 0, Written = follow.Written ?? node.Local.Written });
-        return Begin(new FollowSource(follow.Epoch, AtNewestAddress(leader), follow.SemiSync)
+        return node.Steps.Begin(new FollowSource(follow.Epoch, AtNewestAddress(leader), follow.SemiSync)
         {
             // Read from the stored record, because the agent may have been restarted since.
             ReportedFinalSet = node.Local.Released >= node.Local.Led && node.Options.Rules.EndWaitsAfterFinalSet,
@@ -262,7 +233,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         node.Repairs.Promoted();
         node.Switchover.ForgetProblem();
         node.Results.ForgetFinalSet();
-        return Begin(new PromoteServer(promote.Epoch, promote.AcksNeeded, promote.Access, promote.After)
+        return node.Steps.Begin(new PromoteServer(promote.Epoch, promote.AcksNeeded, promote.Access, promote.After)
         {
             ReadOnly = promote.ReadOnly,
             ClosedToClients = promote.ClosedToClients,
@@ -294,16 +265,7 @@ internal sealed class MysqldReconciler(NodeContext node)
     private bool Note(LocalRecord record)
     {
         node.KeepLocal(record);
-        node.Reporter.ReportSoon();
-        return true;
-    }
-
-    /// <summary>Always returns true, for callers that report that something changed.</summary>
-    public bool Begin(Effect effect)
-    {
-        node.Mysqld.Started(node.Effects.Begin(effect), node.Now);
-        Activity = node.Mysqld.Activity;
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
         return true;
     }
 

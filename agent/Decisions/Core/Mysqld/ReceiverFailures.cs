@@ -6,7 +6,7 @@ namespace MySqlHa.Core;
 /// <summary>
 /// R18: notices a receiver that fails again and again. Right after each start it looks healthy, so one status does not tell.
 /// </summary>
-internal sealed class ReceiverFailures(NodeContext node)
+internal sealed class ReceiverFailures(NodeState node) : NodePart
 {
     private (Instant First, Instant Last, MysqldStatus Status, long Epoch)? _failing;
 
@@ -16,7 +16,7 @@ internal sealed class ReceiverFailures(NodeContext node)
     /// <summary>By then a leader that is at fault has been replaced, if that is possible.</summary>
     public bool ForLong => Lasts(leases: 10);
 
-    public void Watch()
+    public override void Advance()
     {
         var status = node.Mysqld.Status;
         if (_failing is { } known && (known.Epoch != node.CurrentEpoch || node.Now - known.Last > node.Timing.Lease * 2

@@ -6,24 +6,18 @@ namespace MySqlHa.Core;
 
 /// <summary>
 /// Finds out which servers can connect to each other, because agents may be able to while servers are not. A follower measures that while
-/// its receiver is off, or while some member is cut off from the leader's server. The controller watches for how long another leader would
-/// have been connected better.
+/// its receiver is off, or while some member is cut off from the leader's server.
 /// </summary>
-internal sealed class ReplicationReachability(NodeContext node)
+internal sealed class ReplicationReachability(NodeState node) : NodePart
 {
     private MeasureReach? _measuring; // null: no measurement is under way, or its result is no longer wanted
     private Instant _next = Instant.Zero;
     private Instant? _receiverOffSince;
-    private (long Epoch, Instant Since)? _cutOff;
 
     /// <summary>The nodes whose server answered; null: this node has no reason to measure.</summary>
     public ImmutableSortedSet<NodeId>? Reached { get; private set; }
 
-    /// <summary>On the controller: for two leases, another leader would have been better connected.</summary>
-    public bool LeaderIsCutOffForLong => _cutOff is { } cut && cut.Epoch == node.State.Current?.Number
-        && node.Now - Instant.Later(cut.Since, node.Controller.Since) > node.Timing.Lease * 2;
-
-    public void Measure()
+    public override void AfterRounds()
     {
         if (!IsWanted())
         {
@@ -44,16 +38,6 @@ internal sealed class ReplicationReachability(NodeContext node)
         _ = node.Effects.Begin(measure, (reached, _) => Measured(measure, reached));
     }
 
-    /// <summary>On the controller: tracks since when another leader would have been better connected.</summary>
-    public void WatchLeader()
-    {
-        var measured = node.Reports.AnyMeasuredReach && node.Reports.Fresh.Values.Any(r => r.Reaches is not null);
-        var epoch = measured && LeaderReachability.Better(node.Observer.Observe()) is not null ? node.State.Current!.Number : 0;
-        _cutOff = epoch == 0 ? null : _cutOff is { } known && known.Epoch == epoch ? known : (epoch, node.Now);
-    }
-
-    public void ForgetCutOff() => _cutOff = null;
-
     private void Measured(MeasureReach measure, ImmutableSortedSet<NodeId>? reached)
     {
         if (!ReferenceEquals(measure, _measuring))
@@ -64,7 +48,7 @@ internal sealed class ReplicationReachability(NodeContext node)
         _measuring = null;
         if (reached is null != Reached is null || (reached is not null && !reached.SetEquals(Reached!)))
         {
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
 
         Reached = reached;

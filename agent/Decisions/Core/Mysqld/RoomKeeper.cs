@@ -5,7 +5,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Core;
 
 /// <summary>R27: ends the work of clients that fills the disk, as <see cref="RoomPolicy"/> decides, and waits for the room.</summary>
-internal sealed class RoomKeeper(NodeContext node)
+internal sealed class RoomKeeper(NodeState node) : NodePart
 {
     private readonly SortedDictionary<long, Instant> _endedAt = [];
     private readonly EffectSlot _search = new(node.Effects);
@@ -32,7 +32,7 @@ internal sealed class RoomKeeper(NodeContext node)
         }
     }
 
-    public void Advance()
+    public override void Advance()
     {
         var followsUp = _endedAt.Count > 0 && node.Now >= _nextSearch;
         if (CanAct && !_search.IsBusy && (_fills || followsUp))
@@ -43,7 +43,7 @@ internal sealed class RoomKeeper(NodeContext node)
         }
     }
 
-    public void MysqldExited()
+    public override void MysqldExited()
     {
         _endedAt.Clear();
         _fills = false;

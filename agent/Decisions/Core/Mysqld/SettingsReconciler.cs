@@ -8,7 +8,7 @@ namespace MySqlHa.Core;
 /// Applies the cluster's settings to this node's mysqld: at once if possible, the rest at its next start. On a leader it also tries an
 /// operator's changes before they are committed.
 /// </summary>
-internal sealed class SettingsReconciler(NodeContext node)
+internal sealed class SettingsReconciler(NodeState node) : NodePart
 {
     private const int MaxTrials = 2;
     private readonly SettingsTracker _tracker = new();
@@ -18,7 +18,7 @@ internal sealed class SettingsReconciler(NodeContext node)
     private Instant _unsettledSince = Instant.Never;
     private (ClusterSettings Of, SettingsTaken Taken) _wanted = (ClusterSettings.None, SettingsTaken.None);
 
-    public Instant NextDeadline =>
+    public override Instant NextDeadline =>
         node.Mysqld.State == MysqldState.Running && _tracker.RetryAt > node.Now ? _tracker.RetryAt : Instant.Never;
 
     public ClusterDefaults Defaults { get; } = new(node);
@@ -96,12 +96,12 @@ internal sealed class SettingsReconciler(NodeContext node)
                 $"mysqld does not start with version {after.Refused} of the configuration"
                 + $" and is started with version {after.Good.Version} again: "
                     + after.RefusedBecause);
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
     }
 
     /// <summary>Nothing is changed during a change of leader, because others wait for this mysqld then.</summary>
-    public void Advance()
+    public override void Advance()
     {
         Defaults.Advance();
         var wanted = Wanted;
@@ -124,7 +124,7 @@ internal sealed class SettingsReconciler(NodeContext node)
             _tracker.Done(wanted);
             if (wanted.Version > 0)
             {
-                node.Reporter.ReportSoon();
+                node.ReportSoon();
             }
 
             return;
@@ -200,7 +200,7 @@ internal sealed class SettingsReconciler(NodeContext node)
             _tracker.Failed(failure, retryAt);
         }
 
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
         if (!_tracker.PendingRestart.IsEmpty && !_tracker.PendingRestart.SequenceEqual(pending))
         {
             node.Out.Event(EventCodes.RestartPending, $"mysqld has to be restarted to apply {string.Join(", ", _tracker.PendingRestart)}");

@@ -8,7 +8,8 @@ namespace MySqlHa.Core;
 /// Handles the results of the effects that <see cref="MysqldTracker"/> follows. Records which leader the node follows, and what it
 /// promised, held and acknowledged.
 /// </summary>
-internal sealed class StepResults(NodeContext node)
+internal sealed class StepResults(
+    NodeState node, MysqldSteps steps, SettingsReconciler settings, DataRepairs repairs, TurnWatch turns, ErrantReconciler errants)
 {
     /// <summary>
     /// A receiver that is trying to connect stops only after that attempt, so the stop is tried this many times before mysqld is killed.
@@ -53,6 +54,9 @@ internal sealed class StepResults(NodeContext node)
     /// <summary>For which epoch that was read; -1: the log is inconclusive; null: it was not read.</summary>
     public long? ReadAtRestFor => !WasReadAtRest ? null : _readAtRest.Server is null ? -1 : _readAtRest.Epoch;
 
+    /// <summary>How often <see cref="ReceiveCommits"/> has succeeded.</summary>
+    public int CommitsReceived { get; private set; }
+
     private bool WasReadAtRest => node.Mysqld.State == MysqldState.Stopped && _readAtRest.Stops == node.Mysqld.Stops;
 
     public void PromiseWith(AckHistory receipts) => _promiseHistory = receipts;
@@ -60,6 +64,24 @@ internal sealed class StepResults(NodeContext node)
     public void ForgetFinalSet() => _final = null;
 
     public void ForgetMarker() => MarkerAcknowledged = 0;
+
+    /// <summary>
+    /// This node may have lost transactions that it acknowledged. Its acknowledgements count again when a marker has shown that it holds
+    /// everything. Its promise is no longer valid, except if the node again holds everything that it named.
+    /// </summary>
+    public void DoubtAckHistory()
+    {
+        if (node.Options.Rules.DoubtDroppedRelayLog)
+        {
+            node.KeepLocal(node.Local with
+            {
+                Attachment = node.Local.Attachment is { AckHistory: AckHistory.Complete } whole
+                    ? whole with { AckHistory = AckHistory.InDoubt }
+                    : node.Local.Attachment,
+                Promise = node.Local.Promise is { } made ? made with { BootId = "" } : null,
+            });
+        }
+    }
 
     public void Ended(EffectDone done)
     {
@@ -83,13 +105,13 @@ internal sealed class StepResults(NodeContext node)
         if (ended is not null || before != Reported(node.Mysqld.Status)
             || node.State.Current is { Closed: true } or { Established: false } || node.State.Switchover is not null)
         {
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
 
         TakeOverLeader();
         if (ended is not null)
         {
-            node.Mysql.Activity = "";
+            steps.Activity = "";
             if (!isKnownRollback)
             {
                 LogFailure(EffectNames.Of(ended), done.Result);
@@ -124,13 +146,13 @@ internal sealed class StepResults(NodeContext node)
                 KeepPromise(stop.Epoch, stop.ValueIn(result)!);
                 break;
             case ReceiveCommits when result.Ok:
-                node.Transfer.Fetched();
+                CommitsReceived++;
                 break;
             case FollowSource follow when follow.ValueIn(result) is { IsEmpty: false } lost:
                 node.Out.Event(
                     EventCodes.RelayLogLost,
                     $"{lost.Count} received transactions were deleted with the relay log; they are fetched again");
-                node.Mysql.DoubtAckHistory();
+                DoubtAckHistory();
                 break;
             case FollowSource follow when result.Ok:
                 Follows(follow);
@@ -144,7 +166,7 @@ internal sealed class StepResults(NodeContext node)
                 Announce(promote);
                 break;
             case StartMysqld start:
-                node.Settings.Started(result.Failure, start.ValueIn(result) is { EndedByItself: true });
+                settings.Started(result.Failure, start.ValueIn(result) is { EndedByItself: true });
                 break;
             case CloseData close:
                 node.KeepLocal(node.Local with { Program = close.Next, Settings = node.Local.Settings.TriedAgain() });
@@ -161,7 +183,7 @@ internal sealed class StepResults(NodeContext node)
                 Rewound(rewind.ValueIn(result));
                 break;
             case RepairTables repair:
-                node.Repairs.Ended(repair, result);
+                repairs.Ended(repair, result);
                 break;
             case DiscardData or DropRelayLog when result.Ok && ((IEffect<ArchivedTail>)ended).ValueIn(result) is { } archived:
                 node.KeepLocal(node.Local with { Archived = archived });
@@ -169,7 +191,7 @@ internal sealed class StepResults(NodeContext node)
             case InstallCopy install:
                 if (result.Ok)
                 {
-                    node.Repairs.Replaced();
+                    repairs.Replaced();
                 }
 
                 node.KeepLocal(node.Local with { InstalledCopy = install.Mark, Archived = install.ValueIn(result) ?? node.Local.Archived });
@@ -177,7 +199,7 @@ internal sealed class StepResults(NodeContext node)
             case ReseedServer reseed:
                 if (result.Ok)
                 {
-                    node.Repairs.Replaced();
+                    repairs.Replaced();
                 }
 
                 node.KeepLocal(node.Local with
@@ -194,7 +216,7 @@ internal sealed class StepResults(NodeContext node)
                 break; // it is repeated
             case StopReceiving or PromoteServer or DemoteServer or DropRelayLog when !result.Ok:
                 // It is unknown whether the effect took place. A dead mysqld neither receives nor writes.
-                _ = node.Mysql.Kill(result.Failure!);
+                _ = steps.Kill(result.Failure!);
                 break;
         }
     }
@@ -202,7 +224,7 @@ internal sealed class StepResults(NodeContext node)
     /// <summary>Hooks may send clients here, so a leader that another cluster keeps read-only is announced when it opens.</summary>
     private void Announce(PromoteServer promote)
     {
-        var hasOtherCluster = node.State.Standby is not null || node.Turns.Seen?.Generation > 0;
+        var hasOtherCluster = node.State.Standby is not null || turns.Seen?.Generation > 0;
         if (!(promote.ReadOnly && hasOtherCluster))
         {
             node.Out.Event(EventCodes.Promoted, $"this node's mysqld is writable in epoch {promote.Epoch}", epoch: promote.Epoch);
@@ -217,7 +239,7 @@ internal sealed class StepResults(NodeContext node)
             node.Out.Event(EventCodes.Follows, $"this node follows {follow.Leader.Name} in epoch {follow.Epoch}", epoch: follow.Epoch);
         }
 
-        AttachedAt = node.Reporter.NextStamp;
+        AttachedAt = node.NextStamp;
         node.Mysqld.ProbeNow();
     }
 
@@ -244,11 +266,11 @@ internal sealed class StepResults(NodeContext node)
         var receipts = _promiseHistory == AckHistory.InDoubt
             && node.Local.Promise is { AckHistory: AckHistory.Complete } old && old.Epoch == epoch
             && held.Contains(old.Set) ? AckHistory.Complete : _promiseHistory;
-        node.KeepLocal(node.Local with { Promise = new Promise(epoch, held, node.Options.BootId, receipts), Errant = node.Errants.Known });
+        node.KeepLocal(node.Local with { Promise = new Promise(epoch, held, node.Options.BootId, receipts), Errant = errants.Known });
         node.Out.Event(
             EventCodes.Promised,
             $"this node promised to accept nothing more from epochs up to {epoch}; it holds {held.Count} transactions");
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
     }
 
     /// <summary>
@@ -266,7 +288,7 @@ internal sealed class StepResults(NodeContext node)
         MarkerAcknowledged = Math.Max(MarkerAcknowledged, node.Mysqld.RoleEpoch);
         MarkedAfter = MarkedAfter.SetItems(witnesses);
         node.Mysqld.ProbeNow();
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
     }
 
     private void WatchCatchingUp()
@@ -287,7 +309,7 @@ internal sealed class StepResults(NodeContext node)
             IsCatchingUp = _owed is null || !status.Executed.Contains(_owed);
             if (!IsCatchingUp)
             {
-                node.Reporter.ReportSoon();
+                node.ReportSoon();
             }
         }
     }

@@ -5,23 +5,22 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>The sessions that a restart or a clone of this node would end, and the requests that wait here for such sessions.</summary>
-internal sealed class BusyClients(NodeContext node)
+internal sealed class BusyClients(NodeState node) : NodePart
 {
     private readonly List<(NodeId From, ForwardedRequest Ask, NodeId Target, Instant Until)> _waiting = [];
     private ImmutableArray<ClientSession> _sessions = [];
-    private ImmutableArray<OpenRead> _reads = [];
 
     /// <summary>See <see cref="MemberReport.OpenReads"/>.</summary>
-    public IReadOnlyList<OpenRead>? OpenReads => !_reads.IsEmpty && node.Routing.Staleness.SuspectsSelf ? _reads : null;
+    public ImmutableArray<OpenRead> OpenReads { get; private set; } = [];
 
     /// <summary>See <see cref="MemberReport.AtWork"/>.</summary>
     public string? AtWork => _sessions.IsEmpty || node.Mysqld.State != MysqldState.Running ? null : BlockingSessions.Named(_sessions);
 
-    public Instant NextDeadline => _waiting.Count == 0 ? Instant.Never : _waiting.Min(w => w.Until);
+    public override Instant NextDeadline => _waiting.Count == 0 ? Instant.Never : _waiting.Min(w => w.Until);
 
-    public void Noted(ClientsNoted noted) => (_sessions, _reads) = (noted.Sessions, noted.Reads);
+    public void Noted(ClientsNoted noted) => (_sessions, OpenReads) = (noted.Sessions, noted.Reads);
 
-    public void MysqldExited() => (_sessions, _reads) = ([], []);
+    public override void MysqldExited() => (_sessions, OpenReads) = ([], []);
 
     public string? AtWorkOn(NodeId member) => member == node.Self ? AtWork : node.Reports.Of(member)?.AtWork;
 
@@ -41,7 +40,8 @@ internal sealed class BusyClients(NodeContext node)
         return true;
     }
 
-    public void Advance()
+    /// <summary>Returns a request that waits no longer; null: there is none.</summary>
+    public (NodeId From, ForwardedRequest Ask)? TakeDue()
     {
         for (var i = _waiting.Count - 1; i >= 0; i--)
         {
@@ -49,8 +49,10 @@ internal sealed class BusyClients(NodeContext node)
             if (node.Now >= until || AtWorkOn(target) is null || (ask.Request is RestartRequest && !node.IsController))
             {
                 _waiting.RemoveAt(i);
-                node.Operators.Requested(from, ask, mayWait: false);
+                return (from, ask);
             }
         }
+
+        return null;
     }
 }

@@ -8,7 +8,7 @@ namespace MySqlHa.Core;
 /// On the controller: requests that need another node. The leader's mysqld first tries a change of the configuration, and a node restarts
 /// its own mysqld.
 /// </summary>
-internal sealed class DelegatedRequests(NodeContext node)
+internal sealed class DelegatedRequests(NodeContext node) : NodePart
 {
     private static readonly TimeSpan TryTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -23,7 +23,7 @@ internal sealed class DelegatedRequests(NodeContext node)
     public ImmutableSortedSet<NodeId> Restarting =>
         _open.Count == 0 ? [] : [.. _open.Values.Select(c => c.Request).OfType<RestartRequest>().Select(r => r.Node)];
 
-    public Instant NextDeadline => node.IsController && _open.Count > 0
+    public override Instant NextDeadline => node.IsController && _open.Count > 0
         ? _open.Values.Select(c => c.Deadline).Aggregate(Instant.Never, Instant.Earlier)
         : Instant.Never;
 
@@ -132,7 +132,7 @@ internal sealed class DelegatedRequests(NodeContext node)
         }
 
         var command = new ChangeSettings(node.State.Settings.Version, set, unset, node.WallClock, call.Caller?.Name ?? "");
-        if (!node.Audit.Propose(call.Entry) || !node.Log.Propose(command))
+        if (!node.Audit.Propose(call.Entry) || !node.Proposals.Propose(command))
         {
             // The log contains at most the request, and no change.
             Answer(call, OperatorRequestHandler.Refused(RequestCodes.NotController, "the controller is changing; try again"));
@@ -165,7 +165,7 @@ internal sealed class DelegatedRequests(NodeContext node)
 
         node.Busy.LogEnded("an operator asked for a restart of mysqld");
         node.Mysqld.Starts.Reset();
-        _ = node.Mysql.Kill(new Reason(RequestCodes.Restart, "an operator asked for its restart"));
+        _ = node.Steps.Kill(new Reason(RequestCodes.Restart, "an operator asked for its restart"));
     }
 
     /// <summary>Answers requests that are done or took too long.</summary>

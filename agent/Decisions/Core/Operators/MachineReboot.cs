@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Core;
 
 /// <summary>R23: this node's part in a rolling reboot.</summary>
-internal sealed class MachineReboot(NodeContext node)
+internal sealed class MachineReboot(NodeState node)
 {
     /// <summary>If the reboot fails, the agent is started again and gets the same order. This spaces its attempts.</summary>
     private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(20);

@@ -4,7 +4,7 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>Operators' requests. Any node accepts a request, forwards it to the node that has to act, and returns the answer.</summary>
-internal sealed class OperatorRequests(NodeContext node)
+internal sealed class OperatorRequests(NodeContext node) : NodePart
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(35);
     private readonly OperatorRequestHandler _handler = new(node.Options.Rules);
@@ -21,7 +21,7 @@ internal sealed class OperatorRequests(NodeContext node)
 
     public bool HasOpenRequests => NextSettlement != Instant.Never;
 
-    public Instant NextDeadline => _calls.Count == 0 ? Instant.Never : new Instant(_calls.Values.Min(c => c.Deadline.Micros));
+    public override Instant NextDeadline => _calls.Count == 0 ? Instant.Never : new Instant(_calls.Values.Min(c => c.Deadline.Micros));
 
     /// <summary>The epoch in which a drill last killed this node's mysqld; 0: never.</summary>
     public long DrilledEpoch { get; private set; }
@@ -29,6 +29,14 @@ internal sealed class OperatorRequests(NodeContext node)
     /// <summary>The leader has applied everything that is applied here, and has not released its epoch: it continues to lead.</summary>
     private bool LeaderContinues => node.State.Current is { Closed: false } open && node.Reports.Of(open.Leader) is { } known
         && known.AppliedIndex >= node.AppliedIndex && known.Released < open.Number;
+
+    public override void BeforeRounds()
+    {
+        while (node.Busy.TakeDue() is var (from, ask))
+        {
+            Requested(from, ask, mayWait: false);
+        }
+    }
 
     /// <summary>An operator's request arrived at this node.</summary>
     public void Called(OperatorCalled call)
@@ -44,7 +52,11 @@ internal sealed class OperatorRequests(NodeContext node)
 
         if (call.Request is ServerRequest server)
         {
-            node.Server.Called(call, server);
+            if (node.Server.DestinationOf(call.CallId, server) is { } member)
+            {
+                Forward(member, ask);
+            }
+
             return;
         }
 
@@ -73,7 +85,7 @@ internal sealed class OperatorRequests(NodeContext node)
         || (request is RestartRequest or RollingRequest or ReinitRequest && ClientGrace.Of(request) != ClientGrace.None);
 
     /// <summary>Forwards a request to the node that has to act.</summary>
-    public void Forward(NodeId to, ForwardedRequest ask, TimeSpan longer = default)
+    private void Forward(NodeId to, ForwardedRequest ask, TimeSpan longer = default)
     {
         _calls[ask.CallId] = new Call(node.Now + AnswerTimeout + longer, ask.Request, node.Raft?.Term, node.State.Current?.Number ?? 0);
         node.Send(to, ask);
@@ -121,7 +133,7 @@ internal sealed class OperatorRequests(NodeContext node)
             && node.Mysqld.Role == MysqldRole.Leading && node.Mysqld.RoleEpoch == drill.Epoch)
         {
             DrilledEpoch = drill.Epoch;
-            _ = node.Mysql.Kill(new Reason(RequestCodes.Drill, "an operator asked for a drill"));
+            _ = node.Steps.Kill(new Reason(RequestCodes.Drill, "an operator asked for a drill"));
         }
     }
 
@@ -148,7 +160,7 @@ internal sealed class OperatorRequests(NodeContext node)
     }
 
     /// <summary>Answers requests that arrived at this node.</summary>
-    public void SettleCalls()
+    public override void AfterRounds()
     {
         if (_calls.Count == 0)
         {
@@ -192,7 +204,7 @@ internal sealed class OperatorRequests(NodeContext node)
         {
             _ = entry is null || node.Audit.Propose(entry.With(answer));
         }
-        else if (!node.Audit.Propose(entry) || (command is not null && !node.Log.Propose(command)))
+        else if (!node.Audit.Propose(entry) || (command is not null && !node.Proposals.Propose(command)))
         {
             answer = OperatorRequestHandler.Refused(RequestCodes.NotController, "the controller is changing; try again");
         }
@@ -223,7 +235,7 @@ internal sealed class OperatorRequests(NodeContext node)
             return OperatorRequestHandler.Refused(ReasonCodes.Leads, "this node leads; switch over first");
         }
 
-        var against = ClonePolicy.AgainstReinit(node.Mysql.Observe());
+        var against = ClonePolicy.AgainstReinit(node.Reconciler.Observe());
         return against.IsEmpty ? null : OperatorRequestHandler.Refused([.. against.Select(a => new Reason(ReasonCodes.NotCloneable, a))]);
     }
 
@@ -236,7 +248,7 @@ internal sealed class OperatorRequests(NodeContext node)
         }
 
         node.KeepLocal(node.Local with { ReinitAsked = true });
-        node.Reporter.ReportSoon();
+        node.ReportSoon();
         return OperatorRequestHandler.Done(
             ReasonCodes.Reinit,
             "the node's data will be cloned again from another member" + (atWork is null ? "" : $". That ends {atWork}"));

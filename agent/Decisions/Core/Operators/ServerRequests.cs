@@ -7,10 +7,11 @@ namespace MySqlHa.Core;
 /// Requests that an agent carries out on its own server: accounts for tools on the leader, statements and sessions on any member. Any node
 /// accepts them and forwards them.
 /// </summary>
-internal sealed class ServerRequests(NodeContext node)
+internal sealed class ServerRequests(
+    NodeState node, AuditTrail audit, LinkDriver links, StandbyDriver standbys, HostConditions host, StepResults results, AccountStatementHold accountHold)
 {
-    /// <summary>An operator's request arrived at this node.</summary>
-    public void Called(OperatorCalled call, ServerRequest request)
+    /// <summary>The member that has to carry out a request that has arrived at this node. Null: the request is refused.</summary>
+    public NodeId? DestinationOf(long callId, ServerRequest request)
     {
         var destination = request switch
         {
@@ -26,11 +27,11 @@ internal sealed class ServerRequests(NodeContext node)
         };
         if (Obstacle(destination) is { } against)
         {
-            node.Out.Reply(call.CallId, OperatorRequestHandler.Refused(against));
-            return;
+            node.Out.Reply(callId, OperatorRequestHandler.Refused(against));
+            return null;
         }
 
-        node.Operators.Forward(destination!.Value, new ForwardedRequest(call.CallId, request, call.Caller));
+        return destination;
     }
 
     /// <summary>Another node forwarded a request for this node's server.</summary>
@@ -38,23 +39,23 @@ internal sealed class ServerRequests(NodeContext node)
     {
         if (Refusal(request) is { } against)
         {
-            Answer(from, ask, against);
+            audit.Answer(from, ask, against);
             return;
         }
 
         if (request is LinkRequest { Action: not LinkAction.Check } link)
         {
-            node.Link.Requested(from, ask, link);
+            links.Requested(from, ask, link);
             return;
         }
 
         if (request is StandbyRequest standby)
         {
-            node.Standby.Requested(from, ask, standby);
+            standbys.Requested(from, ask, standby);
             return;
         }
 
-        _ = node.Effects.Begin(new RunRequest(request), (answer, failure) => Answer(from, ask, answer ?? new OperatorAnswer(
+        _ = node.Effects.Begin(new RunRequest(request), (answer, failure) => audit.Answer(from, ask, answer ?? new OperatorAnswer(
             OperatorOutcome.Unknown, failure ?? new Reason(RequestCodes.TimedOut, "the server did not answer in time"))));
     }
 
@@ -81,7 +82,7 @@ internal sealed class ServerRequests(NodeContext node)
                 defect.ToReason() with { Text = $"this node needs a repair ({defect.What}); choose another one" });
         }
 
-        if (request is BackupRequest && node.Host.Checks is { HasUnprovedIds: true })
+        if (request is BackupRequest && host.Checks is { HasUnprovedIds: true })
         {
             return OperatorRequestHandler.Refused(
                 ReasonCodes.UnprovedIds, "this node has not compared rows that it numbered; try again soon");
@@ -99,12 +100,12 @@ internal sealed class ServerRequests(NodeContext node)
                 : OperatorRequestHandler.Refused(ReasonCodes.MysqldDown, "the mysqld of this node does not run");
         }
 
-        if (!node.State.IsOpenFor(node.Self, epoch) || node.Mysqld.Role != MysqldRole.Leading || node.Results.MarkerAcknowledged != epoch)
+        if (!node.State.IsOpenFor(node.Self, epoch) || node.Mysqld.Role != MysqldRole.Leading || results.MarkerAcknowledged != epoch)
         {
             return OperatorRequestHandler.Refused(ReasonCodes.NoLeader, "the leader is changing; try again");
         }
 
-        if (request is not ListUsersRequest && node.AccountHold.IsOn)
+        if (request is not ListUsersRequest && accountHold.IsOn)
         {
             return OperatorRequestHandler.Refused(
                 RequestCodes.TooFewFollowers, "too few followers are connected to acknowledge a change of accounts; see 'mysqlha status'");
@@ -116,15 +117,5 @@ internal sealed class ServerRequests(NodeContext node)
                 ReasonCodes.NotHeard,
                 $"an account for backups has to wait for members that are not heard: {string.Join(", ", unheard)}; start or remove them")
             : null;
-    }
-
-    public void Answer(NodeId from, ForwardedRequest ask, OperatorAnswer answer)
-    {
-        if (ask.Request is not (ListUsersRequest or QueriesRequest or SlowLogRequest or ListBackupsRequest or CompareRequest))
-        {
-            node.Audit.Send(from, ask, answer);
-        }
-
-        node.Send(from, new ForwardedResponse(ask.CallId, answer));
     }
 }

@@ -5,7 +5,7 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>The audit trail for the API. It is built again only after a change, because views are built all the time.</summary>
-internal sealed class AuditViews(NodeContext node)
+internal sealed class AuditViews(NodeState node)
 {
     private ImmutableArray<AuditEntry> _shown = [];
     private int _removed;

@@ -77,7 +77,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
     {
         if (node.Raft is not { } raft)
         {
-            yield return node.Local.RemovedBecause.Length > 0 ? node.Mysql.Reason : node.Join.Waiting;
+            yield return node.Local.RemovedBecause.Length > 0 ? node.Reconciler.Reason : node.Join.Waiting;
             yield break;
         }
 

@@ -8,7 +8,7 @@ namespace MySqlHa.Core;
 /// What the agent knows about this machine: its disk, the guard, the API, the ring keys, the backups, and whether the operator wants it to
 /// lead.
 /// </summary>
-internal sealed class HostConditions(NodeContext node)
+internal sealed class HostConditions(NodeState node) : NodePart
 {
     private const string WindowInVain =
         "maintenance-window is set, but this agent cannot reboot its machine; run it with the package's systemd unit";
@@ -64,11 +64,6 @@ internal sealed class HostConditions(NodeContext node)
 
     public IEnumerable<Reason> Problems()
     {
-        if (node.Binlogs is { IsShort: true, Problem.Length: > 0 } && !IsDiskFull)
-        {
-            yield return new Reason(ReasonCodes.DiskLow, node.Binlogs.Problem);
-        }
-
         foreach (var problem in Conditions.Problems)
         {
             yield return problem;
@@ -82,7 +77,7 @@ internal sealed class HostConditions(NodeContext node)
 
     public IEnumerable<Reason> KeyProblems() => _ringKeys.Problem.Length > 0 ? [new Reason(ReasonCodes.RingKey, _ringKeys.Problem)] : [];
 
-    public void MysqldExited() => WaitsForRoom = false;
+    public override void MysqldExited() => WaitsForRoom = false;
 
     public void Handle(HostInput input)
     {
@@ -105,7 +100,7 @@ internal sealed class HostConditions(NodeContext node)
         };
         if (isUrgent)
         {
-            node.Reporter.ReportSoon();
+            node.ReportSoon();
         }
     }
 

@@ -5,7 +5,7 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>The newest report of each member, this node included, and which of them are recent enough to decide on.</summary>
-internal sealed class MemberReports(NodeContext node)
+internal sealed class MemberReports(NodeState node)
 {
     private readonly Dictionary<NodeId, (MemberReport Report, Instant At)> _all = [];
     private ImmutableSortedDictionary<NodeId, MemberReport> _fresh = ImmutableSortedDictionary<NodeId, MemberReport>.Empty;
@@ -76,7 +76,6 @@ internal sealed class MemberReports(NodeContext node)
     public void Keep(NodeId member, MemberReport report)
     {
         _all[member] = (report, node.Now);
-        node.Errants.Hear(member == node.Self ? null : report.Errants);
         _fresh = _fresh.SetItem(member, report);
         _freshUntil = Instant.Earlier(_freshUntil, UntilFresh(member, node.Now));
         if (member == node.State.Current?.Leader)

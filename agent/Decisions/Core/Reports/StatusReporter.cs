@@ -6,19 +6,11 @@ namespace MySqlHa.Core;
 /// <summary>
 /// Reports this node's state to the other members, at each heartbeat and at once after a change, and receives their reports.
 /// </summary>
-internal sealed class StatusReporter(NodeContext node)
+internal sealed class StatusReporter(NodeContext node) : NodePart
 {
     private Instant _next = Instant.Zero;
-    private bool _due = true;
-    private long _sequence;
 
-    public Instant NextDeadline => _next;
-
-    /// <summary>The stamp of the next report.</summary>
-    public ReportStamp NextStamp => new(node.Local.Life, _sequence + 1);
-
-    /// <summary>Sends a report at the end of this step.</summary>
-    public void ReportSoon() => _due = true;
+    public override Instant NextDeadline => _next;
 
     public void Received(NodeId from, MemberReport report)
     {
@@ -36,10 +28,11 @@ internal sealed class StatusReporter(NodeContext node)
         else if (known is null || report.Run != known.Run || report.IsNewerThan(known))
         {
             node.Reports.Keep(from, report);
+            node.Errants.Hear(from == node.Self ? null : report.Errants);
         }
     }
 
-    public void Advance()
+    public override void AfterRounds()
     {
         if (node.Raft is null)
         {
@@ -47,12 +40,11 @@ internal sealed class StatusReporter(NodeContext node)
             return;
         }
 
-        if (!_due && node.Now < _next)
+        if (!node.IsReportDue && node.Now < _next)
         {
             return;
         }
 
-        _due = false;
         _next = node.Now + node.Timing.Heartbeat;
         var report = Report();
         node.Reports.Keep(node.Self, report);
@@ -73,7 +65,7 @@ internal sealed class StatusReporter(NodeContext node)
         {
             Node = node.Self,
             ClusterId = local.ClusterId,
-            Stamp = new ReportStamp(local.Life, ++_sequence),
+            Stamp = node.BeginReport(),
             BootId = node.Options.BootId,
             Mysqld = mysqld.ShownState(node.Now),
             Status = mysqld.Status,
@@ -114,11 +106,11 @@ internal sealed class StatusReporter(NodeContext node)
             Demoted = mysqld is { Role: MysqldRole.Demoted, State: MysqldState.Running },
             Drilled = node.Operators.DrilledEpoch,
             RestartedLeading = node.Delegated.RestartedLeading,
-            SwitchoverProblem = node.Switchover.Problem,
+            SwitchoverProblem = node.Drain.SwitchoverProblem,
             Clients = node.Clients.Sessions,
             AtWork = node.Busy.AtWork,
-            OpenReads = node.Busy.OpenReads,
-            ClearFor = node.Clients.ClearFor,
+            OpenReads = !node.Busy.OpenReads.IsEmpty && node.Routing.Staleness.SuspectsSelf ? node.Busy.OpenReads : null,
+            ClearFor = node.Drain.ClearFor,
             Draining = node.Drain.IsDraining,
             Announced = node.Drain.Announced,
             Pinned = node.Drain.Pinned,
@@ -129,7 +121,7 @@ internal sealed class StatusReporter(NodeContext node)
             AgentPid = node.Options.AgentPid,
             MysqldPid = mysqld.Pid,
             AgentVersion = node.Options.AgentVersion,
-            Activity = node.Mysql.Activity.Length > 0 ? node.Mysql.Activity : mysqld.Activity,
+            Activity = node.Steps.Activity.Length > 0 ? node.Steps.Activity : mysqld.Activity,
             Problems = [.. Problems()],
             Archived = local.Archived,
             Errants = node.Errants.Report,
@@ -183,7 +175,7 @@ internal sealed class StatusReporter(NodeContext node)
             yield return new Reason(ReasonCodes.ReceiverError, $"the receiver fails again and again: {error}");
         }
 
-        if (node.Local.ReinitAsked && !node.Mysql.Reason.Is(ReasonCodes.Reinit))
+        if (node.Local.ReinitAsked && !node.Reconciler.Reason.Is(ReasonCodes.Reinit))
         {
             yield return new Reason(ReasonCodes.Reinit, "a requested clone has not succeeded yet");
         }
@@ -193,9 +185,14 @@ internal sealed class StatusReporter(NodeContext node)
             yield return slow;
         }
 
-        if (!node.Mysql.Reason.IsRoutine())
+        if (!node.Reconciler.Reason.IsRoutine())
         {
-            yield return node.Mysql.Reason;
+            yield return node.Reconciler.Reason;
+        }
+
+        if (node.Binlogs is { IsShort: true, Problem.Length: > 0 } && !node.Host.IsDiskFull)
+        {
+            yield return new Reason(ReasonCodes.DiskLow, node.Binlogs.Problem);
         }
 
         foreach (var reason in node.Host.Problems().Concat(node.Settings.Problems()).Concat(node.Host.KeyProblems()))
@@ -203,7 +200,7 @@ internal sealed class StatusReporter(NodeContext node)
             yield return reason;
         }
 
-        if (node.Mysql.Difference is { } difference)
+        if (node.Reconciler.Difference is { } difference)
         {
             yield return new Reason(ReasonCodes.DiffersFromLeader, difference);
         }

@@ -4,7 +4,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Core;
 
 /// <summary>R25, on a leader: carries out the moves of <see cref="StandbyPolicy"/>, and has each record logged before the next.</summary>
-internal sealed class StandbyDriver(NodeContext node)
+internal sealed class StandbyDriver(
+    NodeState node, LeaseCoordinator leases, LogProposals proposals, AuditTrail audit, TurnWatch turns) : NodePart
 {
     /// <summary>The pause before a routine step, and after a failed one. It trades the standby's lag for requests to the backups.</summary>
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(0.5);
@@ -12,7 +13,7 @@ internal sealed class StandbyDriver(NodeContext node)
     /// <summary>Shorter than the wait of <see cref="OperatorRequests"/> for an answer, so the operator gets that of this driver.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(25);
 
-    private readonly LeaderReadiness _leader = new(node);
+    private readonly LeaderReadiness _leader = new(node, leases);
     private readonly EffectSlot _stepping = new(node.Effects);
     private (NodeId From, ForwardedRequest Ask, Instant Since)? _caller;
     private StandbyCall? _call;
@@ -35,9 +36,9 @@ internal sealed class StandbyDriver(NodeContext node)
             var isCurrent = _progress?.Epoch == node.CurrentEpoch && _progress?.Phase == record.Phase;
             var last = isCurrent ? _progress?.Result : null;
             var hasNoBackups = node.Options.BackupsConfigured == false;
-            var cause = hasNoBackups ? "its agent.yaml has no 'backup'; add it again" : node.Turns.Failure;
+            var cause = hasNoBackups ? "its agent.yaml has no 'backup'; add it again" : turns.Failure;
             var cutOff = $"the leader cannot read which cluster is the primary: {cause}";
-            return node.Turns.KeepsFailing || hasNoBackups ? (last ?? new StandbyProgress()) with { Problem = cutOff } : last;
+            return turns.KeepsFailing || hasNoBackups ? (last ?? new StandbyProgress()) with { Problem = cutOff } : last;
         }
     }
 
@@ -56,7 +57,7 @@ internal sealed class StandbyDriver(NodeContext node)
                 return "'standby-of' has no effect, because this cluster was created without it; remove it, or create a new cluster";
             }
 
-            return node.Turns.Seen?.Number > 0 && _leader.Leads && node.Reports.Unheard() is [_, ..] unheard
+            return turns.Seen?.Number > 0 && _leader.Leads && node.Reports.Unheard() is [_, ..] unheard
                 ? $"a standby waits for members that are not heard: {string.Join(", ", unheard)}; start or remove them"
                 : null;
         }
@@ -64,12 +65,12 @@ internal sealed class StandbyDriver(NodeContext node)
 
     public bool HasRequest => _caller is not null;
 
-    public Instant NextDeadline => _next > node.Now ? _next : Instant.Never;
+    public override Instant NextDeadline => _next > node.Now ? _next : Instant.Never;
 
     private long Revision => node.State.Standby?.Revision ?? 0;
 
     /// <summary>The first record waits for every member: one that is not heard may have an agent that ignores it.</summary>
-    private bool IsInUse => node.State.Standby is not null || (node.Turns.Seen?.Number > 0 && node.Reports.Unheard() is []);
+    private bool IsInUse => node.State.Standby is not null || (turns.Seen?.Number > 0 && node.Reports.Unheard() is []);
 
     public void Requested(NodeId from, ForwardedRequest ask, StandbyRequest request)
     {
@@ -84,7 +85,7 @@ internal sealed class StandbyDriver(NodeContext node)
         var why = _caller is null
             ? "this cluster neither is a standby nor has one; create one with 'standby-of'"
             : $"another request is under way ({_caller.Value.Ask.Request}); wait for its end";
-        node.Server.Answer(from, ask, OperatorRequestHandler.Refused(RequestCodes.Standby, why));
+        audit.Answer(from, ask, OperatorRequestHandler.Refused(RequestCodes.Standby, why));
     }
 
     /// <summary>On the controller.</summary>
@@ -92,12 +93,14 @@ internal sealed class StandbyDriver(NodeContext node)
     {
         if (node.IsController && node.State.IsOpenFor(from, next.Epoch) && next.Revision == Revision + 1)
         {
-            _ = node.Log.Propose(new SetStandby(next));
+            _ = proposals.Propose(new SetStandby(next));
         }
     }
 
+    public override void Advance() => node.RepeatRoundIf(Drive());
+
     /// <summary>Returns whether it has proposed something.</summary>
-    public bool Advance()
+    private bool Drive()
     {
         if (_proposed is { } proposed && (Revision >= proposed.Revision || !node.State.IsOpenFor(node.Self, proposed.Epoch)))
         {
@@ -130,7 +133,7 @@ internal sealed class StandbyDriver(NodeContext node)
         _hasFailed = result.Problem is not null;
         if (result.Turn is { } turn)
         {
-            node.Turns.Saw(turn);
+            turns.Saw(turn);
         }
 
         if (effect.Step == StandbyStep.Close)
@@ -163,7 +166,6 @@ internal sealed class StandbyDriver(NodeContext node)
     private StandbyInput Observe()
     {
         var record = StandbyGate.RecordOf(node.State);
-        var turns = node.Turns;
         return new StandbyInput(node.State, record, turns.Seen ?? Turn.First(record.Root))
         {
             SeenFor = turns.Seen is null ? TimeSpan.Zero : node.Now - turns.SeenSince,
@@ -233,7 +235,7 @@ internal sealed class StandbyDriver(NodeContext node)
             _caller = null;
             _call = null;
             _answer = null;
-            node.Server.Answer(from, ask, answer);
+            audit.Answer(from, ask, answer);
         }
     }
 }

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Core;
 
 /// <summary>R25: reads the newest turn from the backups. Followers do that too, so that a failover need not wait for it.</summary>
-internal sealed class TurnWatch(NodeContext node)
+internal sealed class TurnWatch(NodeState node) : NodePart
 {
     /// <summary>A node is cut off from the backups if all attempts fail that it begins within this time.</summary>
     private static readonly TimeSpan CutOff = TimeSpan.FromSeconds(2);
@@ -36,7 +36,7 @@ internal sealed class TurnWatch(NodeContext node)
     /// <summary>The turn has just been read, or cannot be read.</summary>
     public bool IsChecked => node.Now < _checkedUntil || node.Options.BackupsConfigured == false;
 
-    public Instant NextDeadline => IsIdle && Due > node.Now ? Due : Instant.Never;
+    public override Instant NextDeadline => IsIdle && Due > node.Now ? Due : Instant.Never;
 
     private bool IsIdle => node.Options.BackupsConfigured == true && node.State.Current is not null && !_reading.IsBusy;
 
@@ -59,7 +59,7 @@ internal sealed class TurnWatch(NodeContext node)
         }
     }
 
-    public void Advance()
+    public override void Advance()
     {
         WatchIsolation();
         if (!IsIdle || node.Now < Due)
