@@ -1,4 +1,5 @@
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Tables;
 
@@ -28,16 +29,15 @@ internal sealed class RefusedWriters(IStandbyNode node)
         && view.Leader == view.Self
         && record.WasReplaced(view.ClusterId);
 
-    public async Task EndUntilCancelledAsync(CancellationToken cancellation)
+    public BackgroundJob Job() =>
+        new("refused-writers", "end the sessions that were refused a write", () => Every, RoundAsync) { HasLongRounds = true };
+
+    private async Task RoundAsync(CancellationToken cancellation)
     {
-        while (node.Backup is not null && !cancellation.IsCancellationRequested)
+        if (IsReplacedLeader)
         {
-            await Task.Delay(Every, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (IsReplacedLeader)
-            {
-                // A server that fails here loses its sessions anyway.
-                _ = await Outcomes.OfAsync(() => WatchAsync(cancellation), () => "the sessions that were refused a write");
-            }
+            // A server that fails here loses its sessions anyway.
+            _ = await Outcomes.OfAsync(() => WatchAsync(cancellation), () => "the sessions that were refused a write");
         }
     }
 

@@ -1,5 +1,6 @@
 using MySqlHa.Backups;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
@@ -63,24 +64,11 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
         }
     }
 
-    /// <summary>See <see cref="RefusedWriters"/>.</summary>
-    public Task EndRefusedWritersAsync(CancellationToken cancellation) =>
-        new RefusedWriters(node).EndUntilCancelledAsync(cancellation);
-
-    /// <summary>Until cancelled: removes what this node has left as a leader, and the data that a copy has replaced.</summary>
-    public async Task TidyAsync(Action<string> report, CancellationToken cancellation)
-    {
-        while (node.Backup is not null && !cancellation.IsCancellationRequested)
-        {
-            await Task.Delay(TidyEvery, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var isFree = await _inUse.WaitAsync(0, CancellationToken.None);
-            if (isFree)
-            {
-                await TidyOnceAsync(report);
-                _ = _inUse.Release();
-            }
-        }
-    }
+    public IEnumerable<BackgroundJob> Jobs() => node.Backup is null ? [] :
+    [
+        new RefusedWriters(node).Job(),
+        new("standby-leftovers", "remove the files of an earlier copy", () => TidyEvery, TidyAsync) { FirstDelay = TidyEvery },
+    ];
 
     /// <summary>A step that is under way ends with its server or with the leader's token.</summary>
     public async ValueTask DisposeAsync()
@@ -90,8 +78,14 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
         _inUse.Dispose();
     }
 
-    private async Task TidyOnceAsync(Action<string> report)
+    /// <summary>Removes what this node has left as a leader, and the data that a copy has replaced.</summary>
+    private async Task TidyAsync(CancellationToken cancellation)
     {
+        if (!await _inUse.WaitAsync(0, cancellation))
+        {
+            return;
+        }
+
         try
         {
             if (_steps is { HasEnded: true })
@@ -105,9 +99,9 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
                 CopyJob.Clear(staged);
             }
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        finally
         {
-            report(e.Message);
+            _ = _inUse.Release();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Tables;
 
@@ -27,7 +28,6 @@ public sealed class Verifier
     private readonly LeaderStopWords _leaderWords;
     private readonly PageChecks _pages;
     private readonly DamageSigns _signs;
-    private readonly ConcurrentDictionary<string, string> _failures = new();
 
     public Verifier(IVerifiedNode node)
     {
@@ -52,56 +52,35 @@ public sealed class Verifier
     /// <summary>Meanwhile the server has read_only without super_read_only.</summary>
     public bool IsRepairing => _link.IsRepairing;
 
-    /// <summary>Runs until cancelled. All checks share one timer, because each wake-up costs an idle agent something.</summary>
-    /// <param name="pause">Waits for about this time, or until cancelled.</param>
-    public async Task RunAsync(Func<TimeSpan, CancellationToken, Task> pause, CancellationToken cancellation)
+    /// <summary>Reports the results of the agent's last run, and returns the jobs that go on from there.</summary>
+    public IEnumerable<BackgroundJob> Jobs()
     {
-        var rows = new RowChecks(_node, _link, _ledger, _stopWords);
-        (string Name, Func<CancellationToken, Task> Run)[] checks =
-        [
-            ("the binary log's numberings", _numberings.WatchAsync),
-            ("the leader's numberings", _numberings.ConfirmAsync),
-            ("the tables without a key", _numberings.ListAsync),
-            ("the ids of numbered rows", _ids.ProveAsync),
-            ("the tables that are set aside", _ids.PutBackAsync),
-            ("the stop words", _stopWords.ContinueAsync),
-            ("the leader's stop words", _leaderWords.ContinueAsync),
-            ("the rows", rows.ContinueAsync),
-            ("the altered tables", rows.ConfirmAsync),
-            ("the tables' files", _altered.ReadFilesAsync),
-            ("the pages", _pages.ContinueAsync),
-            ("mysqld's log", token => _signs.ReadLogAsync(startFailed: false, token)),
-            ("the shared files", _signs.CheckSharedFilesAsync),
-            ("the binary logs", _signs.CheckBinaryLogsAsync),
-            ("the tables' keys", _altered.NameTablesWithoutKeyAsync),
-        ];
-        var running = Array.ConvertAll(checks, _ => Task.CompletedTask);
         _node.ReportChecks(_ledger.Record.Checks);
-        while (!cancellation.IsCancellationRequested)
-        {
-            await pause(Every, cancellation);
-            await ReadAlteredTablesAsync(cancellation);
-            _ = await TryAsync("the checks' progress", () => Task.Run(Save, CancellationToken.None));
-            for (var i = 0; i < checks.Length && _node.Self is { Mysqld: MysqldState.Running }; i++)
-            {
-                var (name, run) = checks[i];
-                if (running[i].IsCompleted)
-                {
-                    running[i] = Task.Run(() => CheckAsync(name, run, cancellation), cancellation);
-                }
-            }
-        }
-
-        await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var rows = new RowChecks(_node, _link, _ledger, _stopWords);
+        return
+        [
+            new("ddl", "check the binary log's DDL", () => Every, stop => FailureOfAsync(() => ReadDdlAsync(stop))) { FirstDelay = Every },
+            new("check-progress", "save the checks' progress", () => Every, Save) { FirstDelay = Every },
+            Check("numberings", "the binary log's numberings", _numberings.WatchAsync),
+            Check("leader-numberings", "the leader's numberings", _numberings.ConfirmAsync),
+            Check("keyless-tables", "the tables without a key", _numberings.ListAsync),
+            Check("numbered-ids", "the ids of numbered rows", _ids.ProveAsync),
+            Check("tables-aside", "the tables that are set aside", _ids.PutBackAsync),
+            Check("stop-words", "the stop words", _stopWords.ContinueAsync),
+            Check("leader-stop-words", "the leader's stop words", _leaderWords.ContinueAsync),
+            Check("rows", "the rows", rows.ContinueAsync),
+            Check("altered-tables", "the altered tables", rows.ConfirmAsync),
+            Check("table-files", "the tables' files", _altered.ReadFilesAsync),
+            Check("pages", "the pages", _pages.ContinueAsync),
+            Check("damage-signs", "mysqld's log", token => _signs.ReadLogAsync(startFailed: false, token)),
+            Check("shared-files", "the shared files", _signs.CheckSharedFilesAsync),
+            Check("binary-logs", "the binary logs", _signs.CheckBinaryLogsAsync),
+            Check("table-keys", "the tables' keys", _altered.NameTablesWithoutKeyAsync),
+        ];
     }
 
     /// <summary>On the leader: when this returns, the core has been told of every ALTER TABLE that has ended.</summary>
-    public Task ReadAlteredTablesAsync(CancellationToken cancellation) =>
-        TryAsync("the binary log's DDL", () =>
-        {
-            _altered.Update(cancellation);
-            return Task.CompletedTask;
-        });
+    public Task ReadAlteredTablesAsync(CancellationToken cancellation) => FailureOfAsync(() => ReadDdlAsync(cancellation));
 
     /// <inheritdoc cref="NumberedIds.MustSetAside"/>
     public bool MustSetAside(bool replaysAnother) => _ids.MustSetAside(replaysAnother);
@@ -115,7 +94,7 @@ public sealed class Verifier
 
     /// <summary>After a start of mysqld: when this returns, the core has been told of the damage that mysqld reported.</summary>
     public Task StartedAsync(bool endedByItself) =>
-        TryAsync("mysqld's log", () => _signs.ReadLogAsync(endedByItself, _node.Life));
+        FailureOfAsync(() => _signs.ReadLogAsync(endedByItself, _node.Life));
 
     /// <summary>Nothing that is known about the old data holds for the new one.</summary>
     public void DataReplaced(bool byClone)
@@ -185,45 +164,52 @@ public sealed class Verifier
         return (outcome, repair.HasChanged);
     }
 
-    /// <summary>Runs a check once, at most until mysqld ends, and rests after a failure.</summary>
-    private async Task CheckAsync(
-        string name, Func<CancellationToken, Task> check, CancellationToken cancellation)
+    private Task ReadDdlAsync(CancellationToken cancellation)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _node.Life);
-        var succeeded = await TryAsync(name, () => check(stop.Token));
-        if (!succeeded)
+        _altered.Update(cancellation);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>A round runs while mysqld does, and ends with it at the latest.</summary>
+    private BackgroundJob Check(string name, string what, Func<CancellationToken, Task> check)
+    {
+        return new(name, $"check {what}", () => Every, RoundAsync)
         {
-            await Task.Delay(AfterFailure, stop.Token);
+            FirstDelay = Every,
+            AfterFailure = AfterFailure,
+            HasLongRounds = true,
+        };
+
+        async Task<string> RoundAsync(CancellationToken cancellation)
+        {
+            if (_node.Self is not { Mysqld: MysqldState.Running })
+            {
+                return "";
+            }
+
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _node.Life);
+            return await FailureOfAsync(() => check(stop.Token));
         }
     }
 
     /// <summary>
-    /// No failure ends a check for good. The same one is logged once. MySQL's message is not, because it may quote a row.
+    /// Empty: the check has not failed. MySQL's message is left out, because it may quote a row. An effect ignores the failure, which the
+    /// job of the same check reports.
     /// </summary>
-    private async Task<bool> TryAsync(string name, Func<Task> check)
+    private static async Task<string> FailureOfAsync(Func<Task> check)
     {
         try
         {
             await check();
+            return "";
         }
         catch (OperationCanceledException)
         {
-            // The server, the epoch or the agent has ended.
+            return ""; // the server, the epoch or the agent has ended
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            var why = e is DbException error
-                ? $"MySQL's error {MysqlDriver.ErrorNumber(error)}"
-                : e.Message;
-            if (_failures.GetValueOrDefault(name) != why)
-            {
-                _failures[name] = why;
-                _node.ReportFailure(name, why);
-            }
-
-            return false;
+            return e is DbException error ? $"MySQL's error {MysqlDriver.ErrorNumber(error)}" : e.Message;
         }
-
-        return true;
     }
 }

@@ -28,10 +28,6 @@ namespace MySqlHa.Runtime;
 /// </summary>
 public static class AgentRunner
 {
-    private static readonly TimeSpan CertificatesEvery = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan RelayLogsEvery = TimeSpan.FromSeconds(0.2);
-    private static readonly TimeSpan StoredCodeEvery = TimeSpan.FromSeconds(1);
-
     public static string Version { get; } =
         typeof(AgentRunner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0";
 
@@ -111,12 +107,10 @@ public static class AgentRunner
         using var guard = new GuardClient(
             options.RunDirectory, Path.Combine(options.Data, "guard.log"), options.Guard == GuardOwner.Agent, options.Timing, logger);
         local = local.WithConfigured(options.Mysqld);
-        // The effect runner needs the loop, the loop needs the core, and the core needs what the runner finds. This object breaks the
-        // cycle.
-        var late = new DeferredLoop();
-        var certificate = new CertificateKeeper(options, keys, late.MembersNames);
-        await using var effects = new EffectRunner(options, self, late, () => late.Local(local), guard, certificate, logger);
-        var (state, pid) = effects.Find(local.ClusterId);
+        var loop = new LoopPort(local);
+        var certificate = new CertificateKeeper(options, keys, loop.MembersNames);
+        await using var services = new NodeServices(options, self, loop, guard, certificate, logger);
+        var (state, pid) = services.Find(local.ClusterId);
         await StartPorts.RequireFreeAsync(options, mysqldRuns: state == MysqldState.Running, kept, stopping);
         if (state == MysqldState.Absent)
         {
@@ -124,22 +118,25 @@ public static class AgentRunner
         }
 
         // A running mysqld shows that its program works. Calling the program for its version would take a tenth of the lease.
-        var binary = state == MysqldState.Running ? null : await MysqldBinary.InspectAsync(effects.Program, stopping);
-        var adopted = AdoptedSettings.Of(options, effects.Adopts);
-        if (effects.Adopts)
+        var binary = state == MysqldState.Running
+            ? null
+            : await MysqldBinary.InspectAsync(services.Setup.Options.Command, stopping);
+        var adopts = services.Ownership.Adopts;
+        var adopted = AdoptedSettings.Of(options, adopts);
+        if (adopts)
         {
-            effects.RequireFit(binary!.Version);
+            services.Data.RequireFit(binary!.Version);
         }
 
         var followed = await FollowedPrimary.FindAsync(options, local.ClusterId.Length == 0 ? binary : null, stopping);
         var server = binary?.VersionText ?? $"pid {pid}, taken over";
         var restored = new CoreRestored(log.Kept, local, state, lease.Read(BootClock.Now + options.Timing.Rest), pid, announced.Index);
-        using var binlog = options.Proxy is { Binlog: { } port }
-            ? ClientProxy.ListenForBinlog(options.Proxy.Listen, port, logger, kept)
+        using var binlog = options.Proxy is { Binlog: { } binlogPort }
+            ? ClientProxy.ListenForBinlog(options.Proxy.Listen, binlogPort, logger, kept)
             : null;
         var coreOptions = CoreOptionsOf(options, self) with
         {
-            Adopts = effects.Adopts,
+            Adopts = adopts,
             Zone = adopted.Zone,
             AdoptedSettings = adopted.Settings,
             StandbyOf = followed.Root,
@@ -147,88 +144,76 @@ public static class AgentRunner
             BinlogPort = PortForPeers(binlog, options),
         };
         var core = new NodeCore(coreOptions, restored, new Random(BitConverter.ToInt32(RandomNumberGenerator.GetBytes(4))), BootClock.Now);
-        var loop = new NodeLoop(core, log, localFile, notes, guard, disk, logger) { Effects = effects };
-        late.Attach(loop, core);
+        loop.Open(core);
         await using var ring = RingTransport.Start(
-            new RingOptions(self, options.Listen, options.Ports.Ring, keys) { NameOf = node => loop.View.NameOf(node) }, loop, logger);
-        loop.Ring = ring;
-        await using var hosts = new HostLimits(
-            target => effects.ProxyAnswers.AccessTo(target, late.State), new RelayTls(certificate));
+            new RingOptions(self, options.Listen, options.Ports.Ring, keys) { NameOf = node => loop.KnownView.NameOf(node) },
+            new RingInput(loop, logger), logger);
+        loop.Count(() => CountersOf(ring));
+        await using var hosts = new HostLimits(target => services.ProxyAnswers.AccessTo(target, loop.State), new RelayTls(certificate));
         using var proxy = options.Proxy is { } settings
             ? ClientProxy.Start(
                 ProxyOptionsOf(settings) with
                 {
                     Self = self,
                     MostFiles = files,
-                    LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero,
+                    LeaseRuns = loop.LeaseRuns,
                     BinlogListener = binlog,
                     HostLimits = hosts,
                 },
                 logger, kept)
             : null;
-        loop.Proxy = proxy;
-        loop.Proxies = new ProxyHub(self, effects.ProxyAnswers, effects.Leading, certificate, loop.PostOrWait);
+        var proxies = new ProxyHub(self, services.ProxyAnswers, services.Host.Leading, certificate, loop.PostOrWait);
         var history = new TrendHistory(options.StateDirectory);
-        await using var usage = new UsageWatch(options, effects, loop, history);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var living = RunLoopAsync(loop, logger, ends.Token);
-        var watching = Task.WhenAll(
-            new DiskWatch(options.Data, DiskWatch.Measure, effects.Reserve, loop.PostOrWait).RunAsync(logger, ends.Token),
-            Watching.UntilCancelledAsync(
-                "the kernel's kills for memory", OomKills.Every, () => effects.OomKills.Look(BootClock.Now), logger, ends.Token),
-            SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostOrWait, logger, ends.Token),
-            disk.WatchAsync(loop.PostOrWait, ends.Token),
-            ErrorLogWatch.WatchAsync(effects.ErrorLog, effects.Upkeep.ReopenErrorLog, logger, ends.Token),
-            Watching.UntilCancelledAsync("the system's certificates", CertificatesEvery, SystemCertificates.Refresh, logger, ends.Token),
-            Watching.UntilCancelledAsync(
-                "the relay logs", RelayLogsEvery, () => effects.ProxyAnswers.Evidence.Keep(always: false), logger, ends.Token),
-            Watching.UntilCancelledAsync("stored code", StoredCodeEvery, effects.ProxyAnswers.FollowCode, logger, ends.Token),
-            hosts.RunAsync(logger, ends.Token),
-            usage.RunAsync(logger, ends.Token),
-            new MachineWatch(options, effects, loop).RunAsync(logger, ends.Token),
-            new OwnJobWatch(effects, loop).RunAsync(logger, ends.Token),
-            guard.WatchAsync(loop, ends.Token),
-            effects.Upkeep.RunAsync(ends.Token),
-            effects.Backups.RunAsync(ends.Token),
-            effects.Standby.EndRefusedWritersAsync(ends.Token),
-            effects.Standby.TidyAsync(why => NodeLog.CheckFailed(logger, "the files of an earlier copy", why), ends.Token),
-            effects.UpgradeChecks.RunAsync(ends.Token),
-            effects.Record.RunAsync(logger, ends.Token),
-            effects.Verifier.RunAsync(Watching.PauseAsync, ends.Token),
-            RunHooksAsync(options, loop, logger, ends.Token));
+        var jobs = new JobHost(
+            problem => loop.PostOrWait(new ConditionChanged(Condition.JobFails, problem)), TimeProvider.System, logger, ends.Token);
+        var steps = new NodeLoop(
+            core, loop, new LoopStorage(log, localFile, notes, disk),
+            new LoopOutlets(ring, services.Effects, services.Host, guard, proxies, proxy), jobs, logger);
+        var living = RunLoopAsync(steps, logger, ends.Token);
         try
         {
+            var usage = new UsageWatch(options, services.Setup, services.Host, loop, history);
+            jobs.Start(guard.Job(loop), disk.Job(loop.PostOrWait), hosts.Job(), usage.Job());
+            jobs.Start(NodeJobs.All(options, services, certificate, proxies, loop, logger));
             var apiOptions = ApiOptionsOf(options, keys, certificate, loop) with
             {
+                ServeProxy = proxies.ServeAsync,
                 Trends = range => history.Last(range, DateTimeOffset.UtcNow),
                 Connect = () => new ConnectView(options.ClientUser, certificate.Keys.AuthorityPem)
                 {
-                    CaFile = effects.Upkeep.ClientAuthority.Pem(),
+                    CaFile = services.ClientAuthority.Pem(),
                 },
             };
-            await using var api = await ApiServer.StartAsync(apiOptions, new NodeClusterPort(loop, options.Timing), logger, stopping);
-            loop.Api = api;
-            watching = Task.WhenAll(
-                watching,
-                WatchKeysAsync(options, keys, ring, api, certificate, loop, logger, ends.Token),
-                loop.Proxies.RunAsync(ends.Token),
-                new ProxyKeeper(options, self, certificate, loop.Proxies, () => loop.View, loop.PostOrWait).RunAsync(logger, ends.Token));
-            await using var publisher = EventPublisher.Start(loop.Events, () => loop.View, WebhooksOf(options), TracesOf(options), logger);
-            loop.Publisher = publisher;
+            var clusterPort = new NodeClusterPort(loop, ring, options.Timing);
+            await using var api = await ApiServer.StartAsync(apiOptions, clusterPort, logger, stopping);
+            loop.Count(() => [new("requests_refused", api.Refused)]);
+            jobs.Start(new RingKeyWatch(options.RingKeyPath, keys, UseKeys, loop.PostOrWait).Job(), proxies.Job());
+            jobs.Start(new ProxyKeeper(options, self, certificate, proxies, () => loop.KnownView, loop.PostOrWait).Jobs());
+            await using var publisher = EventPublisher.Start(
+                loop.History, () => loop.KnownView, WebhooksOf(options), TracesOf(options), logger);
+            loop.Count(() => publisher?.Counters ?? []);
             NodeLog.Started(logger, Version, options.Name, self.Hex, options.Listen, Environment.ProcessId, server);
             var code = await living;
-            if (loop.EndedByFullDisk)
+            if (steps.EndedByFullDisk)
             {
-                await effects.MakeRoomAsync(core.PurgeableLogs(), stopping);
+                await services.Effects.MakeRoomAsync(core.PurgeableLogs(), stopping);
             }
 
-            return (code, loop.EndedByFullDisk);
+            return (code, steps.EndedByFullDisk);
+
+            void UseKeys(RingKeys present)
+            {
+                ring.Use(present);
+                certificate.Use(present);
+                api.UseRing(present.All.Select(key => key.ApiToken), certificate.OfApi());
+            }
         }
         finally
         {
             await ends.CancelAsync();
             _ = await living;
-            await watching;
+            await jobs.Stopped;
             if (proxy is not null && stopping.IsCancellationRequested)
             {
                 NodeProxy.ControlOf(options.Data).Deposit(proxy.Listeners);
@@ -276,38 +261,19 @@ public static class AgentRunner
         return done.Task;
     }
 
-    private static Task RunHooksAsync(AgentOptions options, NodeLoop loop, ILogger logger, CancellationToken stopping)
+    private static IEnumerable<KeyValuePair<string, long>> CountersOf(RingTransport transport)
     {
-        if (options.Hooks is not { } settings)
-        {
-            return Task.CompletedTask;
-        }
-
-        var runner = new HookRunner(
-            new HookOptions(settings.Directory, settings.Timeout, settings.SuitabilityEvery), loop.Events, () => loop.View, logger);
-        return Task.WhenAll(
-            Task.Run(() => runner.FollowEventsAsync(stopping), CancellationToken.None),
-            Task.Run(
-                () => runner.WatchSuitabilityAsync(
-                    s => loop.Post(new SuitabilityNoted(s.Suitable ? "" : $"not suitable to lead: {s.Problem}", s.Priority)), stopping),
-                CancellationToken.None));
-    }
-
-    private static Task WatchKeysAsync(
-        AgentOptions options, RingKeys keys, RingTransport ring, ApiServer api, CertificateKeeper certificate, NodeLoop loop,
-        ILogger logger, CancellationToken stopping)
-    {
-        var watch = new RingKeyWatch(
-            options.RingKeyPath,
-            keys,
-            now =>
-            {
-                ring.Use(now);
-                certificate.Use(now);
-                api.UseRing(now.All.Select(k => k.ApiToken), certificate.OfApi());
-            },
-            loop.PostOrWait);
-        return Task.Run(() => watch.WatchAsync(logger, stopping), CancellationToken.None);
+        var ring = transport.Counters;
+        return
+        [
+            new("datagrams_sent", ring.DatagramsSent),
+            new("datagrams_received", ring.DatagramsReceived),
+            new("datagrams_refused", ring.DatagramsRefused),
+            new("connections_refused", ring.ConnectionsRefused),
+            new("frames_sent", ring.FramesSent),
+            new("frames_received", ring.FramesReceived),
+            new("frames_dropped", ring.FramesDropped),
+        ];
     }
 
     private static LocalRecord LoadLocal(string path)
@@ -376,9 +342,8 @@ public static class AgentRunner
         options.Telemetry is { } telemetry ? new TraceTarget(telemetry.Traces, telemetry.Grpc, telemetry.Headers, Version) : null;
 
     private static ApiOptions ApiOptionsOf(
-        AgentOptions options, RingKeys keys, CertificateKeeper certificate, NodeLoop loop) => new(options.HttpListen, options.Ports.Http)
+        AgentOptions options, RingKeys keys, CertificateKeeper certificate, LoopPort loop) => new(options.HttpListen, options.Ports.Http)
         {
-            ServeProxy = loop.Proxies!.ServeAsync,
             Access = new AccessOptions
             {
                 RingTokens = [.. keys.All.Select(k => k.ApiToken)],

@@ -57,8 +57,8 @@ internal static partial class NodeLog
     [LoggerMessage(4024, LogLevel.Information, "The disk of {Path} completes writes again")]
     public static partial void DiskWorksAgain(ILogger logger, string path);
 
-    [LoggerMessage(4011, LogLevel.Error, "The agent could not check {What}, and tries again: {Why}")]
-    public static partial void CheckFailed(ILogger logger, string what, string why);
+    [LoggerMessage(4011, LogLevel.Warning, "The agent could not {Purpose}: {Why}")]
+    public static partial void JobFailed(ILogger logger, string purpose, string why);
 
     [LoggerMessage(4012, LogLevel.Error,
         "A message to {Peer} was not sent, and this node continues: {Why}; not logged again for {Minutes} minutes")]

@@ -15,7 +15,7 @@ using MySqlHa.Verification;
 namespace MySqlHa.Runtime;
 
 /// <summary>Connects the loops of backups, checks, the link and standbys to this node's server and core.</summary>
-internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, MysqldHost host, DeferredLoop loop, ILogger logger)
+internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, MysqldHost host, LoopPort loop, ILogger logger)
     : IStandbyNode, IVerifiedNode, ILinkNode
 {
     public string Name => options.Name;
@@ -75,7 +75,7 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
         : new(SettingValues.Empty, SettingsInFile);
 
     public Task<OperatorAnswer> AskAsPrimaryAsync(OperatorRequest request, CancellationToken cancellation) =>
-        loop.AskAsync(request, new Caller("primary", Caller.Admin, options.Name), cancellation);
+        loop.AskAsync(request, new Caller("primary", Caller.Admin, options.Name), refused: null, cancellation);
 
     public MysqlAccount ApplicationWith(ApplicationPassword password) => password.AccountOf(setup.WantedAccounts(loop));
 
@@ -93,7 +93,7 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
     public bool LeaseRuns() => loop.LeaseRuns();
 
     public Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation) =>
-        loop.AskAsync(request, new Caller(Name, Caller.Reader, ""), cancellation);
+        loop.AskAsync(request, new Caller(Name, Caller.Reader, ""), refused: null, cancellation);
 
     public void ReportEvent(Reason happened) => loop.PostOrWait(new EventRaised(happened));
 
@@ -108,5 +108,5 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public void ReportChecks(DataChecks checks) => loop.PostOrWait(new ChecksNoted(checks));
 
-    public void ReportFailure(string check, string why) => NodeLog.CheckFailed(logger, check, why);
+    public void ReportFailure(string check, string why) => NodeLog.JobFailed(logger, $"check {check}", why);
 }

@@ -33,6 +33,7 @@ internal static class SampleView
         return ViewReader.View(System.IO.File.ReadAllBytes(release.PathOf(File))).InRing() with
         {
             Audit = [Specimen.Of<AuditView>(full: true)],
+            Jobs = [new JobHealth("guard", DateTimeOffset.UnixEpoch)],
             Changes = LeaderChanges.None.With(ChangeKind.Failover, ChangeOutcome.Established).With(ChangeCause.Crash, phases),
         };
     }

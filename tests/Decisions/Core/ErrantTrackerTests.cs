@@ -16,7 +16,7 @@ public sealed class ErrantTrackerTests
         var (tracker, cloned) = (new ErrantTracker(), GtidSet.Of(Other, 1));
         Assert.False(tracker.ToReport(cloned, cloned).Unreadable);
 
-        tracker.Read(cloned, Own, new ErrantsRead(GtidSet.Empty, NotFound: cloned, []));
+        tracker.Read(cloned, Own, new ErrantFindings(GtidSet.Empty, NotFound: cloned, []));
         var report = tracker.ToReport(cloned, cloned);
         Assert.Equal((cloned, true), (report.Unread, report.Unreadable));
 

@@ -11,7 +11,7 @@ internal static partial class SimEffects
     {
         var wanted = mysqld.Binlog
             .Where(t => read.Errant.Contains(t.Source, t.Number) && !mysqld.Purged.Contains(t.Source, t.Number)).ToList();
-        return read.Returns(new ErrantsRead(
+        return read.Returns(new ErrantFindings(
             Data: wanted.Where(t => t.Content != 0).Aggregate(GtidSet.Empty, (set, t) => set.Union(t.Gtid)),
             NotFound: wanted.Aggregate(read.Errant, (rest, t) => rest.Minus(t.Gtid)),
             Ends: [.. wanted.Where(t => t.Xa?.Commit is not null)

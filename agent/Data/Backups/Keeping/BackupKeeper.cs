@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Backups;
@@ -21,22 +22,22 @@ public sealed class BackupKeeper : IAsyncDisposable
     private readonly BackupSurveying? _surveys;
     private readonly IBackupNode _node;
     private readonly BackupTurn _turn;
-    private readonly BackupLoop _loop;
+    private readonly BackupConditions _conditions;
     private readonly SemaphoreSlim _copyDue = new(0);
     private readonly SemaphoreSlim _surveyDue = new(0);
     private readonly SemaphoreSlim _proofDue = new(0);
     private readonly SemaphoreSlim _stopDue = new(0);
+    private readonly TaskCompletionSource _cleared = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<GtidSet> _stops = [];
     private GtidSet? _lastStop;
     private bool _copiesAsStandby;
-    private Task _cleared = Task.CompletedTask;
 
     public BackupKeeper(IBackupNode node, Func<Task> compareWithLeader, ILogger logger)
     {
         var conditions = new BackupConditions(node);
         _node = node;
         _turn = new BackupTurn(node, conditions, node.Heartbeat);
-        _loop = new BackupLoop(conditions, logger);
+        _conditions = conditions;
         if (node.Backup is { } settings)
         {
             _backups = new OpenBackups(settings, node);
@@ -74,31 +75,33 @@ public sealed class BackupKeeper : IAsyncDisposable
         _log?.ArchiveNowAsync(transactions, cancellation)
         ?? throw new BackupKeyException(NoBackups);
 
-    /// <summary>Runs until cancelled, or until it has cleaned up if the configuration names no backups.</summary>
-    public Task RunAsync(CancellationToken cancellation)
+    /// <summary>A job that keeps failing is a problem of the backups, so their alarm covers it.</summary>
+    public IEnumerable<BackgroundJob> Jobs()
     {
+        var clearing = BackgroundJob.Once("rehearsal-leftovers", "remove the files of an earlier rehearsal", ClearRehearsal);
         if (_log is null)
         {
-            return ClearRehearsalAsync();
+            return [clearing];
         }
 
         var second = TimeSpan.FromSeconds(1);
-        return Task.WhenAll(
-            ClearRehearsalAsync(),
-            _log.RunAsync(cancellation),
-            Repeat("supply transactions that the leader has to archive", second, _filling!.SupplyAsync),
-            Repeat("watch its role as a standby", 2 * second, WatchStandbyAsync),
-            Repeat("check whether a base copy is due", Minute, _copies!.CheckAsync, _copyDue),
-            Repeat("survey and retire the backups", Minute, _surveys!.CheckAsync, _surveyDue),
-            Repeat("record where its applier failed", Minute, RecordStopsAsync, _stopDue),
-            Task.Run(_proofs!.RemoveLeftovers, CancellationToken.None),
-            Repeat("check whether the backups were compared", Minute, ProveAsync, _proofDue));
+        return
+        [
+            clearing,
+            BackgroundJob.Once("restore-test-leftovers", "remove the files of an earlier restore test", _proofs!.RemoveLeftovers),
+            _log.Job(),
+            Job("log-supply", "supply transactions that the leader has to archive", second, _filling!.SupplyAsync),
+            Job("standby-copies", "watch its role as a standby", 2 * second, WatchStandbyAsync),
+            Job("base-copies", "check whether a base copy is due", Minute, _copies!.CheckAsync, _copyDue),
+            Job("backup-survey", "survey and retire the backups", Minute, _surveys!.CheckAsync, _surveyDue),
+            Job("applier-stops", "record where its applier failed", Minute, RecordStopsAsync, _stopDue),
+            Job("restore-tests", "check whether a restore test is due", Minute, ProveAsync, _proofDue),
+        ];
 
         Task ProveAsync(CancellationToken ends) => _copies.FollowsGap ? Task.CompletedTask : _proofs.CheckAsync(ends);
 
-        Task Repeat(
-            string what, TimeSpan every, Func<CancellationToken, Task> round, SemaphoreSlim? wake = null) =>
-            _loop.RunAsync(what, every, round, wake, cancellation);
+        BackgroundJob Job(string name, string purpose, TimeSpan pause, Func<CancellationToken, Task> round, SemaphoreSlim? wake = null) =>
+            new(name, purpose, () => pause, round) { Wake = wake, ReportProblem = problem => _conditions.SetProblem(purpose, problem) };
     }
 
     /// <summary>
@@ -121,7 +124,7 @@ public sealed class BackupKeeper : IAsyncDisposable
     public async Task<UpgradeCheck> RehearseAsync(
         string program, UpgradeCheck check, Action<string> report, CancellationToken cancellation)
     {
-        await _cleared;
+        await _cleared.Task.WaitAsync(cancellation);
         while (!_turn.Take("rehearsing an upgrade"))
         {
             report($"the rehearsal waits for this: {_turn.Doing}");
@@ -237,11 +240,16 @@ public sealed class BackupKeeper : IAsyncDisposable
         new(OperatorOutcome.Refused, new Reason(code, why));
 
     /// <summary>If that fails, the next rehearsal tries again and reports why.</summary>
-    private Task ClearRehearsalAsync()
+    private void ClearRehearsal()
     {
-        var clearing = Task.Run(() => Rehearsal.Clear(_node));
-        _cleared = clearing.ContinueWith(_ => { }, TaskScheduler.Default);
-        return _cleared;
+        try
+        {
+            Rehearsal.Clear(_node);
+        }
+        finally
+        {
+            _cleared.SetResult();
+        }
     }
 
     private void Copied()

@@ -8,9 +8,6 @@ internal static partial class BackupLog
     [LoggerMessage(4120, LogLevel.Information, "Committed transactions are archived in {Place}, sealed with key {Key}")]
     public static partial void Archiving(ILogger logger, string place, string key);
 
-    [LoggerMessage(4121, LogLevel.Warning, "Committed transactions are not archived: {Why}")]
-    public static partial void NotArchived(ILogger logger, string why);
-
     [LoggerMessage(4122, LogLevel.Information, "The base copy of {Copy} is complete: {Bytes} bytes of data, {Seconds} s")]
     public static partial void Copied(ILogger logger, string copy, long bytes, long seconds);
 
@@ -32,9 +29,6 @@ internal static partial class BackupLog
     [LoggerMessage(4129, LogLevel.Information,
         "The leader's log lacks {Count} transactions that have to be archived; this node supplied those that it has")]
     public static partial void Filled(ILogger logger, long count);
-
-    [LoggerMessage(4130, LogLevel.Warning, "The agent cannot {What}: {Why}")]
-    public static partial void RoundFailed(ILogger logger, string what, string why);
 
     [LoggerMessage(4131, LogLevel.Warning, "The agent could not measure the size of the backups: {Why}")]
     public static partial void NotCounted(ILogger logger, string why);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Connections;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
@@ -32,6 +33,7 @@ internal sealed class LogArchiving(
     private static readonly TimeSpan OthersInterval = TimeSpan.FromSeconds(20);
 
     private readonly SemaphoreSlim _due = new(0);
+    private TimeSpan _pause = Every;
     private ExecutedTransactions? _executed;
     private LogArchiver? _archiver;
     private BackupVault? _vault;
@@ -56,27 +58,9 @@ internal sealed class LogArchiving(
         }
     }
 
-    /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
-    {
-        var pause = Every;
-        while (!cancellation.IsCancellationRequested)
-        {
-            var round = Task.Run(() => TryArchiveAsync(cancellation), CancellationToken.None);
-            while (!await round.EndsWithinAsync(Every, CancellationToken.None))
-            {
-                // A call to a bucket takes half a minute to fail, and one to a folder may hang for ever.
-                ReportIfLate();
-            }
-
-            var why = await round;
-            Report(why);
-            var longer = pause * 2 < LongestPause ? pause * 2 : LongestPause;
-            pause = why.Length == 0 ? Every : longer;
-            Task waiting = _due.WaitAsync(pause, cancellation);
-            await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    /// <summary>Its problem depends on the age of what is not archived, so it reports that by itself.</summary>
+    public BackgroundJob Job() =>
+        new("log-archive", "archive committed transactions", () => _pause, RoundAsync) { Wake = _due, ReportProblem = _ => { } };
 
     public ValueTask DisposeAsync()
     {
@@ -95,6 +79,22 @@ internal sealed class LogArchiving(
     }
 
     private ValueTask DisconnectAsync() => _executed?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private async Task<string> RoundAsync(CancellationToken cancellation)
+    {
+        var round = Task.Run(() => TryArchiveAsync(cancellation), CancellationToken.None);
+        while (!await round.EndsWithinAsync(Every, CancellationToken.None))
+        {
+            // A call to a bucket takes half a minute to fail, and one to a folder may hang for ever.
+            ReportIfLate();
+        }
+
+        _problem = await round;
+        ReportIfLate();
+        var longer = _pause * 2 < LongestPause ? _pause * 2 : LongestPause;
+        _pause = _problem.Length == 0 ? Every : longer;
+        return _problem;
+    }
 
     private async Task<string> TryArchiveAsync(CancellationToken cancellation)
     {
@@ -267,17 +267,6 @@ internal sealed class LogArchiving(
 
         var leader = view.EpochOpen ? view.Leader : null;
         return ArchiveGate.EpochOf(view.Self, leader, view.Epoch, view.Established, node.LeaseRuns());
-    }
-
-    private void Report(string why)
-    {
-        if (why.Length > 0 && why != _problem)
-        {
-            BackupLog.NotArchived(logger, why);
-        }
-
-        _problem = why;
-        ReportIfLate();
     }
 
     private void ReportIfLate()

@@ -225,7 +225,7 @@ public sealed record RunStandbyStep(long Epoch, StandbyStep Step, StandbyRecord 
 public sealed record InstallCopy(GtidSet Mark, GtidSet Lost) : Effect, IEffect<ArchivedTail>;
 
 /// <summary>Read in this server's binary log what these errant transactions did.</summary>
-public sealed record ReadErrants(GtidSet Errant) : Effect, IEffect<ErrantsRead>;
+public sealed record ReadErrants(GtidSet Errant) : Effect, IEffect<ErrantFindings>;
 
 /// <summary>
 /// Commit these errant transactions under their own GTIDs: ends of XA transactions as they were, all others as empty transactions.

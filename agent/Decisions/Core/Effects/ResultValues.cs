@@ -54,4 +54,4 @@ public sealed record LinkStepResult(LinkRecord? Link, LinkProgress? Progress, Op
 /// <param name="Data">The transactions that changed data, and so are not errant.</param>
 /// <param name="NotFound">The transactions that are in no binary log of this server.</param>
 /// <param name="Ends">The transactions that ended an XA transaction.</param>
-public sealed record ErrantsRead(GtidSet Data, GtidSet NotFound, ImmutableArray<XaEnd> Ends);
+public sealed record ErrantFindings(GtidSet Data, GtidSet NotFound, ImmutableArray<XaEnd> Ends);

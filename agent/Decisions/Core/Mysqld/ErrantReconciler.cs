@@ -83,7 +83,7 @@ internal sealed class ErrantReconciler(NodeState node, MysqldSteps steps) : Node
 
     private bool MayBegin(EffectSlot slot) => !slot.IsBusy && node.Now >= _heldUntil;
 
-    private void WasRead(GtidSet asked, string serverUuid, ErrantsRead? found, Reason? failure)
+    private void WasRead(GtidSet asked, string serverUuid, ErrantFindings? found, Reason? failure)
     {
         _tracker.Read(asked, serverUuid, found);
 

@@ -75,7 +75,7 @@ internal sealed class ErrantTracker
     /// in the logs there.
     /// </summary>
     /// <param name="found">Null: the logs could not be read.</param>
-    public void Read(GtidSet asked, string serverUuid, ErrantsRead? found)
+    public void Read(GtidSet asked, string serverUuid, ErrantFindings? found)
     {
         _unreadable = found is null;
         if (found is null)

@@ -20,6 +20,7 @@ public sealed class Condition
     public static readonly Condition BackupGap = new(
         ReasonCodes.BackupGap, EventCodes.BackupGap, "a base copy holds what the archived log lacks");
     public static readonly Condition Unverifiable = new(ReasonCodes.Unverifiable);
+    public static readonly Condition JobFails = new(ReasonCodes.JobFails, EventCodes.JobFails, "all background jobs work again");
 
     private Condition(ReasonCode problem, EventCode? changed = null, string cleared = "")
     {

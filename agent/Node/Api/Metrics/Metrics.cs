@@ -38,6 +38,14 @@ internal static class Metrics
             "mysqlha_events_total",
             "Events that this agent counted since its start, by name.",
             view.Counters.Select(c => (Labels: new[] { ("event", c.Key) }, (double?)c.Value)));
+        text.Gauges(
+            "mysqlha_background_job_success_timestamp_seconds",
+            "When each background job of this agent last succeeded or had nothing to do; 0: not since the agent started.",
+            view.Jobs.Select(job => (Labels: new[] { ("name", job.Name) }, (double?)(job.SucceededAt?.ToUnixTimeSeconds() ?? 0))));
+        text.Gauges(
+            "mysqlha_background_job_failing",
+            "1 if the background job has failed three times in a row, and for 30 s.",
+            view.Jobs.Select(job => (Labels: new[] { ("name", job.Name) }, (double?)(job.Problem.Length > 0 ? 1 : 0))));
         ProcessMetrics.Write(text);
         return text.ToString();
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Notifications;
@@ -27,7 +28,7 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
     private readonly ConcurrentDictionary<string, string> _problems = new();
 
     /// <summary>Runs the hook of each event, if it has one, and the hook named <c>event</c> for every event. Until cancelled.</summary>
-    public async Task FollowEventsAsync(CancellationToken stopping)
+    internal async Task FollowEventsAsync(CancellationToken stopping)
     {
         var last = events.After(0) is [.., var newest] ? newest.Id : 0;
         try
@@ -53,36 +54,28 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
         }
     }
 
-    /// <summary>
-    /// Runs the suitability hook at regular intervals, and reports each result that differs from the last one. Until cancelled.
-    /// </summary>
-    public async Task WatchSuitabilityAsync(Action<Suitability> changed, CancellationToken stopping)
+    /// <summary>Runs the suitability hook at regular intervals, and reports each result that differs from the last one.</summary>
+    public BackgroundJob SuitabilityJob(Action<Suitability> changed)
     {
         var known = Suitability.Unknown;
-        try
+        return new BackgroundJob("suitability-hook", "run the suitability hook", () => options.SuitabilityEvery, async stopping =>
         {
-            while (true)
+            var now = await AskSuitabilityAsync(stopping);
+            if (now != known)
             {
-                var now = await AskSuitabilityAsync(stopping);
-                if (now != known)
+                known = now;
+                if (now.Problem.Length > 0)
                 {
-                    known = now;
-                    if (now.Problem.Length > 0)
-                    {
-                        HookLog.Failed(logger, HookEvents.Suitability, now.Problem);
-                    }
-
-                    changed(now);
+                    HookLog.Failed(logger, HookEvents.Suitability, now.Problem);
                 }
 
-                await Task.Delay(options.SuitabilityEvery, stopping);
+                changed(now);
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The agent is stopping.
-        }
+        });
     }
+
+    public BackgroundJob EventsJob() =>
+        new("event-hooks", "run the hooks of events", () => TimeSpan.FromSeconds(1), FollowEventsAsync) { HasLongRounds = true };
 
     /// <summary>
     /// If the hook fails, is killed or prints something invalid, the node must not lead, because its suitability is unknown.

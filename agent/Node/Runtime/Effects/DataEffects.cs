@@ -16,7 +16,7 @@ namespace MySqlHa.Runtime;
 /// </summary>
 internal sealed class DataEffects(
     AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, DataOwnership ownership, Func<LocalRecord> local,
-    DeferredLoop loop, ILogger logger)
+    LoopPort loop, ILogger logger)
 {
     private bool _droppedData;
     private volatile RunningMysqld? _recipient;

@@ -37,20 +37,8 @@ internal static partial class EffectLog
         "The agent removed empty folders that belong to no schema and were left by undone statements: {Names}")]
     public static partial void FoldersRemoved(ILogger logger, string names);
 
-    [LoggerMessage(4109, LogLevel.Warning, "The accounts on this leader could not be checked and updated: {Why}")]
-    public static partial void AccountsNotKept(ILogger logger, string why);
-
     [LoggerMessage(4110, LogLevel.Warning, "The certificate by which clients verify this mysqld could not be updated: {Why}")]
     public static partial void CertificateNotKept(ILogger logger, string why);
-
-    [LoggerMessage(4111, LogLevel.Warning, "Scheduled events or time zones could not be updated: {Why}")]
-    public static partial void EventsNotKept(ILogger logger, string why);
-
-    [LoggerMessage(4112, LogLevel.Warning, "Tables that were created with InnoDB instead of another engine could not be listed: {Why}")]
-    public static partial void EnginesNotKnown(ILogger logger, string why);
-
-    [LoggerMessage(4113, LogLevel.Warning, "Global read locks on this leader could not be checked: {Why}")]
-    public static partial void ReadLocksNotKnown(ILogger logger, string why);
 
     [LoggerMessage(4140, LogLevel.Warning, "mysqld cannot open {Count} tables with foreign keys, such as {First}; see its error log")]
     public static partial void TablesNotOpened(ILogger logger, int count, string first);

@@ -15,7 +15,7 @@ using static MySqlHa.Runtime.EffectResults;
 namespace MySqlHa.Runtime;
 
 /// <summary>Effects that make room on the disk of a running server.</summary>
-internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupKeeper backups, DiskReserve reserve, DeferredLoop loop)
+internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupKeeper backups, DiskReserve reserve, LoopPort loop)
 {
     private const long WorthRotating = 16 * DiskSpace.MiB;
 

@@ -18,7 +18,7 @@ namespace MySqlHa.Runtime;
 
 /// <summary>Effects on the running server. Before a statement that makes it writable, the lease is read once more.</summary>
 internal sealed class ServerEffects(
-    AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, ServerProbe prober, DeferredLoop loop, GuardClient guard,
+    AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, ServerProbe prober, LoopPort loop, GuardClient guard,
     BackupKeeper backups, Verifier verifier, DiskReserve reserve)
 {
     /// <summary>

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Runtime;
 
 /// <summary>R24: keeps one flush in force where it is configured and proved, and reports why it is not.</summary>
-internal sealed class FlushUpkeep(AgentOptions options, MysqldHost host, DeferredLoop loop, Action<OneFlushState?> report)
+internal sealed class FlushUpkeep(AgentOptions options, MysqldHost host, LoopPort loop, Action<OneFlushState?> report)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 

@@ -54,11 +54,11 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         return false;
     }
 
-    /// <summary>Until cancelled: makes sure that there is a guard, and reports to the loop if it is missing for too long.</summary>
-    public Task WatchAsync(NodeLoop loop, CancellationToken cancellation)
+    /// <summary>Makes sure that there is a guard, and reports to the loop if it is missing for too long.</summary>
+    public BackgroundJob Job(LoopPort loop)
     {
         var missing = false;
-        return Watching.UntilCancelledAsync("the guard of this node", timing.Heartbeat, Check, logger, cancellation);
+        return new BackgroundJob("guard", "check the guard of this node", () => timing.Heartbeat, Check);
 
         void Check()
         {

@@ -12,7 +12,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Owns this node's mysqld process, from its start or adoption until it ends, and the connection to it.</summary>
-internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, ServerProbe probe, DeferredLoop loop, ILogger logger)
+internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, ServerProbe probe, LoopPort loop, ILogger logger)
     : IAsyncDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);

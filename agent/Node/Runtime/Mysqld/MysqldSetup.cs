@@ -60,7 +60,7 @@ internal sealed class MysqldSetup(
         && int.TryParse(text, out var set) ? set : null;
 
     /// <summary>The accounts that a leader's server has to have.</summary>
-    public AccountOrder WantedAccounts(DeferredLoop loop) => new(
+    public AccountOrder WantedAccounts(LoopPort loop) => new(
         Accounts.All(self),
         OwnsRoot: !loop.BeganWithData(),
         TrustsCreators: WithCluster().Settings.Keys.All(k => ClusterWideSettings.Bare(k) != TrustsCreators),

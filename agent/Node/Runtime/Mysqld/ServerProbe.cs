@@ -8,7 +8,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Reads the status of this node's server.</summary>
-internal sealed class ServerProbe(AgentOptions options, string socket, DeferredLoop loop, Func<bool> isRepairing)
+internal sealed class ServerProbe(AgentOptions options, string socket, LoopPort loop, Func<bool> isRepairing)
 {
     private readonly SignsOfLife _signs = new(socket, options.Timing, TimeProvider.System, () => loop.Post(SignOfLifeNoted.Instance));
 

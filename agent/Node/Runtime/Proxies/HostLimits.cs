@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using MySqlHa.Administration;
 using MySqlHa.Connections;
 using MySqlHa.Forwarding;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
 
@@ -41,8 +42,7 @@ internal sealed class HostLimits(Func<RouteTarget, ServerAccess?> accessTo, Rela
     public void Relay(Socket client, Socket server, Func<Passage> passage) =>
         _ = Task.Run(() => CheckedRelay.RunAsync(client, server, new RelayedLogin(this, tls, passage)));
 
-    public Task RunAsync(ILogger logger, CancellationToken stopping) =>
-        Watching.UntilCancelledAsync("the hosts of accounts", WatchEvery, WatchAll, logger, stopping);
+    public BackgroundJob Job() => new("host-limits", "check the hosts of accounts", () => WatchEvery, WatchAll);
 
     public async ValueTask DisposeAsync()
     {

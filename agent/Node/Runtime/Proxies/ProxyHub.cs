@@ -83,18 +83,24 @@ internal sealed class ProxyHub(
         };
     }
 
-    /// <summary>Call it when the API listens. For one heartbeat, a switchover waits for the proxies of the agent's last run.</summary>
-    public async Task RunAsync(CancellationToken stopping)
+    /// <summary>Start it when the API listens. For one heartbeat, a switchover waits for the proxies of the agent's last run.</summary>
+    public BackgroundJob Job()
     {
-        while (!stopping.IsCancellationRequested)
+        Tell();
+        return new("proxy-heartbeat", "send session proxies a heartbeat", () => SessionProxy.Heartbeat, Beat)
         {
-            Tell();
-            await Task.Delay(SessionProxy.Heartbeat, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            FirstDelay = SessionProxy.Heartbeat,
+        };
+
+        void Beat()
+        {
             lock (_lock)
             {
                 _mayReconnect = false;
                 Notify(_proxies.Keys);
             }
+
+            Tell();
         }
     }
 

@@ -33,9 +33,7 @@ internal sealed class ProxyKeeper(
     private string _problem = "";
     private string _reported = "";
 
-    public Task RunAsync(ILogger logger, CancellationToken stopping) => Task.WhenAll(
-        _port.RunAsync(logger, stopping),
-        Task.Run(() => Watching.UntilCancelledAsync("the session proxy", Every, Check, logger, stopping), CancellationToken.None));
+    public IEnumerable<BackgroundJob> Jobs() => [new("session-proxy", "supervise the session proxy", () => Every, Check), _port.Job()];
 
     private void Check()
     {

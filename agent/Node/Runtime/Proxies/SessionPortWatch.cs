@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Configuration;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
 
@@ -16,8 +17,7 @@ internal sealed class SessionPortWatch(AgentOptions options, Func<ClusterView> v
     /// <summary>Empty: none is known.</summary>
     public string Problem => _problem;
 
-    public Task RunAsync(ILogger logger, CancellationToken stopping) =>
-        Watching.RepeatAsync("the port for sessions", Every, () => CheckAsync(stopping), logger, stopping);
+    public BackgroundJob Job() => new("session-port", "check the port for sessions", () => Every, CheckAsync);
 
     private async Task CheckAsync(CancellationToken stopping)
     {

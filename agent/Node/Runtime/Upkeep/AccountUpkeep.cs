@@ -7,7 +7,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Runtime;
 
 /// <summary>On a leader: keeps the cluster's accounts correct, and ends global read locks that block writes.</summary>
-internal sealed class AccountUpkeep(MysqldSetup setup, DeferredLoop loop)
+internal sealed class AccountUpkeep(MysqldSetup setup, LoopPort loop)
 {
     private static readonly TimeSpan LongestReadLock = TimeSpan.FromSeconds(10);
 

@@ -8,7 +8,7 @@ using MySqlHa.Warming;
 namespace MySqlHa.Runtime;
 
 /// <summary>Keeps mysqld's cache across its restarts, and the leader's working set in the cache of each follower that may lead.</summary>
-internal sealed class CacheUpkeep(AgentOptions options, MysqldSetup setup, MysqldHost host, DeferredLoop loop)
+internal sealed class CacheUpkeep(AgentOptions options, MysqldSetup setup, MysqldHost host, LoopPort loop)
 {
     private static readonly TimeSpan Usual = TimeSpan.FromSeconds(30);
     private (CancellationToken Life, CachePublisher Publisher)? _saving;

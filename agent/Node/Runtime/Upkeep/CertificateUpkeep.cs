@@ -9,7 +9,7 @@ namespace MySqlHa.Runtime;
 /// Gives the running mysqld a new certificate when members join or change their addresses, when the ring keys change, and before the old
 /// one expires. The owner's certificate is read again when its files change.
 /// </summary>
-internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, CertificateKeeper certificate, DeferredLoop loop)
+internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, CertificateKeeper certificate, LoopPort loop)
 {
     private static readonly TimeSpan ShowTimeout = TimeSpan.FromSeconds(10);
 

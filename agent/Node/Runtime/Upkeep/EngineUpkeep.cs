@@ -12,7 +12,7 @@ namespace MySqlHa.Runtime;
 /// refused (<see cref="RefusedTables"/>). The others became InnoDB, and MySQL has told only the client, in a warning that most tools do
 /// not show. So both kinds are listed as events.
 /// </summary>
-internal sealed class EngineUpkeep(string dataDirectory, DeferredLoop loop)
+internal sealed class EngineUpkeep(string dataDirectory, LoopPort loop)
 {
     private const int ListedAtOnce = 20;
     private readonly EngineLog _log = new(dataDirectory);

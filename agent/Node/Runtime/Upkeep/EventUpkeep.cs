@@ -6,7 +6,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Runtime;
 
 /// <summary>On a leader: keeps scheduled events as their owners left them, and names those that stay off for another reason.</summary>
-internal sealed class EventUpkeep(DeferredLoop loop)
+internal sealed class EventUpkeep(LoopPort loop)
 {
     public async Task<string> CheckAsync(LocalServer server, CancellationToken life)
     {

@@ -8,7 +8,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Runtime;
 
 /// <summary>On every node: reports the <see cref="ServerNotes"/>, and keeps client.cnf at the application's current password.</summary>
-internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, DeferredLoop loop)
+internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, LoopPort loop)
 {
     private static readonly TimeSpan FollowersTimeout = TimeSpan.FromSeconds(10);
     private readonly Lock _lock = new();
@@ -126,7 +126,7 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
     }
 
     /// <summary>Waits until all nodes that take clients have the answer's rotation, and names the members that do not have it.</summary>
-    public static async Task<OperatorAnswer> SpreadAsync(OperatorAnswer answer, DeferredLoop loop, CancellationToken life)
+    public static async Task<OperatorAnswer> SpreadAsync(OperatorAnswer answer, LoopPort loop, CancellationToken life)
     {
         var late = await LateMembersAsync(loop, member => member.PasswordRotation == answer.Rotation, life);
         var text = $"{answer.Reason.Text}. This holds on {late} only after catching up; see 'mysqlha status'";
@@ -134,13 +134,13 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
     }
 
     /// <summary>Waits until this holds for all nodes that take clients. Returns the names of the members for which it does not.</summary>
-    public static async Task<string> LateMembersAsync(DeferredLoop loop, Func<MemberView, bool> holds, CancellationToken life)
+    public static async Task<string> LateMembersAsync(LoopPort loop, Func<MemberView, bool> holds, CancellationToken life)
     {
         await UntilAllAsync(loop, holds, FollowersTimeout * 1.5, life);
         return string.Join(", ", from member in loop.View?.Members ?? [] where member.IsMember() && !holds(member) select member.Name);
     }
 
-    private static async Task UntilAllAsync(DeferredLoop loop, Func<MemberView, bool> holds, TimeSpan timeout, CancellationToken life)
+    private static async Task UntilAllAsync(LoopPort loop, Func<MemberView, bool> holds, TimeSpan timeout, CancellationToken life)
     {
         var limit = ServerCalls.Within(timeout, life);
         while (!limit.IsCancellationRequested && loop.View?.Members.Where(m => m.Readable).All(holds) != true)

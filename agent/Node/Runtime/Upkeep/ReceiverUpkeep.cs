@@ -9,7 +9,7 @@ namespace MySqlHa.Runtime;
 /// Has the receiver set up again when its source has to be verified in another way, as after the last agent's upgrade or with another
 /// certificate. MySQL itself would try the former way for ever.
 /// </summary>
-internal sealed class ReceiverUpkeep(MysqldSetup setup, MysqldHost host, DeferredLoop loop)
+internal sealed class ReceiverUpkeep(MysqldSetup setup, MysqldHost host, LoopPort loop)
 {
     /// <summary>Followers that are connected take turns, so that one always acknowledges. A turn lasts this many checks.</summary>
     private const int ChecksPerTurn = 2;

@@ -5,13 +5,14 @@ using MySqlHa.Backups;
 using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 
 /// <summary>R28: measures the servers' time zones for the core, and keeps the node's <see cref="CarriedSettings"/>.</summary>
-internal sealed class RecordUpkeep(RunningNode node, DeferredLoop loop)
+internal sealed class RecordUpkeep(RunningNode node, LoopPort loop)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -19,8 +20,7 @@ internal sealed class RecordUpkeep(RunningNode node, DeferredLoop loop)
     private (int Pid, string? Wanted)? _measured;
     private (int Pid, ImmutableSortedDictionary<string, string> Settings)? _written;
 
-    public Task RunAsync(ILogger logger, CancellationToken cancellation) =>
-        Watching.RepeatAsync("the cluster's time zone", Every, () => CheckAsync(cancellation), logger, cancellation);
+    public BackgroundJob Job() => new("cluster-zone", "check the cluster's time zone", () => Every, CheckAsync);
 
     private static async Task<ZoneOffsets> MeasureAsync(ServerAccess access, CancellationToken cancellation)
     {

@@ -9,7 +9,7 @@ namespace MySqlHa.Runtime;
 
 /// <summary>On every node: runs <see cref="ToolSessions"/>, and reports the logins that its server's sessions can have.</summary>
 /// <param name="file">Keeps these logins for the next agent, because mysqld and its sessions outlive this one.</param>
-internal sealed class ToolSessionUpkeep(string file, MysqldHost host, NotesUpkeep notes, DeferredLoop loop)
+internal sealed class ToolSessionUpkeep(string file, MysqldHost host, NotesUpkeep notes, LoopPort loop)
 {
     private static readonly TimeSpan Usual = TimeSpan.FromSeconds(1);
 
@@ -22,7 +22,7 @@ internal sealed class ToolSessionUpkeep(string file, MysqldHost host, NotesUpkee
     public TimeSpan UntilNext => _saved is { IsEmpty: false } && loop.View is { } view && MayBeBehind(view) ? WhileBehind : Usual;
 
     /// <summary>Waits until all nodes that take clients have ended the sessions, and names the members that have not.</summary>
-    public static async Task<OperatorAnswer> AwaitAsync(OperatorAnswer answer, DeferredLoop loop, CancellationToken life)
+    public static async Task<OperatorAnswer> AwaitAsync(OperatorAnswer answer, LoopPort loop, CancellationToken life)
     {
         // Another request may change the accounts meanwhile. What the leader reports after this change is new enough too.
         var enough = new HashSet<string?> { answer.ToolLogins };

@@ -1,44 +1,44 @@
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
+using MySqlHa.Connections;
 using MySqlHa.Core;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 
 /// <summary>Checks the new program on this node while an upgrade is in its first phase. A restarted agent checks again.</summary>
-internal sealed class UpgradeChecks(AgentOptions options, MysqldSetup setup, BackupKeeper backups, DeferredLoop loop)
+internal sealed class UpgradeChecks(AgentOptions options, MysqldSetup setup, BackupKeeper backups, LoopPort loop)
 {
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
+    private DateTimeOffset? _done;
+
+    public BackgroundJob Job() => new("upgrade-check", "check the next version of MySQL", () => Every, RoundAsync) { HasLongRounds = true };
+
+    private async Task RoundAsync(CancellationToken cancellation)
     {
-        for (DateTimeOffset? done = null; !cancellation.IsCancellationRequested; await PauseAsync(cancellation))
+        if (Asked() is not { } upgrade || upgrade.BegunAt == _done || loop.View is not { } view
+            || view.Member(view.Self)?.MysqlVersion is not { Length: > 0 } present)
         {
-            if (Asked() is not { } upgrade || upgrade.BegunAt == done || loop.View is not { } view
-                || view.Member(view.Self)?.MysqlVersion is not { Length: > 0 } present)
-            {
-                continue;
-            }
+            return;
+        }
 
-            using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            var checking = Task.Run(() => CheckAsync(upgrade, present, upgrade.Rehearser == view.Self, ends.Token), CancellationToken.None);
-            while (!checking.IsCompleted && !ends.IsCancellationRequested && Asked()?.BegunAt == upgrade.BegunAt)
-            {
-                _ = await Task.WhenAny(checking, PauseAsync(cancellation));
-            }
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var checking = Task.Run(() => CheckAsync(upgrade, present, upgrade.Rehearser == view.Self, ends.Token), CancellationToken.None);
+        while (!checking.IsCompleted && !ends.IsCancellationRequested && Asked()?.BegunAt == upgrade.BegunAt)
+        {
+            _ = await checking.EndsWithinAsync(Every, cancellation);
+        }
 
-            await ends.CancelAsync();
-            if (await checking is { } result)
-            {
-                done = upgrade.BegunAt;
-                loop.PostOrWait(new UpgradeChecked(result));
-            }
+        await ends.CancelAsync();
+        if (await checking is { } result)
+        {
+            _done = upgrade.BegunAt;
+            loop.PostOrWait(new UpgradeChecked(result));
         }
     }
-
-    private static Task PauseAsync(CancellationToken cancellation) => Watching.PauseAsync(Every, cancellation);
 
     private UpgradeView? Asked() => loop.View?.Upgrade is { Phase: UpgradePhase.Checking } upgrade ? upgrade : null;
 

@@ -10,7 +10,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Runtime;
 
 /// <summary>Measures this node's load and space for its reports, and adds the reports of all members to the history.</summary>
-internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, NodeLoop loop, TrendHistory history) : IAsyncDisposable
+internal sealed class UsageWatch(AgentOptions options, MysqldSetup setup, MysqldHost host, LoopPort loop, TrendHistory history)
 {
     /// <summary>A server may have a million files. After listing them, the watch waits this many times as long.</summary>
     private const int ListingPause = 2000;
@@ -24,22 +24,15 @@ internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, Nod
     private ClientCounter? _clients;
     private bool _loaded;
 
-    public async Task RunAsync(ILogger logger, CancellationToken cancellation)
-    {
-        // An agent that adopts a leader has less than a lease for that, and none of this is urgent.
-        await Task.Delay(options.Timing.Lease, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Watching.RepeatAsync("the load and its history", TrendHistory.Every, () => MeasureAsync(cancellation), logger, cancellation);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        if (_clients is { } clients)
+    /// <summary>An agent that adopts a leader has less than a lease for that, and none of this is urgent.</summary>
+    public BackgroundJob Job() =>
+        new("usage", "measure the load and keep its history", () => TrendHistory.Every, MeasureAsync)
         {
-            await clients.DisposeAsync();
-        }
-    }
+            FirstDelay = options.Timing.Lease,
+            Stop = () => _clients?.DisposeAsync().AsTask() ?? Task.CompletedTask,
+        };
 
-    private ClientCounter Clients() => _clients ??= new ClientCounter(effects.Agent);
+    private ClientCounter Clients() => _clients ??= new ClientCounter(setup.Agent);
 
     private async Task MeasureAsync(CancellationToken cancellation)
     {
@@ -50,12 +43,12 @@ internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, Nod
         }
 
         var (space, used) = MeasureSpace();
-        var clients = loop.View.Member(loop.View.Self) is { Mysqld: MysqldState.Running }
+        var clients = loop.KnownView.Member(loop.KnownView.Self) is { Mysqld: MysqldState.Running }
             ? await Clients().CountAsync(ServerCalls.Within(QueryTimeout, cancellation))
             : null;
         var now = _clock.Elapsed;
-        var pid = effects.Running?.Pid;
-        var view = loop.View;
+        var pid = host.Running?.Pid;
+        var view = loop.KnownView;
         var process = pid is { } running ? ProcessUsage.Of(running) : null;
         var elapsed = now - _before.At;
         var earlier = pid == _before.Pid ? _before.Process : null;

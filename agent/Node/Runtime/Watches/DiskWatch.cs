@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Linux;
 using static MySqlHa.Failover.DiskSpace;
 
 namespace MySqlHa.Runtime;
@@ -58,9 +59,8 @@ internal sealed class DiskWatch(string directory, Func<string, DiskSpace> measur
         return new DiskSpace(disk.AvailableFreeSpace, disk.TotalSize);
     }
 
-    /// <summary>Reports what the gauge finds, until cancelled.</summary>
-    public Task RunAsync(ILogger logger, CancellationToken cancellation) =>
-        Watching.UntilCancelledAsync($"the free space on the disk of {directory}", () => _gauge.Interval, Check, logger, cancellation);
+    /// <summary>Reports what the gauge finds.</summary>
+    public BackgroundJob Job() => new("disk-space", $"check the free space on the disk of {directory}", () => _gauge.Interval, Check);
 
     private void Check()
     {

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging;
+using MySqlHa.Connections;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Runtime;
 
@@ -10,11 +12,10 @@ internal static class ErrorLogWatch
 {
     private const long Longest = 32 << 20;
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReopenTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Runs until cancelled.</summary>
-    /// <param name="reopen">Makes mysqld begin a new file; does nothing if none is running.</param>
-    public static Task WatchAsync(string path, Action reopen, ILogger logger, CancellationToken cancellation) =>
-        Watching.UntilCancelledAsync("the size of mysqld's log", Every, () => Rotate(path, Longest, reopen), logger, cancellation);
+    public static BackgroundJob Job(string path, MysqldHost host) =>
+        new("error-log", "rotate mysqld's log", () => Every, () => Rotate(path, Longest, () => Reopen(host)));
 
     internal static void Rotate(string path, long longest, Action reopen)
     {
@@ -30,5 +31,13 @@ internal static class ErrorLogWatch
         }
 
         reopen(); // also if an earlier check moved the file, and mysqld did not answer
+    }
+
+    private static void Reopen(MysqldHost host)
+    {
+        if (host.Server is { } server)
+        {
+            _ = server.ReopenErrorLogAsync(ServerCalls.Within(ReopenTimeout, host.Life));
+        }
     }
 }

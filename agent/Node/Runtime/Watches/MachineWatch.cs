@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Failover;
@@ -10,7 +11,7 @@ using MySqlHa.Sessions;
 namespace MySqlHa.Runtime;
 
 /// <summary>Keeps the node's <see cref="MachineReport"/> up to date.</summary>
-internal sealed class MachineWatch(AgentOptions options, EffectRunner effects, NodeLoop loop)
+internal sealed class MachineWatch(AgentOptions options, BackupKeeper backups, ProxyHub proxies, LoopPort loop)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan UpdatesEvery = TimeSpan.FromSeconds(15);
@@ -29,8 +30,7 @@ internal sealed class MachineWatch(AgentOptions options, EffectRunner effects, N
     /// <summary>The updates of the host of a sandbox or a container are not this node's.</summary>
     private bool OwnsMachine => RebootExitCode is not null || options.Guard == GuardOwner.Service;
 
-    public Task RunAsync(ILogger logger, CancellationToken stopping) =>
-        Task.Run(() => Watching.UntilCancelledAsync("the machine's updates", Every, Check, logger, stopping), CancellationToken.None);
+    public BackgroundJob Job() => new("machine", "check the machine's updates", () => Every, Check);
 
     private void Check()
     {
@@ -45,8 +45,8 @@ internal sealed class MachineWatch(AgentOptions options, EffectRunner effects, N
             CanReboot = RebootExitCode is not null,
             Need = _need,
             Window = options.MaintenanceWindow?.ToString(),
-            BacksUp = effects.Backups.IsBusy,
-            ProxyRuns = loop.Proxies!.OfThisNode().Count > 0,
+            BacksUp = backups.IsBusy,
+            ProxyRuns = proxies.OfThisNode().Count > 0,
         };
         if (report != _reported)
         {
@@ -57,13 +57,13 @@ internal sealed class MachineWatch(AgentOptions options, EffectRunner effects, N
 
     private IEnumerable<string> Outdated()
     {
-        var view = loop.View;
+        var view = loop.KnownView;
         var self = view.Member(view.Self);
         (string Process, string? Libraries)[] all =
         [
             ("mysqld", ReplacedLibraries.Of(self?.MysqldPid ?? 0)),
             ("the agent", ReplacedLibraries.Of(Environment.ProcessId)),
-            ("the session proxy", loop.Proxies!.OfThisNode().Select(p => p.Replaced).FirstOrDefault(names => names is not null)),
+            ("the session proxy", proxies.OfThisNode().Select(p => p.Replaced).FirstOrDefault(names => names is not null)),
         ];
         var replaced = all.Where(one => one.Libraries is not null).GroupBy(one => one.Libraries, one => one.Process)
             .Select(users => $"replaced libraries in {string.Join(" and ", users)}: {users.Key}");

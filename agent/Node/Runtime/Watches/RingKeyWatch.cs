@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
+using MySqlHa.Linux;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;
@@ -19,8 +20,7 @@ internal sealed class RingKeyWatch(string path, RingKeys keys, Action<RingKeys> 
     /// <summary>The keys in force.</summary>
     public RingKeys Keys { get; private set; } = keys;
 
-    public Task WatchAsync(ILogger logger, CancellationToken stopping) =>
-        Watching.UntilCancelledAsync("the file of the ring's keys", ProbeInterval, Check, logger, stopping);
+    public BackgroundJob Job() => new("ring-keys", "check the file of the ring's keys", () => ProbeInterval, Check);
 
     public void Check()
     {

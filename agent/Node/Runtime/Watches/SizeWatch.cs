@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
+using MySqlHa.Linux;
 
 namespace MySqlHa.Runtime;
 
@@ -11,12 +12,8 @@ internal static class SizeWatch
     // A server with many tables has as many files, so this is not measured every minute.
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(5);
 
-    /// <summary>Reports both, until cancelled.</summary>
-    public static Task WatchAsync(string directory, Action<DataMeasured> report, ILogger logger, CancellationToken cancellation) =>
-        Task.Run(
-            () => Watching.UntilCancelledAsync(
-                $"the size of the data in {directory}", Every, () => report(Measure(directory)), logger, cancellation),
-            CancellationToken.None);
+    public static BackgroundJob Job(string directory, Action<DataMeasured> report) =>
+        new("data-size", $"measure the data in {directory}", () => Every, () => report(Measure(directory)));
 
     /// <summary>A clone copies no logs and no temporary files, but it can use the space of all of them.</summary>
     public static DataMeasured Measure(string directory)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
+using MySqlHa.Linux;
 using MySqlHa.Model;
 
 namespace MySqlHa.Runtime;
@@ -20,9 +21,9 @@ internal sealed class SyncWatch(string path, Timing timing, ILogger logger) : ID
     private readonly Queue<int> _times = new();
     private int _reported;
 
-    /// <summary>Reports each change of the median, until cancelled.</summary>
-    public Task WatchAsync(Action<SyncMeasured> report, CancellationToken cancellation) =>
-        Watching.RepeatAsync("the speed of the disk", Every, () => MeasureAsync(report), logger, cancellation);
+    /// <summary>Reports each change of the median.</summary>
+    public BackgroundJob Job(Action<SyncMeasured> report) =>
+        new("disk-speed", "measure the speed of the disk", () => Every, _ => MeasureAsync(report));
 
     public void WaitWhileStalled(CancellationToken cancellation) => _works.Wait(cancellation);
 

@@ -55,6 +55,9 @@ public static partial class ReasonCodes
     public static readonly ReasonCode SessionProxy = IdentityGroup.Add(
         "session-proxy", "The session proxy has failed, usually because its port is taken; or it does not greet clients",
         "Read `proxy.log`. Free the port, or set `proxy.sessions`. Kill a proxy that hangs");
+    public static readonly ReasonCode JobFails = IdentityGroup.Add(
+        "job-fails", "A background job of the agent has failed three times in a row, and for 30 s. The text names its work and the cause",
+        "Remove the cause that the text names. The job goes on trying, and the problem ends with its next success");
     public static readonly ReasonCode StatementSuspected = IdentityGroup.Add(
         "statement-suspected", "A statement on port 6450 had run for long when its leader died, or has met two deaths. It may be the cause",
         "Read the end of that node's `mysqld.log`. Try the statement on a copy before it runs again");

@@ -59,6 +59,7 @@ public static class EventCodes
         "grant-pattern", Node, "The leader found grants whose schema is written as a pattern, which MySQL takes literally here");
     public static readonly EventCode HandedOver = Add("handed-over", Cluster, "The old leader of a switchover has handed over");
     public static readonly EventCode JoinRefused = Add("join-refused", Node, "The node may not join");
+    public static readonly EventCode JobFails = Add("job-fails", Node, "Background jobs of the agent keep failing, or work again");
     public static readonly EventCode Joined = Add("joined", Node, "The node joined a cluster");
     public static readonly EventCode LargeCommit = Add(
         "large-commit", Node,

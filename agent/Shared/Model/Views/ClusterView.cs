@@ -238,6 +238,10 @@ public sealed record ClusterView
     /// <summary>Named counters of this agent since its start (datagrams refused, frames sent, elections, ...).</summary>
     public ImmutableSortedDictionary<string, long> Counters { get; init; } = ImmutableSortedDictionary<string, long>.Empty;
 
+    /// <summary>The background jobs of this agent; only for <c>/metrics</c>.</summary>
+    [JsonIgnore]
+    public ImmutableArray<JobHealth> Jobs { get; init; } = [];
+
     /// <summary>The changes of leader that this agent has counted since its start; only for <c>/metrics</c>.</summary>
     [JsonIgnore]
     public LeaderChanges Changes { get; init; } = LeaderChanges.None;

@@ -58,9 +58,9 @@ public sealed class ResendTests
 
         Instant Probe(double second, MysqldStatus? status)
         {
-            var id = mysqld.NextId();
-            mysqld.Started(new ProbeMysqld(id, LeaderChanges: false), At(second));
-            _ = mysqld.Ended(id, new EffectResult { Status = status }, At(second));
+            var probe = new ProbeMysqld(LeaderChanges: false) { Id = (long)second };
+            mysqld.Started(probe, At(second));
+            _ = mysqld.Ended(probe.Id, new EffectResult { Status = status }, At(second));
             return mysqld.WorksUntil;
         }
     }

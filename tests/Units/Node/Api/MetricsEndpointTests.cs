@@ -72,6 +72,17 @@ public sealed partial class MetricsEndpointTests
     }
 
     [Fact]
+    public async Task Each_background_job_has_its_last_success_and_whether_it_keeps_failing()
+    {
+        JobHealth[] jobs = [new("guard", DateTimeOffset.FromUnixTimeSeconds(1_800_000_000)), new("rows", null, "the agent cannot")];
+        var (samples, _) = await ScrapeAsync(SampleCluster.SeenByLeader with { Jobs = [.. jobs] });
+
+        IEnumerable<double> Of(string name) => samples.Where(s => s.Name == $"mysqlha_background_job_{name}").Select(s => s.Value);
+        Assert.Equal([1_800_000_000, 0], Of("success_timestamp_seconds"));
+        Assert.Equal([0, 1], Of("failing"));
+    }
+
+    [Fact]
     public async Task A_leader_change_is_recorded_in_a_cumulative_histogram()
     {
         var phases = new EpochPhases { Zero = PhaseZero.MysqldEnd, Detect = 3, Writable = 130, Clients = 140 };

@@ -218,7 +218,7 @@ public sealed class HookRunnerTests : IDisposable
     {
         var told = new List<Suitability>();
         Write("suitability", "exit 1");
-        _ = Runner().WatchSuitabilityAsync(told.Add, _stopping.Token);
+        new JobHost(Assert.Fail, TimeProvider.System, NullLogger.Instance, _stopping.Token).Start(Runner().SuitabilityJob(told.Add));
         await UntilAsync("the first report", () => told.Count == 1);
         Write("suitability", "echo 5");
         await UntilAsync("the second report", () => told.Count == 2);

@@ -31,7 +31,7 @@ public sealed class DataEffectsTests : IAsyncDisposable
         var options = AgentOptionsFile.Read(
             $"listen: 127.0.0.1\ndata: {_home.Path}\nring-key: /k\n", "agent.yaml", new Dictionary<string, IReadOnlyList<string>>());
         var local = new LocalRecord { ClusterId = Cluster, ClusterSecret = Convert.ToBase64String(new byte[32]) };
-        var loop = new DeferredLoop();
+        var loop = new LoopPort(local);
         var certificate = new CertificateKeeper(options, RingKeys.Of(RingKey.Create("test")), () => []);
         _setup = new MysqldSetup(options, Self, () => local, certificate, _ => { });
         var probe = new ServerProbe(options, _setup.Options.Socket, loop, () => false);
