@@ -53,16 +53,16 @@ public sealed class MySqlCluster : ComponentResource
         _ = Blocking.Await(() => OutputUtilities.GetValueAsync(Urn));
         var listed = options is null ? [] : Blocking.Await(() => OutputUtilities.GetValueAsync(options.DependsOn.ToOutput())).OrEmpty();
 
-        var questions =
-            new Questions(this) { Unknown = given.Unknown, Sources = [.. given.Sources.Union(listed).Where(r => r != options?.Parent)] };
+        var queries =
+            new AwsQueries(this) { Unknown = given.Unknown, Sources = [.. given.Sources.Union(listed).Where(r => r != options?.Parent)] };
 
         // The region of the component's provider, which may differ from the program's default.
-        var region = Blocking.Await(() => questions.AskAsync("the region", () => Aws.GetRegion.InvokeAsync(null, questions.Options)));
-        questions.ThrowFailures();
+        var region = Blocking.Await(() => queries.AskAsync("the region", () => Aws.GetRegion.InvokeAsync(null, queries.Options)));
+        queries.ThrowFailures();
         var configuration = ClusterConfiguration.OfArguments(
             name, region!.Region, values, given.Secret, Secret(args.SshPrivateKey), Secret(args.JumpHostPrivateKey));
         census ??= configuration.Census();
-        var survey = Blocking.Await(() => AwsSurvey.OfAsync(configuration.Settings, census, questions));
+        var survey = Blocking.Await(() => AwsSurvey.OfAsync(configuration.Settings, census, queries));
         SetOutputs(new Cluster(configuration, survey, census, this));
     }
 

@@ -44,7 +44,7 @@ internal sealed class Cluster
         var shared = plan.Settings.Standby is { } standby ? new SharedBackups(plan, standby.Place, Below()) : null;
         var backupRole = backups?.Role ?? shared?.Role;
         var bucket = backups?.Address ?? shared?.Address;
-        var watch = plan.Settings.Watch is not null || survey.WasWatched ? new ClusterWatch(plan, backupRole, Below()) : null;
+        var watch = plan.Settings.Monitoring is not null || survey.WasMonitored ? new ClusterMonitoring(plan, backupRole, Below()) : null;
         var profile = (backupRole ?? watch?.Role) is { } role ? (Input<string>)role.Profile.Name
             : plan.Settings.Existing.InstanceProfile.OrNothing();
 

@@ -25,14 +25,14 @@ internal sealed class NodeMachine : ComponentResource
         Node = node;
         (_plan, _login) = (plan, login);
         var firstKey = new SshKeyPair($"{node.Name}-host-key", plan, protect: false, new ComponentResourceOptions { Parent = this });
-        var data = MadeVolumes.PartOf(node.Name);
+        var data = ExistingVolumes.PartOf(node.Name);
         var tags = Tags.Of(plan, data);
-        foreach (var (key, value) in MadeVolumes.TagsOf(plan, node))
+        foreach (var (key, value) in ExistingVolumes.TagsOf(plan, node))
         {
             tags[key] = value;
         }
 
-        var (size, grown) = Watch.SizeOf(settings, node, "data", settings.DataGb);
+        var (size, grown) = Monitoring.SizeOf(settings, node, "data", settings.DataGb);
         var volume = new Aws.Ebs.Volume(plan.Resource(data), new Aws.Ebs.VolumeArgs
         {
             AvailabilityZone = node.Zone,

@@ -19,7 +19,7 @@ internal sealed record ScratchVolume(Output<string> Id, Aws.Ec2.VolumeAttachment
         }
 
         var part = $"{node.Name}-scratch";
-        var (size, grown) = Watch.SizeOf(plan.Settings, node, "scratch", planned);
+        var (size, grown) = Monitoring.SizeOf(plan.Settings, node, "scratch", planned);
         var speed = VolumeSpeed.OfScratch(plan.Settings, planned);
         var volume = new Aws.Ebs.Volume(plan.Resource(part), new Aws.Ebs.VolumeArgs
         {

@@ -3,7 +3,7 @@ namespace MySqlHa.Infra.Plan;
 /// <summary>The warnings that follow from the settings alone.</summary>
 internal static class Advice
 {
-    /// <summary>A stack for production, or with the data of another server, gets all that it lacks in one warning.</summary>
+    /// <summary>A stack for production, or with the data of another server, gets one warning that lists its missing safeguards.</summary>
     public static IEnumerable<string> For(ClusterPlan plan)
     {
         var settings = plan.Settings;
@@ -21,7 +21,7 @@ internal static class Advice
         return lacks.Length == 0 ? Openings.BeyondQuota(settings) : [list, .. Openings.BeyondQuota(settings)];
     }
 
-    /// <summary>The key that fills the cluster with existing data; null: it begins empty.</summary>
+    /// <summary>The key that fills the cluster with existing data; null: the cluster begins empty.</summary>
     private static string? SourceOf(Settings settings) => settings switch
     {
         { Standby: not null } => "standbyOf",
@@ -42,12 +42,12 @@ internal static class Advice
             yield return "there are no backups: set backup.to to new";
         }
 
-        if (settings.Watch?.AlarmsTo is null)
+        if (settings.Monitoring?.AlarmsTo is null)
         {
             yield return "nobody gets alarms: set alarmsTo to an e-mail address or an SNS topic";
         }
 
-        if (settings.Watch?.MaxGb is null)
+        if (settings.Monitoring?.MaxGb is null)
         {
             yield return "data volumes that fill up do not grow: set dataGbMax";
         }

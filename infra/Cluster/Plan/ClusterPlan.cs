@@ -60,11 +60,11 @@ internal sealed record ClusterPlan
 
     /// <summary>Throws <see cref="PlanException"/> if no subnet or address is free.</summary>
     /// <param name="found">The stack's existing AWS resources, or null.</param>
-    public static ClusterPlan Of(Settings settings, Found? found = null)
+    public static ClusterPlan Of(Settings settings, AwsState? found = null)
     {
         var voters = settings.Nodes switch { >= 7 => 7, >= 5 => 5, >= 3 => 3, _ => 1 };
-        var subnets = Placement.Subnets(settings, found ?? Found.Nothing);
-        return new ClusterPlan(settings, subnets, Placement.Nodes(settings, found ?? Found.Nothing, subnets, voters));
+        var subnets = Placement.Subnets(settings, found ?? AwsState.Nothing);
+        return new ClusterPlan(settings, subnets, Placement.Nodes(settings, found ?? AwsState.Nothing, subnets, voters));
     }
 
     /// <summary>A copy of the plan in which the machines keep these instance types.</summary>

@@ -57,9 +57,9 @@ internal static class MonthlyCost
         var parts = Parts(plan);
         var items = parts.Where(part => part.Price > 0).Select(part => $"{part.What} {Round(part.Price)}");
         var sum = $"about {Round(parts.Sum(part => part.Price))} USD ({string.Join(", ", items)})";
-        if (settings.Watch?.MaxGb - settings.DataGb is > 0 and var more)
+        if (settings.Monitoring?.MaxGb - settings.DataGb is > 0 and var more)
         {
-            var moreScratch = Watch.LargestScratchGb(settings) - (settings.Backup?.ScratchGb ?? 0);
+            var moreScratch = Monitoring.LargestScratchGb(settings) - (settings.Backup?.ScratchGb ?? 0);
             sum += $", up to {Round(nodes * (more + moreScratch) * Gigabyte)} more at dataGbMax";
         }
 
@@ -85,8 +85,8 @@ internal static class MonthlyCost
             ($"{nodes} x {settings.InstanceType}", nodes * (Machine(settings) ?? 0)),
             ("disks", nodes * (settings.RootGb + settings.DataGb) * Gigabyte),
             ("scratch disks for backups", nodes * (settings.Backup?.ScratchGb ?? 0) * Gigabyte),
-            ("alarms", settings.Watch?.AlarmsTo is null ? 0 : Alarms(plan)),
-            ("login secret", settings.Watch is { KeepsLogin: true } ? Secret : 0),
+            ("alarms", settings.Monitoring?.AlarmsTo is null ? 0 : Alarms(plan)),
+            ("login secret", settings.Monitoring is { KeepsLogin: true } ? Secret : 0),
             ("public addresses", addresses * Address * Hours),
             ("requests to follow the primary", settings.Standby is null ? 0 : Following(nodes)),
         ];

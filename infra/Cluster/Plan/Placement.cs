@@ -8,11 +8,11 @@ namespace MySqlHa.Infra.Plan;
 /// </summary>
 internal static class Placement
 {
-    // AWS reserves the first four addresses of a subnet; the rest below this one are left for other uses.
+    // AWS reserves the first four addresses of a subnet; the other addresses below the first node's are left for other uses.
     private const int FirstHost = 11;
 
     /// <summary>The subnet of each zone, in the zones' order.</summary>
-    public static IReadOnlyList<PlannedSubnet> Subnets(Settings settings, Found found)
+    public static IReadOnlyList<PlannedSubnet> Subnets(Settings settings, AwsState found)
     {
         if (found.Given.Count > 0)
         {
@@ -41,7 +41,7 @@ internal static class Placement
         return subnets;
     }
 
-    public static IReadOnlyList<PlannedNode> Nodes(Settings settings, Found found, IReadOnlyList<PlannedSubnet> subnets, int voters)
+    public static IReadOnlyList<PlannedNode> Nodes(Settings settings, AwsState found, IReadOnlyList<PlannedSubnet> subnets, int voters)
     {
         List<string> names = [.. Enumerable.Range(1, settings.Nodes).Select(NameOf)];
         var places = new Dictionary<string, (string Zone, string Address)>();

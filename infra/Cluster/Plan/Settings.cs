@@ -36,11 +36,11 @@ internal sealed record Settings
     /// <summary>GiB, 8 to 1024.</summary>
     public required int RootGb { get; init; }
 
-    /// <summary>GiB, 10 to 16384. May grow, and never shrinks (<see cref="MadeVolumes"/>).</summary>
+    /// <summary>GiB, 10 to 16384. May grow, and never shrinks (<see cref="ExistingVolumes"/>).</summary>
     public required int DataGb { get; init; }
 
     /// <summary>Null: volumes do not grow by themselves, and there are no alarms.</summary>
-    internal Watch? Watch { get; init; }
+    internal Monitoring? Monitoring { get; init; }
 
     /// <summary>IOPS of the data volumes; null: the gp3 baseline.</summary>
     public int? Iops { get; init; }
@@ -152,7 +152,7 @@ internal sealed record Settings
 
     /// <summary>
     /// Whether each data volume leaves a snapshot when it is deleted. In a stack of the first release, some may not
-    /// (<see cref="MadeVolumes"/>).
+    /// (<see cref="ExistingVolumes"/>).
     /// </summary>
     public bool HasNewDefaults { get; init; }
 

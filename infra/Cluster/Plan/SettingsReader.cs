@@ -143,7 +143,12 @@ internal static partial class SettingsReader
         };
         settings = ExistingReader.Read(read, MachineSize.WithBufferPool(settings));
         settings = BackupReader.Read(read, settings);
-        return settings with { Restore = Restore.Read(read, settings), Watch = Watch.Read(read, settings), Link = Link.Read(read) };
+        return settings with
+        {
+            Restore = Restore.Read(read, settings),
+            Monitoring = Monitoring.Read(read, settings),
+            Link = Link.Read(read),
+        };
     }
 
     private static void CheckRelations(ValueReader read, Settings settings)

@@ -10,7 +10,7 @@ internal static class Steps
     /// <summary>The first step on a machine. It makes an ssh host key that never leaves the machine, and prints the public key.</summary>
     public static string NewHostKey(ClusterPlan plan, PlannedNode node) => Shell.Step(["sshd", "host-key"], [.. Common(plan, node)]);
 
-    /// <summary>Replaces the host key of the <see cref="UserData"/>, so that nobody who logs in by hand learns to trust it.</summary>
+    /// <summary>Replaces the host key of the <see cref="UserData"/>, so that nobody who logs in by hand learns to trust that key.</summary>
     public static string RetireHostKey(ClusterPlan plan, PlannedNode node) =>
         Shell.Step(["sshd", "retire-host-key"], [.. Common(plan, node)]);
 
@@ -41,12 +41,12 @@ internal static class Steps
         "scratch",
         [.. Common(plan, node), ("SCRATCH", Paths.Scratch), ("VOLUME", volume), ("GB", Number(plan.Settings.Backup?.ScratchGb ?? 0))]);
 
-    /// <summary>Installs or removes the timer of <see cref="Settings.Watch"/>.</summary>
+    /// <summary>Installs or removes the timer of <see cref="Settings.Monitoring"/>.</summary>
     /// <param name="file">The result of <see cref="WatchedMachine.File"/>.</param>
     internal static string WatchTimer(ClusterPlan plan, PlannedNode node, string file) => Shell.Step(
         "watch-timer",
         [
-            .. Common(plan, node), ("WATCH", file), ("ALARMS", plan.Settings.Watch?.AlarmsTo is null ? "" : "yes"),
+            .. Common(plan, node), ("WATCH", file), ("ALARMS", plan.Settings.Monitoring?.AlarmsTo is null ? "" : "yes"),
             ("TOOL", Paths.Tool),
         ]);
 
@@ -138,7 +138,7 @@ internal static class Steps
     public static string ClientNames(ClusterPlan plan, PlannedNode node, IEnumerable<string> names) =>
         Shell.Step("client-names", [.. Common(plan, node), ("NAMES", string.Join('\n', names))]);
 
-    /// <summary>Writes the tokens of the API. A running agent takes them at once.</summary>
+    /// <summary>Writes the tokens of the API. A running agent accepts new tokens at once.</summary>
     public static string Tokens(ClusterPlan plan, PlannedNode node, string pageToken) =>
         Shell.Step("tokens", [.. Common(plan, node), ("TOKENS", plan.Settings.Tokens + PageToken.Line(pageToken))]);
 

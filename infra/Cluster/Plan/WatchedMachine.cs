@@ -4,15 +4,15 @@ namespace MySqlHa.Infra.Plan;
 
 /// <summary>The settings and the rights of <c>mysqlha aws-watch</c> on one machine.</summary>
 /// <param name="Instance">The id in AWS, like the next two.</param>
-/// <param name="Scratch">Empty: it has no scratch volume.</param>
+/// <param name="Scratch">Id of the scratch volume; empty: the machine has none.</param>
 internal sealed record WatchedMachine(PlannedNode Node, string Instance, string Volume, string Scratch)
 {
-    /// <summary>The policy of the machines' role. They can replace the login, but not read it.</summary>
+    /// <summary>The policy of the machines' role. Machines can replace the login in Secrets Manager, but not read it.</summary>
     /// <param name="secret">The ARN of the login's secret; empty: none.</param>
     public static string Rights(Settings settings, IEnumerable<WatchedMachine> machines, string secret)
     {
         var statements = new List<JsonObject>();
-        if (settings.Watch?.AlarmsTo is not null)
+        if (settings.Monitoring?.AlarmsTo is not null)
         {
             statements.Add(new JsonObject
             {
@@ -23,7 +23,7 @@ internal sealed record WatchedMachine(PlannedNode Node, string Instance, string 
             });
         }
 
-        if (settings.Watch?.MaxGb is { } maxGb)
+        if (settings.Monitoring?.MaxGb is { } maxGb)
         {
             statements.AddRange(machines.Select(machine => machine.RightToGrow(settings, maxGb)));
         }
@@ -45,16 +45,18 @@ internal sealed record WatchedMachine(PlannedNode Node, string Instance, string 
     /// <summary>The file for <c>mysqlha aws-watch</c>; empty: the machine has nothing to do.</summary>
     /// <param name="cluster">The cluster's name in CloudWatch.</param>
     /// <param name="host">The load balancer's name; empty: there is none.</param>
-    public string File(Settings settings, string cluster, string secret, string host) => settings.Watch is not { } watch ? ""
+    public string File(Settings settings, string cluster, string secret, string host) => settings.Monitoring is not { } monitoring ? ""
         : new JsonObject
         {
             ["region"] = settings.Region,
             ["node"] = Node.Name,
             ["data"] = Paths.Data,
             ["state"] = "/run/mysqlha-watch",
-            ["cluster"] = watch.AlarmsTo is null ? null : cluster,
-            ["growth"] = watch.MaxGb is { } maxGb ? Growth(settings, maxGb) : null,
-            ["login"] = watch.KeepsLogin ? new JsonObject { ["secret"] = secret, ["host"] = host is "" ? Node.PrivateIp : host } : null,
+            ["cluster"] = monitoring.AlarmsTo is null ? null : cluster,
+            ["growth"] = monitoring.MaxGb is { } maxGb ? Growth(settings, maxGb) : null,
+            ["login"] = monitoring.KeepsLogin
+                ? new JsonObject { ["secret"] = secret, ["host"] = host is "" ? Node.PrivateIp : host }
+                : null,
         }.ToJsonString();
 
     private JsonObject Growth(Settings settings, int maxGb) => new()
@@ -67,12 +69,12 @@ internal sealed record WatchedMachine(PlannedNode Node, string Instance, string 
             : null,
     };
 
-    /// <summary>All machines share one role, so each is limited to its own volumes.</summary>
+    /// <summary>All machines share one role, so a condition limits each machine to its own volumes.</summary>
     private JsonObject RightToGrow(Settings settings, int maxGb)
     {
         var prefix = $"arn:*:ec2:{settings.Region}:*";
         string[] volumes = Scratch.Length == 0 ? [Volume] : [Volume, Scratch];
-        var largest = Math.Max(maxGb, Watch.LargestScratchGb(settings));
+        var largest = Math.Max(maxGb, Monitoring.LargestScratchGb(settings));
         return new JsonObject
         {
             ["Effect"] = "Allow",

@@ -7,7 +7,7 @@ internal static class ZoneChoice
 
     /// <summary>The configured zones; by default the zones already in use, then the first that offer the type.</summary>
     /// <param name="offered">Zones that have the type; null: the look-up failed.</param>
-    public static IReadOnlyList<string> Of(Settings settings, Found found, IReadOnlyList<string>? offered)
+    public static IReadOnlyList<string> Of(Settings settings, AwsState found, IReadOnlyList<string>? offered)
     {
         if (settings.ZonesGiven)
         {

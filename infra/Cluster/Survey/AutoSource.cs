@@ -19,10 +19,10 @@ internal static class AutoSource
 
     /// <summary>Throws <see cref="RunException"/> if the public address is not found.</summary>
     /// <param name="settings">With the id of an existing VPC.</param>
-    public static async Task<IReadOnlyList<Cidr>> RangesAsync(Settings settings, Questions questions, ICensus census) =>
+    public static async Task<IReadOnlyList<Cidr>> RangesAsync(Settings settings, AwsQueries queries, ICensus census) =>
         settings.AutoKeys.Count == 0 ? []
         : settings.PublicAddresses ? await PublicAsync(settings)
-        : await PrivateAsync(settings, questions, census);
+        : await PrivateAsync(settings, queries, census);
 
     private static async Task<IReadOnlyList<Cidr>> PublicAsync(Settings settings)
     {
@@ -42,7 +42,7 @@ internal static class AutoSource
 
     private static async Task<(Cidr? Range, string Problem)> AskAsync(string url)
     {
-        // ssh and the census use no HTTP proxy, so its address is of no use.
+        // ssh and the census use no HTTP proxy, so the address of such a proxy is of no use.
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false })
         {
             Timeout = Timeout,
@@ -59,12 +59,12 @@ internal static class AutoSource
         }
     }
 
-    private static async Task<IReadOnlyList<Cidr>> PrivateAsync(Settings settings, Questions questions, ICensus census)
+    private static async Task<IReadOnlyList<Cidr>> PrivateAsync(Settings settings, AwsQueries queries, ICensus census)
     {
-        var vpc = await ExistingSurvey.RangesOfAsync(settings.Existing.VpcId!, questions);
-        questions.ThrowFailures();
+        var vpc = await ExistingSurvey.RangesOfAsync(settings.Existing.VpcId!, queries);
+        queries.ThrowFailures();
 
-        // A preview needs no login, because it shows the ranges of the last update.
+        // A preview needs no login, because a preview shows the ranges of the last update.
         if (settings.JumpHost is not { } host || Deployment.Instance.IsDryRun)
         {
             return vpc;
@@ -72,7 +72,7 @@ internal static class AutoSource
 
         if (await census.JumpHostAddressAsync() is not { } jump)
         {
-            questions.Warn(
+            queries.Warn(
                 $"jumpHost '{host}': it did not tell its address: unless it is in {string.Join(" or ", vpc)}, add its address to "
                 + string.Join(" and ", settings.AutoKeys));
             return vpc;

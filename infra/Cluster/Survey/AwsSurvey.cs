@@ -20,8 +20,8 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
     /// <summary>See <see cref="FreePlan"/>; null: there is nothing to say.</summary>
     public string? Note { get; init; }
 
-    /// <summary>Whether the last run had a <see cref="Watch"/>.</summary>
-    public bool WasWatched { get; init; }
+    /// <summary>Whether the last run had a <see cref="Monitoring"/>.</summary>
+    public bool WasMonitored { get; init; }
 
     /// <summary>See <see cref="SecondGroup"/>.</summary>
     public bool LacksSecondGroup { get; init; }
@@ -32,47 +32,47 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
     /// <summary>The planned nodes for which neither a data volume nor a machine was found.</summary>
     public IReadOnlyList<PlannedNode> NewNodes { get; init; } = [];
 
-    /// <summary>See <see cref="Questions.Sources"/>.</summary>
+    /// <summary>See <see cref="AwsQueries.Sources"/>.</summary>
     public IReadOnlyList<Resource> Sources { get; init; } = [];
 
     /// <summary>Whether a component has volumes.</summary>
     public static async Task<bool> ExistsAsync(string name, string? owner, Resource component) =>
-        await new Questions(component).VolumesAsync((Tags.Stack, [Tags.Owner(owner, name)])) is [_, ..];
+        await new AwsQueries(component).VolumesAsync((Tags.Stack, [Tags.Owner(owner, name)])) is [_, ..];
 
     /// <summary>Throws <see cref="RunException"/> with all problems.</summary>
-    public static async Task<AwsSurvey> OfAsync(Settings settings, ICensus census, Questions? questions = null)
+    public static async Task<AwsSurvey> OfAsync(Settings settings, ICensus census, AwsQueries? queries = null)
     {
-        questions ??= new Questions(null);
-        var image = questions.AskAsync($"the image of Ubuntu {settings.Ubuntu}", () => ImageAsync(settings, questions));
-        var volumes = questions.AskAsync("this stack's data volumes", () => VolumesAsync(settings, questions));
-        var subnets = questions.AskAsync("this stack's subnets", () => SubnetsAsync(settings, questions));
-        var offered = await questions.TryAsync($"which zones have {settings.InstanceType}", () => ZonesWithAsync(settings, questions));
+        queries ??= new AwsQueries(null);
+        var image = queries.AskAsync($"the image of Ubuntu {settings.Ubuntu}", () => ImageAsync(settings, queries));
+        var volumes = queries.AskAsync("this stack's data volumes", () => VolumesAsync(settings, queries));
+        var subnets = queries.AskAsync("this stack's subnets", () => SubnetsAsync(settings, queries));
+        var offered = await queries.TryAsync($"which zones have {settings.InstanceType}", () => ZonesWithAsync(settings, queries));
         var scratch = (await volumes ?? []).Where(volume => volume.IsScratch).ToList();
-        var found = new Found([.. (await volumes ?? []).Where(volume => !volume.IsScratch)], await subnets ?? []);
-        var reboots = found.Volumes.Count == 0 ? Task.FromResult<string?>(null) : PendingReboots.WarningAsync(settings, questions, census);
-        var routes = await questions.AskAsync(
+        var found = new AwsState([.. (await volumes ?? []).Where(volume => !volume.IsScratch)], await subnets ?? []);
+        var reboots = found.Volumes.Count == 0 ? Task.FromResult<string?>(null) : PendingReboots.WarningAsync(settings, queries, census);
+        var routes = await queries.AskAsync(
             "this stack's routes",
-            () => OwnRoutes.OfAsync(settings, found, OwnNames(settings), questions));
+            () => OwnRoutes.OfAsync(settings, found, OwnNames(settings), queries));
         var made = await image;
-        settings = MadeVolumes.WithDefaults(settings, [.. found.Volumes, .. scratch]);
-        var existing = await ExistingSurvey.OfAsync(settings, found, questions);
-        questions.ThrowFailures();
-        settings = existing.Settings with { AutoRanges = await AutoSource.RangesAsync(existing.Settings, questions, census) };
-        var lacksGroup = await questions.AskAsync("the machines' security groups", () => SecondGroup.IsMissingAsync(settings, questions));
-        questions.ThrowFailures();
-        var hasNoMachine = await MissingMachines.AreAllMissingAsync(settings, found, questions);
+        settings = ExistingVolumes.WithDefaults(settings, [.. found.Volumes, .. scratch]);
+        var existing = await ExistingSurvey.OfAsync(settings, found, queries);
+        queries.ThrowFailures();
+        settings = existing.Settings with { AutoRanges = await AutoSource.RangesAsync(existing.Settings, queries, census) };
+        var lacksGroup = await queries.AskAsync("the machines' security groups", () => SecondGroup.IsMissingAsync(settings, queries));
+        queries.ThrowFailures();
+        var hasNoMachine = await MissingMachines.AreAllMissingAsync(settings, found, queries);
         found = found with { Given = existing.Subnets, HasNoMachine = hasNoMachine };
         settings = settings with { Zones = ZoneChoice.Of(settings, found, offered) };
         List<string> problems =
         [
             .. existing.Problems,
-            .. await OlderRelease.CheckAsync(settings, found, OwnNames(settings), questions),
-            .. MadeVolumes.Check(settings, found),
-            .. MadeVolumes.CheckScratch(settings, scratch),
-            .. await MissingMachines.CheckAsync(settings, found, questions),
-            .. await MachineTypes.CheckAsync(settings, found, questions),
+            .. await OlderRelease.CheckAsync(settings, found, OwnNames(settings), queries),
+            .. ExistingVolumes.Check(settings, found),
+            .. ExistingVolumes.CheckScratch(settings, scratch),
+            .. await MissingMachines.CheckAsync(settings, found, queries),
+            .. await MachineTypes.CheckAsync(settings, found, queries),
             .. ZoneChoice.Check(settings, offered),
-            .. await Quotas.CheckAsync(settings, found, questions),
+            .. await Quotas.CheckAsync(settings, found, queries),
         ];
         ClusterPlan? plan = null;
         try
@@ -92,38 +92,38 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
 
         if (settings.Owner is { } owner && found.Volumes.Count == 0)
         {
-            questions.Warn(
+            queries.Warn(
                 $"owner '{owner}': no data volume in AWS has this name in its tag {Tags.Stack}: unless the cluster is new, correct owner");
         }
 
-        if (MadeVolumes.MovedStandby(settings, found.Volumes) is { } moved)
+        if (ExistingVolumes.MovedStandby(settings, found.Volumes) is { } moved)
         {
-            questions.Warn(moved);
+            queries.Warn(moved);
         }
 
-        await Balancers.CheckAsync(plan!, questions);
-        await LeftProfiles.CheckAsync(settings, found, questions);
-        plan = found.Volumes.Count > 1 ? plan!.WithTypes(await MachineTypes.KeptAsync(settings, questions, census)) : plan;
+        await Balancers.CheckAsync(plan!, queries);
+        await LeftProfiles.CheckAsync(settings, found, queries);
+        plan = found.Volumes.Count > 1 ? plan!.WithTypes(await MachineTypes.KeptAsync(settings, queries, census)) : plan;
         if (await reboots is { } pending)
         {
-            questions.Warn(pending);
+            queries.Warn(pending);
         }
 
-        var newNodes = await MissingMachines.NewNodesAsync(plan!, found, questions);
-        return new AwsSurvey(plan!, made!, [.. questions.Warnings, .. routes!.Warnings(settings)])
+        var newNodes = await MissingMachines.NewNodesAsync(plan!, found, queries);
+        return new AwsSurvey(plan!, made!, [.. queries.Warnings, .. routes!.Warnings(settings)])
         {
             HasEarlierRoute = routes.HasEarlierRoute,
             NewNodes = newNodes,
             Note = hasNoMachine ? FreePlan.Note(settings) : null,
             HasScratch = scratch.Count > 0,
-            WasWatched = found.Volumes.Any(volume => volume.Tags.ContainsKey(MadeVolumes.WatchTag)),
+            WasMonitored = found.Volumes.Any(volume => volume.Tags.ContainsKey(ExistingVolumes.MonitoringTag)),
             LacksSecondGroup = lacksGroup,
-            Sources = questions.Sources,
+            Sources = queries.Sources,
         };
     }
 
     /// <summary>Canonical's newest image, from its public SSM parameter.</summary>
-    private static async Task<string> ImageAsync(Settings settings, Questions questions)
+    private static async Task<string> ImageAsync(Settings settings, AwsQueries queries)
     {
         if (settings.Image is { } given)
         {
@@ -132,11 +132,11 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
 
         var name = $"/aws/service/canonical/ubuntu/server/{settings.Ubuntu}/stable/current/"
             + $"{settings.Architecture.Canonical}/hvm/ebs-gp3/ami-id";
-        return (await Aws.Ssm.GetParameter.InvokeAsync(new Aws.Ssm.GetParameterArgs { Name = name }, questions.Options)).InsecureValue;
+        return (await Aws.Ssm.GetParameter.InvokeAsync(new Aws.Ssm.GetParameterArgs { Name = name }, queries.Options)).InsecureValue;
     }
 
     /// <summary>The region's zones that offer the instance type, excluding Local Zones, which have longer names.</summary>
-    private static async Task<IReadOnlyList<string>> ZonesWithAsync(Settings settings, Questions questions)
+    private static async Task<IReadOnlyList<string>> ZonesWithAsync(Settings settings, AwsQueries queries)
     {
         var found = await Aws.Ec2.GetInstanceTypeOfferings.InvokeAsync(new Aws.Ec2.GetInstanceTypeOfferingsArgs
         {
@@ -145,30 +145,30 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
             {
                 new Aws.Ec2.Inputs.GetInstanceTypeOfferingsFilterArgs { Name = "instance-type", Values = { settings.InstanceType } },
             },
-        }, questions.Options);
+        }, queries.Options);
         return [.. found.Locations.OrEmpty().Where(zone => zone.Length == settings.Region.Length + 1).Order(StringComparer.Ordinal)];
     }
 
-    private static async Task<IReadOnlyList<MadeVolume>> VolumesAsync(Settings settings, Questions questions)
+    private static async Task<IReadOnlyList<ExistingVolume>> VolumesAsync(Settings settings, AwsQueries queries)
     {
-        var ids = await questions.VolumesAsync((Tags.Stack, OwnNames(settings)));
-        var all = await Task.WhenAll(ids.Select(id => VolumeAsync(id, questions)));
+        var ids = await queries.VolumesAsync((Tags.Stack, OwnNames(settings)));
+        var all = await Task.WhenAll(ids.Select(id => VolumeAsync(id, queries)));
         var made = all.Where(volume => volume.IsScratch).ToList();
         foreach (var ofNode in all.Where(volume => volume.Node is not null).GroupBy(volume => volume.Node))
         {
-            made.Add(ofNode.Count() == 1 ? ofNode.Single() : await PickVolumeAsync(settings, [.. ofNode], questions));
+            made.Add(ofNode.Count() == 1 ? ofNode.Single() : await PickVolumeAsync(settings, [.. ofNode], queries));
         }
 
         return made;
     }
 
-    private static async Task<MadeVolume> VolumeAsync(string id, Questions questions)
+    private static async Task<ExistingVolume> VolumeAsync(string id, AwsQueries queries)
     {
         var found = await Aws.Ebs.GetVolume.InvokeAsync(new Aws.Ebs.GetVolumeArgs
         {
             Filters = { new Aws.Ebs.Inputs.GetVolumeFilterArgs { Name = "volume-id", Values = { id } } },
-        }, questions.Options);
-        return new MadeVolume(id, found.Tags?.GetValueOrDefault("Name") ?? "", found.Size)
+        }, queries.Options);
+        return new ExistingVolume(id, found.Tags?.GetValueOrDefault("Name") ?? "", found.Size)
         {
             Zone = found.AvailabilityZone ?? "",
             Key = found.KmsKeyId ?? "",
@@ -179,8 +179,8 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
     /// <summary>
     /// Picks one of a node's volumes. The others were left by killed runs, or belong to a first-release stack with the same short name.
     /// </summary>
-    private static async Task<MadeVolume> PickVolumeAsync(
-        Settings settings, IReadOnlyList<MadeVolume> ofNode, Questions questions)
+    private static async Task<ExistingVolume> PickVolumeAsync(
+        Settings settings, IReadOnlyList<ExistingVolume> ofNode, AwsQueries queries)
     {
         var own = ofNode.Where(volume => volume.Tags.GetValueOrDefault(Tags.Stack) == Tags.Owner(settings)).ToList();
         var mine = own.Count > 0 ? own : ofNode;
@@ -189,9 +189,9 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
             return mine[0];
         }
 
-        var attached = await questions.AttachedAsync(mine);
+        var attached = await queries.AttachedAsync(mine);
         var inUse = mine.FirstOrDefault(volume => attached.Contains(volume.Id));
-        questions.Warn(
+        queries.Warn(
             $"there are {mine.Count} volumes {mine[0].Name}: {string.Join(", ", mine.Select(volume => volume.Id))}. "
             + (inUse is null ? "None is in use" : $"{inUse.Id} is in use")
             + "; the others were left by a run that was killed, or kept by a stack of the first release. Check them, and delete those"
@@ -199,15 +199,15 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         return inUse ?? mine[0];
     }
 
-    private static async Task<IReadOnlyList<PlannedSubnet>> SubnetsAsync(Settings settings, Questions questions)
+    private static async Task<IReadOnlyList<PlannedSubnet>> SubnetsAsync(Settings settings, AwsQueries queries)
     {
         var found = await Aws.Ec2.GetSubnets.InvokeAsync(new Aws.Ec2.GetSubnetsArgs
         {
             Filters = { new Aws.Ec2.Inputs.GetSubnetsFilterArgs { Name = $"tag:{Tags.Stack}", Values = [.. OwnNames(settings)] } },
-        }, questions.Options);
+        }, queries.Options);
         return await Task.WhenAll(found.Ids.OrEmpty().Select(async id =>
         {
-            var subnet = await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, questions.Options);
+            var subnet = await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, queries.Options);
             return new PlannedSubnet(subnet.AvailabilityZone, subnet.CidrBlock);
         }));
     }

@@ -11,14 +11,14 @@ namespace MySqlHa.Infra.Survey;
 internal static class Balancers
 {
     /// <summary>Warns of a load balancer that this plan would replace, with the command that keeps it.</summary>
-    public static async Task CheckAsync(ClusterPlan plan, Questions questions)
+    public static async Task CheckAsync(ClusterPlan plan, AwsQueries queries)
     {
         if (!plan.Settings.HasLoadBalancer)
         {
             return;
         }
 
-        var all = await questions.TryAsync("which subnets the load balancer has", () => SubnetsAsync(plan.Settings, questions)) ?? [];
+        var all = await queries.TryAsync("which subnets the load balancer has", () => SubnetsAsync(plan.Settings, queries)) ?? [];
         foreach (var balancer in all.GroupBy(subnet => subnet.Balancer))
         {
             var staying = balancer
@@ -29,7 +29,7 @@ internal static class Balancers
                 var (key, names) = plan.Settings.Existing.SubnetIds.Count > 0
                     ? ("subnetIds", going.Select(subnet => subnet.Id))
                     : ("zones", going.Select(subnet => subnet.Zone));
-                questions.Warn(
+                queries.Warn(
                     $"{key}: without {string.Join(" and ", names.Order(StringComparer.Ordinal))} the load balancer is replaced and gets "
                     + $"another name. To keep it, first run `aws elbv2 set-subnets --region {plan.Settings.Region} --load-balancer-arn "
                     + $"{balancer.Key} --subnets {string.Join(' ', staying.Select(subnet => subnet.Id).Order(StringComparer.Ordinal))}`, "
@@ -39,16 +39,16 @@ internal static class Balancers
     }
 
     /// <summary>The subnets of the stack's load balancer; empty if there is none yet.</summary>
-    private static async Task<IReadOnlyList<(string Balancer, string Id, string Zone)>> SubnetsAsync(Settings settings, Questions questions)
+    private static async Task<IReadOnlyList<(string Balancer, string Id, string Zone)>> SubnetsAsync(Settings settings, AwsQueries queries)
     {
         var asked = new Aws.LB.GetLbsArgs { Tags = { [Tags.Stack] = Tags.Owner(settings) } };
         var subnets = new List<(string, string, string)>();
-        foreach (var arn in (await Aws.LB.GetLbs.InvokeAsync(asked, questions.Options)).Arns.OrEmpty())
+        foreach (var arn in (await Aws.LB.GetLbs.InvokeAsync(asked, queries.Options)).Arns.OrEmpty())
         {
-            var balancer = await Aws.LB.GetLoadBalancer.InvokeAsync(new Aws.LB.GetLoadBalancerArgs { Arn = arn }, questions.Options);
+            var balancer = await Aws.LB.GetLoadBalancer.InvokeAsync(new Aws.LB.GetLoadBalancerArgs { Arn = arn }, queries.Options);
             foreach (var id in balancer.Subnets.OrEmpty())
             {
-                var subnet = await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, questions.Options);
+                var subnet = await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, queries.Options);
                 subnets.Add((arn, id, subnet.AvailabilityZone));
             }
         }

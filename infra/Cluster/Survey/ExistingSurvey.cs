@@ -10,12 +10,12 @@ namespace MySqlHa.Infra.Survey;
 /// <param name="Problems">One sentence each.</param>
 internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSubnet> Subnets, IReadOnlyList<string> Problems)
 {
-    public static async Task<ExistingSurvey> OfAsync(Settings settings, Found found, Questions questions)
+    public static async Task<ExistingSurvey> OfAsync(Settings settings, AwsState found, AwsQueries queries)
     {
         var problems = new List<string>();
-        var key = await KeyAsync(settings, questions, problems);
-        var role = RoleAsync(settings, questions);
-        var subnets = await GivenSubnets.OfAsync(settings, found, questions, problems);
+        var key = await KeyAsync(settings, queries, problems);
+        var role = RoleAsync(settings, queries);
+        var subnets = await GivenSubnets.OfAsync(settings, found, queries, problems);
         var vpc = settings.Existing.VpcId ?? (subnets.Count > 0 ? subnets[0].VpcId : null);
         var existing = settings.Existing with { KmsKeyId = key, InstanceRole = await role, VpcId = vpc };
         settings = settings with { Existing = existing };
@@ -25,36 +25,36 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
         }
         else if (existing.VpcId is not null)
         {
-            await CheckRangeAsync(settings, found, questions, problems);
+            await CheckRangeAsync(settings, found, queries, problems);
 
             // Subnets that exist may have been given route tables of their own.
             problems.AddRange(found.Subnets.Count == 0
-                && await GivenSubnets.EgressAsync(settings, null, existing.VpcId, questions) is { } why ? [why] : []);
+                && await GivenSubnets.EgressAsync(settings, null, existing.VpcId, queries) is { } why ? [why] : []);
         }
 
-        await CheckGroupsAsync(settings, questions, problems);
+        await CheckGroupsAsync(settings, queries, problems);
         return new ExistingSurvey(settings, [.. subnets.Select(subnet => subnet.Planned)], problems);
     }
 
     /// <summary>The IPv4 ranges of a VPC; empty if the look-up fails.</summary>
-    public static async Task<IReadOnlyList<Cidr>> RangesOfAsync(string vpc, Questions questions)
+    public static async Task<IReadOnlyList<Cidr>> RangesOfAsync(string vpc, AwsQueries queries)
     {
-        var network = await questions.AskAsync(
-            $"the network {vpc}", () => Aws.Ec2.GetVpc.InvokeAsync(new Aws.Ec2.GetVpcArgs { Id = vpc }, questions.Options));
+        var network = await queries.AskAsync(
+            $"the network {vpc}", () => Aws.Ec2.GetVpc.InvokeAsync(new Aws.Ec2.GetVpcArgs { Id = vpc }, queries.Options));
         var blocks = network?.CidrBlockAssociations.OrEmpty().Select(range => range.CidrBlock).Append(network.CidrBlock) ?? [];
         return [.. blocks.Distinct().Select(Cidr.Parse).OfType<Cidr>()];
     }
 
     /// <summary>Resolves the key to its ARN, which is how AWS reports a volume's key.</summary>
-    private static async Task<string?> KeyAsync(Settings settings, Questions questions, List<string> problems)
+    private static async Task<string?> KeyAsync(Settings settings, AwsQueries queries, List<string> problems)
     {
         if (settings.Existing.KmsKeyId is not { } given)
         {
             return null;
         }
 
-        var key = await questions.AskAsync(
-            $"the key {given}", () => Aws.Kms.GetKey.InvokeAsync(new Aws.Kms.GetKeyArgs { KeyId = given }, questions.Options));
+        var key = await queries.AskAsync(
+            $"the key {given}", () => Aws.Kms.GetKey.InvokeAsync(new Aws.Kms.GetKeyArgs { KeyId = given }, queries.Options));
         if (key is { Enabled: false })
         {
             problems.Add($"kmsKeyId '{given}': this key is {key.KeyState}: use an enabled key");
@@ -64,24 +64,24 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
     }
 
     /// <summary>Looks up the profile's role, so that the stack's own bucket can grant it access.</summary>
-    private static async Task<string?> RoleAsync(Settings settings, Questions questions)
+    private static async Task<string?> RoleAsync(Settings settings, AwsQueries queries)
     {
-        if (settings is not { Existing.InstanceProfile: { } name, Backup.IsOwn: true } || questions.Unknown.Contains("instanceProfile"))
+        if (settings is not { Existing.InstanceProfile: { } name, Backup.IsOwn: true } || queries.Unknown.Contains("instanceProfile"))
         {
             return null;
         }
 
-        var profile = await questions.AskAsync(
+        var profile = await queries.AskAsync(
             $"the instance profile {name}",
-            () => Aws.Iam.GetInstanceProfile.InvokeAsync(new Aws.Iam.GetInstanceProfileArgs { Name = name }, questions.Options));
+            () => Aws.Iam.GetInstanceProfile.InvokeAsync(new Aws.Iam.GetInstanceProfileArgs { Name = name }, queries.Options));
         return profile?.RoleArn;
     }
 
     /// <summary>Checks that the range for new subnets is a free part of the existing VPC.</summary>
-    private static async Task CheckRangeAsync(Settings settings, Found found, Questions questions, List<string> problems)
+    private static async Task CheckRangeAsync(Settings settings, AwsState found, AwsQueries queries, List<string> problems)
     {
         var vpc = settings.Existing.VpcId!;
-        var ranges = await RangesOfAsync(vpc, questions);
+        var ranges = await RangesOfAsync(vpc, queries);
         if (ranges.Count == 0)
         {
             return;
@@ -93,31 +93,31 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
             return;
         }
 
-        var others = await questions.AskAsync($"the subnets of {vpc}", () => SubnetsOfAsync(vpc, questions)) ?? [];
+        var others = await queries.AskAsync($"the subnets of {vpc}", () => SubnetsOfAsync(vpc, queries)) ?? [];
         var own = found.Subnets.Select(subnet => subnet.Range).ToHashSet();
         problems.AddRange(others.Where(other => !own.Contains(other.Range) && Overlap(settings.Network, other.Range)).Select(other =>
             $"network '{settings.Network}': it overlaps with {other.Id} ({other.Range}): use a free part of "
             + string.Join(" or ", ranges)));
     }
 
-    private static async Task<IReadOnlyList<(string Id, string Range)>> SubnetsOfAsync(string vpc, Questions questions)
+    private static async Task<IReadOnlyList<(string Id, string Range)>> SubnetsOfAsync(string vpc, AwsQueries queries)
     {
         var found = await Aws.Ec2.GetSubnets.InvokeAsync(new Aws.Ec2.GetSubnetsArgs
         {
             Filters = { new Aws.Ec2.Inputs.GetSubnetsFilterArgs { Name = "vpc-id", Values = { vpc } } },
-        }, questions.Options);
+        }, queries.Options);
         return await Task.WhenAll(found.Ids.OrEmpty().Select(async id =>
-            (id, (await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, questions.Options)).CidrBlock)));
+            (id, (await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, queries.Options)).CidrBlock)));
     }
 
     private static bool Overlap(Cidr one, string other) => Cidr.Parse(other) is { } range && one.Overlaps(range);
 
-    private static async Task CheckGroupsAsync(Settings settings, Questions questions, List<string> problems)
+    private static async Task CheckGroupsAsync(Settings settings, AwsQueries queries, List<string> problems)
     {
-        foreach (var id in questions.Unknown.Contains("securityGroupIds") ? [] : settings.Existing.SecurityGroupIds)
+        foreach (var id in queries.Unknown.Contains("securityGroupIds") ? [] : settings.Existing.SecurityGroupIds)
         {
-            var group = await questions.AskAsync($"the security group {id}", () =>
-                Aws.Ec2.GetSecurityGroup.InvokeAsync(new Aws.Ec2.GetSecurityGroupArgs { Id = id }, questions.Options));
+            var group = await queries.AskAsync($"the security group {id}", () =>
+                Aws.Ec2.GetSecurityGroup.InvokeAsync(new Aws.Ec2.GetSecurityGroupArgs { Id = id }, queries.Options));
             if (!settings.Existing.HasNetwork)
             {
                 problems.Add(

@@ -14,10 +14,11 @@ internal static class GivenSubnets
     // This many addresses are tried before a subnet counts as full.
     private const int Tries = 64;
 
-    /// <summary>The cluster for which this process has set an address aside. Its volumes may not exist yet.</summary>
+    /// <summary>The cluster for which this process has reserved an address. That cluster's volumes may not exist yet.</summary>
     private static readonly ConcurrentDictionary<(string Stack, string Subnet, string Address), string> Planned = new();
 
-    public static async Task<IReadOnlyList<GivenSubnet>> OfAsync(Settings settings, Found found, Questions questions, List<string> problems)
+    public static async Task<IReadOnlyList<GivenSubnet>> OfAsync(
+        Settings settings, AwsState found, AwsQueries queries, List<string> problems)
     {
         var ids = settings.Existing.SubnetIds;
         if (ids.Count == 0)
@@ -27,7 +28,7 @@ internal static class GivenSubnets
 
         var wanted = settings.Nodes - found.Volumes.Count(volume => volume.Address is not null);
         var all = await Task.WhenAll(
-            ids.Select(id => questions.AskAsync($"the subnet {id}", () => LookUpAsync(settings, id, wanted, questions))));
+            ids.Select(id => queries.AskAsync($"the subnet {id}", () => LookUpAsync(settings, id, wanted, queries))));
         List<GivenSubnet> subnets = [.. all.OfType<GivenSubnet>()];
         if (subnets.Count < ids.Count)
         {
@@ -36,13 +37,13 @@ internal static class GivenSubnets
 
         Check(settings, subnets, problems);
         var egressProblems =
-            await Task.WhenAll(subnets.Select(subnet => EgressAsync(settings, subnet.Planned.Id, subnet.VpcId, questions)));
+            await Task.WhenAll(subnets.Select(subnet => EgressAsync(settings, subnet.Planned.Id, subnet.VpcId, queries)));
         problems.AddRange(egressProblems.OfType<string>());
         return subnets;
     }
 
     /// <summary>Returns the network interface that has an address; null: none.</summary>
-    public static async Task<string?> HolderAsync(string subnet, string address, Questions questions) =>
+    public static async Task<string?> HolderAsync(string subnet, string address, AwsQueries queries) =>
         (await Aws.Ec2.GetNetworkInterfaces.InvokeAsync(new Aws.Ec2.GetNetworkInterfacesArgs
         {
             Filters =
@@ -50,16 +51,16 @@ internal static class GivenSubnets
                 new Aws.Ec2.Inputs.GetNetworkInterfacesFilterArgs { Name = "subnet-id", Values = { subnet } },
                 new Aws.Ec2.Inputs.GetNetworkInterfacesFilterArgs { Name = "addresses.private-ip-address", Values = { address } },
             },
-        }, questions.Options)).Ids.OrEmpty().FirstOrDefault();
+        }, queries.Options)).Ids.OrEmpty().FirstOrDefault();
 
     /// <summary>
     /// Returns what is wrong with the routes. The same program may still be creating them, so an update waits for five minutes.
     /// </summary>
     /// <param name="subnet">Null: new subnets, which get the network's main route table.</param>
-    public static async Task<string?> EgressAsync(Settings settings, string? subnet, string vpc, Questions questions)
+    public static async Task<string?> EgressAsync(Settings settings, string? subnet, string vpc, AwsQueries queries)
     {
-        var retries = questions.Sources.Count > 0 ? 60 : 0;
-        for (var left = retries; await CheckEgressAsync(settings, subnet, vpc, questions) is { } problem; left--)
+        var retries = queries.Sources.Count > 0 ? 60 : 0;
+        for (var left = retries; await CheckEgressAsync(settings, subnet, vpc, queries) is { } problem; left--)
         {
             if (left == 0)
             {
@@ -68,7 +69,7 @@ internal static class GivenSubnets
 
             if (Pulumi.Deployment.Instance.IsDryRun)
             {
-                questions.Warn(problem);
+                queries.Warn(problem);
                 break;
             }
 
@@ -78,13 +79,13 @@ internal static class GivenSubnets
         return null;
     }
 
-    private static async Task<GivenSubnet> LookUpAsync(Settings settings, string id, int wanted, Questions questions)
+    private static async Task<GivenSubnet> LookUpAsync(Settings settings, string id, int wanted, AwsQueries queries)
     {
-        var subnet = await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, questions.Options);
+        var subnet = await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, queries.Options);
         var planned = new PlannedSubnet(subnet.AvailabilityZone, subnet.CidrBlock)
         {
             Id = id,
-            Free = wanted > 0 ? await FindFreeAsync(settings, id, subnet, wanted, questions) : [],
+            Free = wanted > 0 ? await FindFreeAsync(settings, id, subnet, wanted, queries) : [],
         };
         return new GivenSubnet(planned, subnet.VpcId);
     }
@@ -93,7 +94,7 @@ internal static class GivenSubnets
     /// Searches downwards from the last address, to avoid manually assigned addresses. A node keeps its address in a tag of its volume.
     /// </summary>
     private static async Task<IReadOnlyList<string>> FindFreeAsync(
-        Settings settings, string id, Aws.Ec2.GetSubnetResult subnet, int wanted, Questions questions)
+        Settings settings, string id, Aws.Ec2.GetSubnetResult subnet, int wanted, AwsQueries queries)
     {
         var (free, range, owner) = (new List<string>(), Cidr.Parse(subnet.CidrBlock)!.Value, Tags.Owner(settings));
         // The last address of a subnet, and its first four, are AWS' own.
@@ -101,8 +102,8 @@ internal static class GivenSubnets
         for (var number = last; number >= first && number > last - Tries && free.Count < wanted; number--)
         {
             var address = range.Host(number);
-            if (await HolderAsync(id, address, questions) is null
-                && await questions.VolumesAsync((MadeVolumes.AddressTag, [address]), (MadeVolumes.NetworkTag, [subnet.VpcId])) is []
+            if (await HolderAsync(id, address, queries) is null
+                && await queries.VolumesAsync((ExistingVolumes.AddressTag, [address]), (ExistingVolumes.NetworkTag, [subnet.VpcId])) is []
                 && Planned.GetOrAdd((Tags.Owner(null, ""), id, address), owner) == owner)
             {
                 free.Add(address);
@@ -129,10 +130,10 @@ internal static class GivenSubnets
     }
 
     /// <summary>Returns why the machines would have no internet access; null if they have, or if the look-up fails.</summary>
-    private static async Task<string?> CheckEgressAsync(Settings settings, string? subnet, string vpc, Questions questions)
+    private static async Task<string?> CheckEgressAsync(Settings settings, string? subnet, string vpc, AwsQueries queries)
     {
         var (key, id) = subnet is null ? ("vpcId", vpc) : ("subnetIds", subnet);
-        var table = await questions.TryAsync($"the routes of {id}", () => RoutesAsync(subnet, vpc, questions));
+        var table = await queries.TryAsync($"the routes of {id}", () => RoutesAsync(subnet, vpc, queries));
         if (table is null)
         {
             return null;
@@ -142,7 +143,7 @@ internal static class GivenSubnets
         var isPublic = egress?.GatewayId?.StartsWith("igw-", StringComparison.Ordinal) == true;
         if (egress is null && settings.Image is not null)
         {
-            questions.Warn($"{id} has no route to 0.0.0.0/0: MySQL's packages must be in {settings.Image}, or in a reachable archive");
+            queries.Warn($"{id} has no route to 0.0.0.0/0: MySQL's packages must be in {settings.Image}, or in a reachable archive");
             return null;
         }
 
@@ -158,18 +159,18 @@ internal static class GivenSubnets
     }
 
     /// <summary>A subnet without a route table of its own has the network's main one.</summary>
-    private static async Task<Aws.Ec2.GetRouteTableResult> RoutesAsync(string? subnet, string vpc, Questions questions)
+    private static async Task<Aws.Ec2.GetRouteTableResult> RoutesAsync(string? subnet, string vpc, AwsQueries queries)
     {
         async Task<string?> FindAsync(params (string Name, string Value)[] filters)
         {
             var args = new Aws.Ec2.GetRouteTablesArgs();
             args.Filters.AddRange(filters.Select(filter =>
                 new Aws.Ec2.Inputs.GetRouteTablesFilterArgs { Name = filter.Name, Values = { filter.Value } }));
-            return (await Aws.Ec2.GetRouteTables.InvokeAsync(args, questions.Options)).Ids.OrEmpty().FirstOrDefault();
+            return (await Aws.Ec2.GetRouteTables.InvokeAsync(args, queries.Options)).Ids.OrEmpty().FirstOrDefault();
         }
 
         var id = (subnet is null ? null : await FindAsync(("association.subnet-id", subnet)))
             ?? await FindAsync(("association.main", "true"), ("vpc-id", vpc));
-        return await Aws.Ec2.GetRouteTable.InvokeAsync(new Aws.Ec2.GetRouteTableArgs { RouteTableId = id }, questions.Options);
+        return await Aws.Ec2.GetRouteTable.InvokeAsync(new Aws.Ec2.GetRouteTableArgs { RouteTableId = id }, queries.Options);
     }
 }

@@ -5,20 +5,21 @@ namespace MySqlHa.Infra.Survey;
 /// <summary>Warns of instance profiles that the settings no longer name. The AWS provider can exchange a profile, not detach one.</summary>
 internal static class LeftProfiles
 {
-    public static async Task CheckAsync(Settings settings, Found found, Questions questions)
+    public static async Task CheckAsync(Settings settings, AwsState found, AwsQueries queries)
     {
-        var hasProfile = settings is not { Existing.InstanceProfile: null, Watch: null, Standby: null, Backup: null or { IsOwn: false } };
+        var hasProfile =
+            settings is not { Existing.InstanceProfile: null, Monitoring: null, Standby: null, Backup: null or { IsOwn: false } };
         if (found.Volumes.Count == 0 || hasProfile)
         {
             return;
         }
 
-        var left = await questions.TryAsync(
+        var left = await queries.TryAsync(
             "the machines' profiles",
-            () => questions.MachinesAsync(settings, ["running", "stopped"], ("iam-instance-profile.arn", "arn:*")));
+            () => queries.MachinesAsync(settings, ["running", "stopped"], ("iam-instance-profile.arn", "arn:*")));
         if (left.OrEmpty() is [_, ..] ids)
         {
-            questions.Warn($"an instance profile stays attached to {string.Join(", ", ids)}, with its rights: after this run, detach it "
+            queries.Warn($"an instance profile stays attached to {string.Join(", ", ids)}, with its rights: after this run, detach it "
                 + "with `aws ec2 disassociate-iam-instance-profile`, or name it in instanceProfile");
         }
     }

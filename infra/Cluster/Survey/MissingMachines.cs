@@ -10,13 +10,13 @@ internal static class MissingMachines
 {
     private static readonly string[] NotTerminated = ["pending", "running", "stopping", "stopped", "shutting-down"];
 
-    /// <summary>The nodes that have neither a data volume nor a machine. If AWS does not tell, a node is not among them.</summary>
-    public static async Task<IReadOnlyList<PlannedNode>> NewNodesAsync(ClusterPlan plan, Found found, Questions questions)
+    /// <summary>The nodes that have neither a data volume nor a machine. A node whose look-up fails does not count as new.</summary>
+    public static async Task<IReadOnlyList<PlannedNode>> NewNodesAsync(ClusterPlan plan, AwsState found, AwsQueries queries)
     {
         var nodes = new List<PlannedNode>();
         foreach (var node in plan.Nodes.Where(node => found.VolumeOf(node.Name) is null))
         {
-            if (await HasNoneAsync(plan.Settings, questions, plan.NameOf(node.Name), NotTerminated))
+            if (await HasNoneAsync(plan.Settings, queries, plan.NameOf(node.Name), NotTerminated))
             {
                 nodes.Add(node);
             }
@@ -28,16 +28,16 @@ internal static class MissingMachines
     /// <summary>
     /// Whether the stack has no machine at all. A machine may have a former name of the stack in its tag, so the volumes are asked too.
     /// </summary>
-    public static Task<bool> AreAllMissingAsync(Settings settings, Found found, Questions questions) => questions.TryAsync(
+    public static Task<bool> AreAllMissingAsync(Settings settings, AwsState found, AwsQueries queries) => queries.TryAsync(
         "which machines this stack has",
         async () =>
         {
-            var machines = await questions.MachinesAsync(settings, NotTerminated);
-            return machines.IsEmpty && (await questions.AttachedAsync(found.Volumes)).IsEmpty;
+            var machines = await queries.MachinesAsync(settings, NotTerminated);
+            return machines.IsEmpty && (await queries.AttachedAsync(found.Volumes)).IsEmpty;
         });
 
     /// <summary>Returns one sentence for each node whose address something else has taken meanwhile.</summary>
-    public static async Task<IEnumerable<string>> CheckAsync(Settings settings, Found found, Questions questions)
+    public static async Task<IEnumerable<string>> CheckAsync(Settings settings, AwsState found, AwsQueries queries)
     {
         var problems = new List<string>();
         var isComponent = settings.ResourcePrefix.Length > 0;
@@ -45,26 +45,26 @@ internal static class MissingMachines
         {
             if (isComponent && await IsMissingAsync(volume, "pending", "running"))
             {
-                questions.Warn(
+                queries.Warn(
                     $"{volume.Node} has no running machine: run `pulumi up --refresh`, unless Pulumi.yaml has `refresh: always`");
             }
 
             if (volume.Address is { } address && found.Given.FirstOrDefault(subnet => subnet.Zone == volume.Zone)?.Id is { } subnet
                 && await IsMissingAsync(volume, NotTerminated)
-                && await questions.TryAsync($"who has {address}", () => GivenSubnets.HolderAsync(subnet, address, questions)) is { } holder)
+                && await queries.TryAsync($"who has {address}", () => GivenSubnets.HolderAsync(subnet, address, queries)) is { } holder)
             {
                 problems.Add(
                     $"subnetIds '{subnet}': {volume.Node} has no machine, and {holder} has its address {address}: free the address, "
-                    + $"or delete the tag {MadeVolumes.AddressTag} of {volume.Id} if the node has never run");
+                    + $"or delete the tag {ExistingVolumes.AddressTag} of {volume.Id} if the node has never run");
             }
         }
 
         return problems;
 
-        Task<bool> IsMissingAsync(MadeVolume volume, params string[] states) =>
-            HasNoneAsync(settings, questions, volume.Name[..^"-data".Length], states);
+        Task<bool> IsMissingAsync(ExistingVolume volume, params string[] states) =>
+            HasNoneAsync(settings, queries, volume.Name[..^"-data".Length], states);
     }
 
-    private static Task<bool> HasNoneAsync(Settings settings, Questions questions, string name, string[] states) => questions.TryAsync(
-        "which machines this stack has", async () => (await questions.MachinesAsync(settings, states, ("tag:Name", name))).IsEmpty);
+    private static Task<bool> HasNoneAsync(Settings settings, AwsQueries queries, string name, string[] states) => queries.TryAsync(
+        "which machines this stack has", async () => (await queries.MachinesAsync(settings, states, ("tag:Name", name))).IsEmpty);
 }

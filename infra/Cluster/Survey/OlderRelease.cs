@@ -12,7 +12,7 @@ namespace MySqlHa.Infra.Survey;
 internal static class OlderRelease
 {
     /// <param name="owners">The possible values of the stack tag.</param>
-    public static async Task<IEnumerable<string>> CheckAsync(Settings settings, Found found, string[] owners, Questions questions)
+    public static async Task<IEnumerable<string>> CheckAsync(Settings settings, AwsState found, string[] owners, AwsQueries queries)
     {
         var mayLackRule = Openings.Omitted(settings).Any(opening => opening.Port == Ports.Binlog);
         if (settings.AcceptsInterruption || found.Volumes.Count == 0 || found.HasNoMachine || mayLackRule)
@@ -21,8 +21,8 @@ internal static class OlderRelease
         }
 
         // An update that was interrupted after a change of the stack's name may have left the group with another tag.
-        var isOlder = await HasRuleAsync(Ports.Binlog, owners, questions) == false
-            && await HasRuleAsync(Ports.Ring, owners, questions) == true;
+        var isOlder = await HasRuleAsync(Ports.Binlog, owners, queries) == false
+            && await HasRuleAsync(Ports.Ring, owners, queries) == true;
         return !isOlder
             ? []
             :
@@ -33,7 +33,7 @@ internal static class OlderRelease
     }
 
     /// <summary>Null: AWS does not say.</summary>
-    private static async Task<bool?> HasRuleAsync(int port, string[] owners, Questions questions)
+    private static async Task<bool?> HasRuleAsync(int port, string[] owners, AwsQueries queries)
     {
         var query = new Aws.Ec2.GetSecurityGroupsArgs
         {
@@ -47,8 +47,8 @@ internal static class OlderRelease
                 },
             },
         };
-        var groups = await questions.TryAsync(
-            "which release this stack has", () => Aws.Ec2.GetSecurityGroups.InvokeAsync(query, questions.Options));
+        var groups = await queries.TryAsync(
+            "which release this stack has", () => Aws.Ec2.GetSecurityGroups.InvokeAsync(query, queries.Options));
         return groups is null ? null : groups.Ids.OrEmpty().Length > 0;
     }
 }

@@ -4,22 +4,22 @@ using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Infra.Survey;
 
-/// <summary>Asks the running machines whether they need a reboot. It never fails a run: a preview may have no way to the nodes.</summary>
+/// <summary>Asks the running machines whether they need a reboot. A failure is only a warning: a preview may not reach them.</summary>
 internal static class PendingReboots
 {
     /// <summary>For AWS and the nodes together. The rest of the survey runs meanwhile.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     /// <summary>Null: no node that answered needs a reboot.</summary>
-    public static async Task<string?> WarningAsync(Settings settings, Questions questions, ICensus census)
+    public static async Task<string?> WarningAsync(Settings settings, AwsQueries queries, ICensus census)
     {
         try
         {
-            return Describe(settings, await AskAsync(settings, questions, census).WaitAsync(Limit));
+            return Describe(settings, await AskAsync(settings, queries, census).WaitAsync(Limit));
         }
         catch (Exception e)
         {
-            return $"it is not known whether a node needs a reboot ({Questions.Reason(e.Message)}): run `sudo mysqlha status` on a node";
+            return $"it is not known whether a node needs a reboot ({AwsQueries.Reason(e.Message)}): run `sudo mysqlha status` on a node";
         }
     }
 
@@ -37,12 +37,12 @@ internal static class PendingReboots
             + otherwise;
     }
 
-    private static async Task<IReadOnlyList<PendingReboot>> AskAsync(Settings settings, Questions questions, ICensus census)
+    private static async Task<IReadOnlyList<PendingReboot>> AskAsync(Settings settings, AwsQueries queries, ICensus census)
     {
-        var ids = await questions.MachinesAsync(settings, ["running"]);
+        var ids = await queries.MachinesAsync(settings, ["running"]);
         var nodes = await Task.WhenAll(ids.Select(async id =>
         {
-            var machine = await Aws.Ec2.GetInstance.InvokeAsync(new Aws.Ec2.GetInstanceArgs { InstanceId = id }, questions.Options);
+            var machine = await Aws.Ec2.GetInstance.InvokeAsync(new Aws.Ec2.GetInstanceArgs { InstanceId = id }, queries.Options);
             var name = machine.Tags.TryGetValue("Name", out var tag) ? tag.Split('-')[^1] : id;
             return new CensusNode(name, settings.PublicAddresses ? machine.PublicIp : machine.PrivateIp, machine.PrivateIp);
         }));

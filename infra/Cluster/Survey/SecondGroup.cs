@@ -12,19 +12,19 @@ internal static class SecondGroup
     private static readonly string[] States = ["pending", "running", "stopping", "stopped"];
 
     /// <summary>Whether the settings need the second group, and an existing machine lacks it.</summary>
-    public static async Task<bool> IsMissingAsync(Settings settings, Questions questions)
+    public static async Task<bool> IsMissingAsync(Settings settings, AwsQueries queries)
     {
         if (!Openings.HasSecondGroup(settings))
         {
             return false;
         }
 
-        var all = await questions.MachinesAsync(settings, States);
-        var ready = await questions.MachinesAsync(settings, States, ($"tag:{ClusterFirewall.SecondGroupTag}", "yes"));
+        var all = await queries.MachinesAsync(settings, States);
+        var ready = await queries.MachinesAsync(settings, States, ($"tag:{ClusterFirewall.SecondGroupTag}", "yes"));
         var isMissing = all.Except(ready).Any();
         if (isMissing)
         {
-            questions.Warn("the machines get a second security group, and until they have it the rules of the first one "
+            queries.Warn("the machines get a second security group, and until they have it the rules of the first one "
                 + "stay as they are: run `pulumi up` once more to apply changes of clientsFrom, sshFrom, censusFrom, ringFrom and "
                 + "loadBalancer");
         }

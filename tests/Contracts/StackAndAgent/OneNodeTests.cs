@@ -71,7 +71,7 @@ public sealed class OneNodeTests : IDisposable
     [Fact]
     public async Task Shrinking_from_three_nodes_to_one_is_refused_in_the_preview()
     {
-        MadeVolume[] made =
+        ExistingVolume[] made =
         [
             new("vol-3", "mysql.production-node3-data", 100), new("vol-1", "mysql.production-node1-data", 100),
             new("vol-2", "mysql.production-node2-data", 100),

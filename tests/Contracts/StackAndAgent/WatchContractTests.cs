@@ -31,7 +31,7 @@ public sealed class WatchContractTests : IDisposable
         Assert.Equal(new LoginSettings("arn", Plan.Nodes[0].PrivateIp), settings.Login);
         Assert.All(Enumerable.Range(10, 200), gb => Assert.Equal(
             Math.Max(gb, VolumeGrowth.ScratchGb(gb, 100, 120)),
-            Watch.LargestScratchGb(Plan.Settings with { Backup = Plan.Settings.Backup! with { ScratchGb = gb } })));
+            Monitoring.LargestScratchGb(Plan.Settings with { Backup = Plan.Settings.Backup! with { ScratchGb = gb } })));
     }
 
     [Fact]

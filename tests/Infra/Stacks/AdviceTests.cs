@@ -123,5 +123,5 @@ public sealed class AdviceTests
     }
 
     private static IEnumerable<string> Warnings(string stack, Dictionary<string, string> values) =>
-        Advice.For(ClusterPlan.Of(MadeVolumes.WithDefaults(SettingsReader.Read(stack, Good.Region, values), [])));
+        Advice.For(ClusterPlan.Of(ExistingVolumes.WithDefaults(SettingsReader.Read(stack, Good.Region, values), [])));
 }

@@ -29,7 +29,8 @@ public sealed class AwsSurveyTests
     [InlineData("Status(StatusCode=\"Unknown\", Detail=\"invocation of a:b/c:c returned an error: reading X: none\")", "reading X: none")]
     [InlineData("Status(StatusCode=\"Unavailable\", Detail=\"no provider\")", "no provider")]
     [InlineData("Invoke of 'a:b/c:c' failed: wrong (name)", "Invoke of 'a:b/c:c' failed: wrong (name)")]
-    public void The_AWS_error_is_extracted_from_the_message(string message, string error) => Assert.Equal(error, Questions.Reason(message));
+    public void The_AWS_error_is_extracted_from_the_message(string message, string error) =>
+        Assert.Equal(error, AwsQueries.Reason(message));
 
     [Fact]
     public async Task With_two_volumes_of_one_name_the_attached_one_is_used_and_the_other_causes_a_warning()
@@ -123,7 +124,7 @@ public sealed class AwsSurveyTests
     public async Task A_renamed_stack_finds_its_resources_by_its_former_name_and_keeps_that_name()
     {
         const string Former = "shop/mysql-ha-stack/old";
-        MadeVolume[] made =
+        ExistingVolume[] made =
         [
             .. FakeAws.VolumesOf(Good.Plan(("dataGb", "500")))
                 .Select(v => v with { Tags = new Dictionary<string, string>(v.Tags.ToDictionary()) { ["mysqlha:stack"] = Former } }),
@@ -145,14 +146,14 @@ public sealed class AwsSurveyTests
     public async Task Another_organisations_stack_of_the_same_name_is_ignored()
     {
         var plan = Good.Plan(("dataGb", "500"), ("clientUser", "theirs"));
-        MadeVolume[] Of(string stack) =>
+        ExistingVolume[] Of(string stack) =>
         [
             .. FakeAws.VolumesOf(plan)
                 .Select(v => v with { Tags = new Dictionary<string, string>(v.Tags.ToDictionary()) { ["mysqlha:stack"] = stack } }),
         ];
         Assert.Empty((await StackRun.SurveyAsync(Good.Settings(), new FakeAws { Volumes = Of("else/mysql-ha-stack/dev") })).Warnings);
         // The first release tagged volumes with the short name only. They count as this stack's until it has fully tagged ones.
-        MadeVolume[] both = [.. Of("dev"), .. FakeAws.VolumesOf(Good.Plan()).Select(v => v with { Id = $"{v.Id}-own" })];
+        ExistingVolume[] both = [.. Of("dev"), .. FakeAws.VolumesOf(Good.Plan()).Select(v => v with { Id = $"{v.Id}-own" })];
         Assert.Empty((await StackRun.SurveyAsync(Good.Settings(), new FakeAws { Volumes = both })).Warnings);
     }
 }

@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Infra.Stacks;
 [Collection(PulumiCollection.Name)]
 public sealed class DataVolumeTests
 {
-    private static readonly MadeVolume[] Made =
+    private static readonly ExistingVolume[] Made =
     [
         new("vol-1", "mysql.production-node1-data", 100), new("vol-2", "mysql.production-node2-data", 150),
         new("vol-3", "mysql.production-node3-data", 100), new("vol-9", "somebody's copy", 900),
@@ -46,7 +46,7 @@ public sealed class DataVolumeTests
         // The volumes carry the tags that the look-up expects.
         Assert.All(run.DataVolumes, v =>
         {
-            Assert.Equal(MadeVolumes.NameOf(Good.Plan(), v.Name.Split('-')[0]), v.Map("tags")["Name"]);
+            Assert.Equal(ExistingVolumes.NameOf(Good.Plan(), v.Name.Split('-')[0]), v.Map("tags")["Name"]);
             Assert.Equal("shop/mysql-ha-stack/blue", v.Map("tags")["mysqlha:stack"]);
         });
     }

@@ -50,7 +50,7 @@ public sealed partial class ExampleConfigurationTests
         answers["dataGb"] = "20";
         Assert.StartsWith("about 99 USD", MonthlyCost.Of(Plan()), StringComparison.Ordinal);
 
-        ClusterPlan Plan() => ClusterPlan.Of(MadeVolumes.WithDefaults(SettingsReader.Read("dev", Good.Region, answers), []));
+        ClusterPlan Plan() => ClusterPlan.Of(ExistingVolumes.WithDefaults(SettingsReader.Read("dev", Good.Region, answers), []));
     }
 
     [Fact]

@@ -92,7 +92,7 @@ public sealed class ExistingNetworkTests
     {
         var settings = Team.ToDictionary(pair => pair.Key, pair => pair.Value);
         var first = await StackRun.OfAsync(settings);
-        var made = first.DataVolumes.Select(volume => new MadeVolume(
+        var made = first.DataVolumes.Select(volume => new ExistingVolume(
             $"vol-{volume.Name[4]}", (string)volume.Map("tags")["Name"], 100)
         {
             Zone = volume.Text("availabilityZone"),

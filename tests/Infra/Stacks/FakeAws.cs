@@ -10,7 +10,7 @@ internal sealed class FakeAws
     /// <summary>The stack tag that a <see cref="StackRun"/> named dev writes.</summary>
     public const string Stack = "shop/mysql-ha-stack/dev";
 
-    public IReadOnlyList<MadeVolume> Volumes { get; init; } = [];
+    public IReadOnlyList<ExistingVolume> Volumes { get; init; } = [];
 
     /// <summary>Ids of attached volumes.</summary>
     public IReadOnlyList<string> InUse { get; init; } = [];
@@ -68,12 +68,13 @@ internal sealed class FakeAws
     }
 
     /// <summary>The data volumes that the stack creates for a plan, starting with node1's.</summary>
-    public static MadeVolume[] VolumesOf(ClusterPlan plan) =>
+    public static ExistingVolume[] VolumesOf(ClusterPlan plan) =>
     [
-        .. plan.Nodes.Select((node, index) => new MadeVolume($"vol-{index + 1}", MadeVolumes.NameOf(plan, node.Name), plan.Settings.DataGb)
+        .. plan.Nodes.Select((node, index) => new ExistingVolume(
+            $"vol-{index + 1}", ExistingVolumes.NameOf(plan, node.Name), plan.Settings.DataGb)
         {
             Zone = node.Zone,
-            Tags = new Dictionary<string, string>(MadeVolumes.TagsOf(plan, node))
+            Tags = new Dictionary<string, string>(ExistingVolumes.TagsOf(plan, node))
             {
                 ["mysqlha:group"] = plan.ServiceGroup, ["mysqlha:stack"] = Stack,
             },
@@ -88,7 +89,7 @@ internal sealed class FakeAws
         ((ImmutableArray<object>)args["filters"]).Cast<ImmutableDictionary<string, object>>().ToDictionary(
             filter => (string)filter["name"], filter => ((ImmutableArray<object>)filter["values"]).Cast<string>().ToArray());
 
-    private bool Passes(MadeVolume volume, Dictionary<string, string[]> filters) => filters.All(filter => filter.Key switch
+    private bool Passes(ExistingVolume volume, Dictionary<string, string[]> filters) => filters.All(filter => filter.Key switch
     {
         "volume-id" => filter.Value.Contains(volume.Id),
         "status" => filter.Value.Contains(InUse.Contains(volume.Id) ? "in-use" : "available"),
@@ -110,7 +111,7 @@ internal sealed class FakeAws
     private static Dictionary<string, object> List(string name, IEnumerable<string> items) =>
         items.Cast<object>().ToImmutableArray() is { Length: > 0 } some ? new() { [name] = some } : [];
 
-    private static Dictionary<string, object> Described(MadeVolume volume) => new()
+    private static Dictionary<string, object> Described(ExistingVolume volume) => new()
     {
         ["availabilityZone"] = volume.Zone,
         ["size"] = (double)volume.Gb,

@@ -60,7 +60,7 @@ public sealed class LivingClusterTests
     public void Nodes_keep_their_addresses_although_first_release_volumes_have_no_address_tag()
     {
         var plan = Good.Plan(("nodes", "7"));
-        var found = new Found(
+        var found = new AwsState(
             [.. FakeAws.VolumesOf(plan).Select(volume => volume with { Tags = new Dictionary<string, string>() })], plan.Subnets);
         Assert.Equal(plan.Nodes, ClusterPlan.Of(Good.Settings(("nodes", "7")), found).Nodes);
     }
@@ -78,9 +78,9 @@ public sealed class LivingClusterTests
     public void A_node_whose_volume_was_deleted_moves_out_of_a_removed_zone()
     {
         var plan = Good.Plan();
-        var found = new Found([.. FakeAws.VolumesOf(plan).Take(2)], plan.Subnets);
+        var found = new AwsState([.. FakeAws.VolumesOf(plan).Take(2)], plan.Subnets);
         var zones = Zones(["eu-central-1a", "eu-central-1b", "eu-central-1d"]);
-        Assert.Empty(MadeVolumes.Check(Good.Settings(zones), found.Volumes));
+        Assert.Empty(ExistingVolumes.Check(Good.Settings(zones), found.Volumes));
         var later = ClusterPlan.Of(Good.Settings(zones), found);
         Assert.Equal(plan.Nodes.Take(2), later.Nodes.Take(2));
         // The removed subnet's range cannot be reused, because that subnet is deleted last.
@@ -93,7 +93,7 @@ public sealed class LivingClusterTests
         string[] four = ["eu-central-1a", "eu-central-1b", "eu-central-1c", "eu-central-1d"];
         (string, string) network = ("network", "10.20.0.0/22");
         var plan = Good.Plan(network, Zones(four));
-        var found = new Found(FakeAws.VolumesOf(plan), plan.Subnets);
+        var found = new AwsState(FakeAws.VolumesOf(plan), plan.Subnets);
         var settings = Good.Settings(network, Zones([.. four[..3], "eu-central-1e"]));
         var wrong = Assert.Throws<PlanException>(() => ClusterPlan.Of(settings, found));
         Assert.StartsWith("network '10.20.0.0/22': all its 4 subnets are taken", Assert.Single(wrong.Problems), StringComparison.Ordinal);
@@ -118,7 +118,7 @@ public sealed class LivingClusterTests
     }
 
     private static ClusterPlan After(ClusterPlan before, int nodes, string[] zones) =>
-        ClusterPlan.Of(Good.Settings(("nodes", $"{nodes}"), Zones(zones)), new Found(FakeAws.VolumesOf(before), before.Subnets));
+        ClusterPlan.Of(Good.Settings(("nodes", $"{nodes}"), Zones(zones)), new AwsState(FakeAws.VolumesOf(before), before.Subnets));
 
     private static (string, string) Zones(string[] zones) => ("zones", System.Text.Json.JsonSerializer.Serialize(zones));
 }

@@ -15,7 +15,7 @@ public sealed class MonthlyCostTests
     [Fact]
     public void A_new_stack_also_pays_for_backups() => Assert.Matches(
         @"\Aabout 240 USD \(.*scratch disks for backups 23, .*; backups in S3 add",
-        MonthlyCost.Of(ClusterPlan.Of(MadeVolumes.WithDefaults(Good.Settings(), []))));
+        MonthlyCost.Of(ClusterPlan.Of(ExistingVolumes.WithDefaults(Good.Settings(), []))));
 
     [Fact]
     public void A_balancer_and_larger_machines_cost_more_and_an_unknown_price_is_not_guessed()

@@ -54,7 +54,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
     /// <param name="aws">A fake account with other resources or failing look-ups.</param>
     public static async Task<StackRun> OfAsync(
         IReadOnlyDictionary<string, string>? settings = null, bool preview = false, string stack = "dev", string leader = "node2",
-        bool first = false, IReadOnlyList<MadeVolume>? volumes = null, FakeAws? aws = null)
+        bool first = false, IReadOnlyList<ExistingVolume>? volumes = null, FakeAws? aws = null)
     {
         var run = new StackRun(preview, leader, first, aws ?? new FakeAws { Volumes = volumes ?? [] });
         await run.RunAsync(settings, stack);

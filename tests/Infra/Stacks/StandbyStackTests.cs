@@ -63,9 +63,9 @@ public sealed class StandbyStackTests
     [Fact]
     public void An_existing_cluster_neither_gains_nor_loses_the_key()
     {
-        Assert.Empty(MadeVolumes.Check(StandbyPlan.Settings, FakeAws.VolumesOf(StandbyPlan)));
-        Assert.Matches("only a new stack", Assert.Single(MadeVolumes.Check(StandbyPlan.Settings, FakeAws.VolumesOf(Good.Plan()))));
-        Assert.Matches("standbyOf is missing", Assert.Single(MadeVolumes.Check(Good.Settings(), FakeAws.VolumesOf(StandbyPlan))));
+        Assert.Empty(ExistingVolumes.Check(StandbyPlan.Settings, FakeAws.VolumesOf(StandbyPlan)));
+        Assert.Matches("only a new stack", Assert.Single(ExistingVolumes.Check(StandbyPlan.Settings, FakeAws.VolumesOf(Good.Plan()))));
+        Assert.Matches("standbyOf is missing", Assert.Single(ExistingVolumes.Check(Good.Settings(), FakeAws.VolumesOf(StandbyPlan))));
     }
 
     [Theory]

@@ -2,16 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>What the machines do by themselves in AWS.</summary>
+/// <summary>What <c>mysqlha aws-watch</c> does on each machine: it grows volumes, feeds alarms, and stores the login.</summary>
 /// <param name="MaxGb">The data volumes grow up to this size; null: they do not.</param>
 /// <param name="AlarmsTo">An e-mail address or the ARN of a topic; null: no alarms.</param>
 /// <param name="KeepsLogin">The application's login is kept in Secrets Manager.</param>
-internal sealed partial record Watch(int? MaxGb, string? AlarmsTo, bool KeepsLogin)
+internal sealed partial record Monitoring(int? MaxGb, string? AlarmsTo, bool KeepsLogin)
 {
-    /// <summary>The stack's volumes as they are.</summary>
-    public IReadOnlyList<MadeVolume> Volumes { get; init; } = [];
+    /// <summary>The stack's volumes, with their present sizes in AWS.</summary>
+    public IReadOnlyList<ExistingVolume> Volumes { get; init; } = [];
 
-    public static Watch? Read(ValueReader read, Settings settings)
+    public static Monitoring? Read(ValueReader read, Settings settings)
     {
         int? max = read.Raw("dataGbMax") is null or "0" ? null : read.Number("dataGbMax", settings.DataGb, SettingsReader.MaxDataGb, 0);
         var to = read.Raw("alarmsTo") == "none" ? null
@@ -22,26 +22,26 @@ internal sealed partial record Watch(int? MaxGb, string? AlarmsTo, bool KeepsLog
         }
 
         var keepsLogin = read.Switch("loginSecret", false);
-        return max is null && to is null && !keepsLogin ? null : new Watch(max, to, keepsLogin);
+        return max is null && to is null && !keepsLogin ? null : new Monitoring(max, to, keepsLogin);
     }
 
-    /// <summary>The size that a machine gives its scratch volume when the data volume has reached its limit; 0: it has none.</summary>
+    /// <summary>The size that a machine gives its scratch volume when the data volume has reached its limit; 0: no such volume.</summary>
     public static int LargestScratchGb(Settings settings)
     {
         var configured = settings.Backup?.ScratchGb ?? 0;
-        var dataGb = settings.Watch?.MaxGb ?? settings.DataGb;
+        var dataGb = settings.Monitoring?.MaxGb ?? settings.DataGb;
         var inProportion = (int)Math.Ceiling((double)configured * dataGb / settings.DataGb);
         return Math.Max(configured, Math.Min(inProportion, (dataGb * 9 / 10) + 5));
     }
 
     /// <summary>
-    /// Returns a volume's size, and the inputs to ignore. A volume that is large enough is left to its machine. A new one is as large as
-    /// the largest of its kind, because it gets the same data.
+    /// Returns a volume's size, and the inputs to ignore. Pulumi ignores the size of a volume that is large enough, because the machine
+    /// grows that volume. A new volume is as large as the largest of its kind, because it gets the same data.
     /// </summary>
     /// <param name="kind">data or scratch.</param>
     public static (int Gb, string[] Ignored) SizeOf(Settings settings, PlannedNode node, string kind, int planned)
     {
-        var all = settings.Watch is { MaxGb: not null } watch ? watch.Volumes : [];
+        var all = settings.Monitoring is { MaxGb: not null } monitoring ? monitoring.Volumes : [];
         int? Largest(string ending) => all.Where(v => v.Name.EndsWith(ending, StringComparison.Ordinal)).Max(v => (int?)v.Gb);
         var own = Largest($"-{node.Name}-{kind}");
         return (Math.Max(planned, own ?? Largest($"-{kind}") ?? 0), own >= planned ? ["size"] : []);

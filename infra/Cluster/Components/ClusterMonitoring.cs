@@ -5,35 +5,35 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>The timer of <c>mysqlha aws-watch</c> on each machine, its rights, the alarms, and the login's secret.</summary>
-internal sealed class ClusterWatch : ComponentResource
+internal sealed class ClusterMonitoring : ComponentResource
 {
     private const string Name = "watch";
 
     private readonly ClusterPlan _plan;
 
     /// <param name="role">The role that the stack has created for backups; null: none.</param>
-    public ClusterWatch(ClusterPlan plan, MachineRole? role, ComponentResourceOptions options)
+    public ClusterMonitoring(ClusterPlan plan, MachineRole? role, ComponentResourceOptions options)
         : base("mysqlha:infra:ClusterWatch", plan.Resource(Name), options)
     {
         _plan = plan;
-        Role = plan.Settings is { Watch: not null, Existing.InstanceProfile: null }
+        Role = plan.Settings is { Monitoring: not null, Existing.InstanceProfile: null }
             ? role ?? new MachineRole(plan, Name, "alarms and volumes", this) : null;
         RegisterOutputs();
     }
 
-    /// <summary>Null: the machines need none, or have one of the user's.</summary>
+    /// <summary>Null: the machines need no role, or have that of the user's instanceProfile.</summary>
     public MachineRole? Role { get; }
 
     /// <summary>Resolves when the machines have done their first run; empty: the login is not kept.</summary>
     public Output<string> LoginSecretArn { get; private set; } = Output.Create("");
 
-    /// <summary>Without <see cref="Settings.Watch"/> this removes the timers.</summary>
+    /// <summary>Installs the timers and alarms. Without <see cref="Settings.Monitoring"/> it removes the timers.</summary>
     /// <param name="host">The load balancer's name; null: there is none.</param>
     public void Install(IReadOnlyList<NodeMachine> machines, Output<string>? host, Resource rolledOut)
     {
         var settings = _plan.Settings;
         var cluster = Tags.Owner(settings);
-        var keepsLogin = settings.Watch is { KeepsLogin: true };
+        var keepsLogin = settings.Monitoring is { KeepsLogin: true };
         var secret = keepsLogin ? LoginSecret() : Output.Create("");
         var hostInSecret = keepsLogin && host is not null ? host : Output.Create("");
         List<Resource> before = [rolledOut];
@@ -42,7 +42,7 @@ internal sealed class ClusterWatch : ComponentResource
             var known = Output.Tuple(Output.All(machines.Select(Watched)), secret);
             before.Add(Role.Allow(Name, known.Apply(ids => WatchedMachine.Rights(settings, ids.Item1, ids.Item2)), this));
         }
-        else if (settings is { Watch: not null, Existing.InstanceProfile: { } profile })
+        else if (settings is { Monitoring: not null, Existing.InstanceProfile: { } profile })
         {
             Log.Info($"give the role of {profile} the rights in docs/aws/alarms.md, 'Rights of the machines'", this);
         }
@@ -56,7 +56,7 @@ internal sealed class ClusterWatch : ComponentResource
             LoginSecretArn = Output.All(timers.Select(timer => timer.Id).Append(secret)).Apply(ids => ids[^1]);
         }
 
-        if (settings.Watch?.AlarmsTo is { } to)
+        if (settings.Monitoring?.AlarmsTo is { } to)
         {
             Alarms(cluster, to, [.. timers]);
         }
@@ -66,7 +66,7 @@ internal sealed class ClusterWatch : ComponentResource
         Output.All(machine.InstanceId, machine.VolumeId, machine.Scratch?.Id ?? Output.Create(""))
             .Apply(ids => new WatchedMachine(machine.Node, ids[0], ids[1], ids[2]));
 
-    /// <summary>Returns the secret's id, which is its ARN. The stack never gives it a value, so no update can restore an old one.</summary>
+    /// <summary>Returns the secret's id, which is its ARN. The stack never sets a value, so no update restores an old login.</summary>
     private Output<string> LoginSecret()
     {
         // A deleted secret keeps its name for 30 days. The name is outside of mysqlha/, which the role for previews may read.

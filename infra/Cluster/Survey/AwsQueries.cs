@@ -9,7 +9,7 @@ namespace MySqlHa.Infra.Survey;
 
 /// <summary>Calls provider functions. Collects failures to report them together, grouped by cause.</summary>
 /// <param name="parent">The resources' parent; null: the stack.</param>
-internal sealed partial class Questions(Resource? parent)
+internal sealed partial class AwsQueries(Resource? parent)
 {
     private readonly List<(string What, string Why)> _failures = [];
     private readonly List<string> _warnings = [];
@@ -79,7 +79,7 @@ internal sealed partial class Questions(Resource? parent)
         }, Options)).Ids.OrEmpty();
 
     /// <summary>Returns the ids of those volumes that are attached to a machine, also to a stopped one.</summary>
-    public async Task<ImmutableArray<string>> AttachedAsync(IReadOnlyList<MadeVolume> volumes)
+    public async Task<ImmutableArray<string>> AttachedAsync(IReadOnlyList<ExistingVolume> volumes)
     {
         if (volumes.Count == 0)
         {

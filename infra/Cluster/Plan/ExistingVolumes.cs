@@ -4,26 +4,26 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>An existing EBS volume.</summary>
-/// <param name="Name">Its tag <c>Name</c>, as <see cref="MadeVolumes.NameOf"/> makes it.</param>
+/// <param name="Name">Its tag <c>Name</c>, as <see cref="ExistingVolumes.NameOf"/> makes it.</param>
 /// <param name="Gb">GiB.</param>
-internal sealed partial record MadeVolume(string Id, string Name, int Gb)
+internal sealed partial record ExistingVolume(string Id, string Name, int Gb)
 {
     /// <summary>The node whose data the volume holds, or null.</summary>
     public string? Node { get; } = DataPattern().Match(Name) is { Success: true } match ? match.Groups[1].Value : null;
 
-    /// <summary>Whether this is a node's volume for copies and proofs of backups.</summary>
+    /// <summary>Whether this is a node's volume for base copies and restore tests.</summary>
     public bool IsScratch => ScratchPattern().IsMatch(Name);
 
     public string Zone { get; init; } = "";
 
-    /// <summary>ARN of the key that it is encrypted with; empty: not known.</summary>
+    /// <summary>ARN of the KMS key that encrypts the volume; empty: not known.</summary>
     public string Key { get; init; } = "";
 
-    /// <summary>The tags set at creation (<see cref="MadeVolumes.TagsOf"/>).</summary>
+    /// <summary>The tags set at creation (<see cref="ExistingVolumes.TagsOf"/>).</summary>
     public IReadOnlyDictionary<string, string> Tags { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The node's private address; null if unknown.</summary>
-    public string? Address => Tags.GetValueOrDefault(MadeVolumes.AddressTag);
+    public string? Address => Tags.GetValueOrDefault(ExistingVolumes.AddressTag);
 
     [GeneratedRegex(@"-(node\d+)-data\z")]
     private static partial Regex DataPattern();
@@ -33,10 +33,10 @@ internal sealed partial record MadeVolume(string Id, string Name, int Gb)
 }
 
 /// <summary>Checks the settings against the existing data volumes before anything is changed, also in a preview.</summary>
-internal static class MadeVolumes
+internal static class ExistingVolumes
 {
     public const string AddressTag = "mysqlha:address";
-    public const string WatchTag = "mysqlha:watched";
+    public const string MonitoringTag = "mysqlha:watched";
     private const string GroupTag = "mysqlha:group";
     public const string NetworkTag = "mysqlha:network";
     private const string ArchitectureTag = "mysqlha:architecture";
@@ -52,7 +52,7 @@ internal static class MadeVolumes
     private const string WithBackups = "2";
     private const string WithScratch = "3";
 
-    /// <summary>The part of the stack that is a node's data volume.</summary>
+    /// <summary>The name of a node's data volume within the stack, like node1-data.</summary>
     public static string PartOf(string node) => $"{node}-data";
 
     public static string NameOf(ClusterPlan plan, string node) => plan.NameOf(PartOf(node));
@@ -73,9 +73,9 @@ internal static class MadeVolumes
             tags[KeyTag] = "configured";
         }
 
-        if (plan.Settings.Watch is not null)
+        if (plan.Settings.Monitoring is not null)
         {
-            tags[WatchTag] = "yes";
+            tags[MonitoringTag] = "yes";
         }
 
         if (plan.Settings.Standby is { } standby)
@@ -93,20 +93,20 @@ internal static class MadeVolumes
     }
 
     /// <summary>
-    /// Applies this stack's defaults. Every stack has backups. For scratch volumes its volume tags decide, so that upgrading this program
-    /// adds none. A stack without data is new.
+    /// Applies this stack's defaults. Every stack has backups. The tags of the data volumes decide whether it has scratch volumes, so that
+    /// an upgrade of this program adds no volume. A stack without data volumes is new.
     /// </summary>
     /// <param name="made">This stack's volumes.</param>
-    public static Settings WithDefaults(Settings settings, IReadOnlyList<MadeVolume> made)
+    public static Settings WithDefaults(Settings settings, IReadOnlyList<ExistingVolume> made)
     {
         var versions = made.Where(volume => !volume.IsScratch).Select(volume => volume.Tags.GetValueOrDefault(DefaultsTag));
         var version = versions.DefaultIfEmpty(WithScratch).Max(StringComparer.Ordinal);
         var backup = settings.Backup ?? settings.BackupByDefault;
         var madeGb =
-            made.Where(volume => volume.IsScratch && settings.Watch?.MaxGb is null).Select(volume => volume.Gb).DefaultIfEmpty().Max();
+            made.Where(volume => volume.IsScratch && settings.Monitoring?.MaxGb is null).Select(volume => volume.Gb).DefaultIfEmpty().Max();
         return settings with
         {
-            Watch = settings.Watch is { } watch ? watch with { Volumes = made } : null,
+            Monitoring = settings.Monitoring is { } monitoring ? monitoring with { Volumes = made } : null,
             HasNewDefaults = version is not null,
             HasScratchByDefault = version == WithScratch,
             Backup = version == WithScratch ? backup?.WithDefaultScratch(settings.DataGb, madeGb) : backup,
@@ -115,10 +115,11 @@ internal static class MadeVolumes
 
     /// <summary>Returns one sentence per conflict between the settings and the volumes.</summary>
     /// <param name="made">This stack's volumes.</param>
-    public static IReadOnlyList<string> Check(Settings settings, IReadOnlyList<MadeVolume> made) => Check(settings, new Found(made, []));
+    public static IReadOnlyList<string> Check(Settings settings, IReadOnlyList<ExistingVolume> made) =>
+        Check(settings, new AwsState(made, []));
 
     /// <summary>The data does not depend on the architecture, so a stack without machines may choose another one.</summary>
-    internal static IReadOnlyList<string> Check(Settings settings, Found found)
+    internal static IReadOnlyList<string> Check(Settings settings, AwsState found)
     {
         var data = found.Volumes.Where(volume => volume.Node is not null).OrderBy(volume => volume.Node, StringComparer.Ordinal).ToList();
         var planned = data.Where(volume => int.Parse(volume.Node![4..], CultureInfo.InvariantCulture) <= settings.Nodes).ToList();
@@ -139,18 +140,18 @@ internal static class MadeVolumes
         ];
     }
 
-    /// <summary>The same check for scratch volumes.</summary>
-    public static IEnumerable<string> CheckScratch(Settings settings, IEnumerable<MadeVolume> scratch) => scratch
-        .Where(volume => volume.Gb > settings.Backup?.ScratchGb && settings.Watch?.MaxGb is null).OrderByDescending(
+    /// <summary>Returns one sentence per conflict between the settings and the scratch volumes.</summary>
+    public static IEnumerable<string> CheckScratch(Settings settings, IEnumerable<ExistingVolume> scratch) => scratch
+        .Where(volume => volume.Gb > settings.Backup?.ScratchGb && settings.Monitoring?.MaxGb is null).OrderByDescending(
             volume => volume.Gb).Take(1).Select(volume =>
             $"backup.scratchGb '{settings.Backup!.ScratchGb}': {volume.Name} ({volume.Id}) has {volume.Gb} GiB, and an EBS volume can "
             + $"grow, not shrink: use a whole number from {volume.Gb} to {SettingsReader.MaxDataGb}, or first deploy with 0");
 
     /// <summary>
-    /// The warning for a standby that is pointed at another place; null: it is not. It is no refusal, because this also corrects a wrong
-    /// address, and is the only way for a promoted standby to leave a lost bucket.
+    /// The warning for a standby whose standbyOf has changed; null: standbyOf is unchanged. The change is not refused, because it also
+    /// corrects a wrong address, and is the only way for a promoted standby to leave a lost bucket.
     /// </summary>
-    internal static string? MovedStandby(Settings settings, IReadOnlyList<MadeVolume> made)
+    internal static string? MovedStandby(Settings settings, IReadOnlyList<ExistingVolume> made)
     {
         if (settings.Standby is not { } standby)
         {
@@ -169,7 +170,7 @@ internal static class MadeVolumes
             + $"set standbyOf to {former}; to follow another primary, create another stack";
     }
 
-    /// <summary>AWS allows 256 characters.</summary>
+    /// <summary>AWS allows 256 characters in the value of a tag.</summary>
     private static string TagValue(string text) => text[..Math.Min(text.Length, 256)];
 
     /// <summary>The configuration key and value that identify the machines' network.</summary>
@@ -180,7 +181,7 @@ internal static class MadeVolumes
         _ => ("network", settings.Network.ToString()),
     };
 
-    private static IEnumerable<string> CheckStandby(Settings settings, IReadOnlyList<MadeVolume> data)
+    private static IEnumerable<string> CheckStandby(Settings settings, IReadOnlyList<ExistingVolume> data)
     {
         var wasFoundedAsStandby = data.Any(volume => volume.Tags.ContainsKey(StandbyTag));
         if (wasFoundedAsStandby && settings.Standby is null)
@@ -195,7 +196,7 @@ internal static class MadeVolumes
         }
     }
 
-    private static IEnumerable<string> CheckKmsKey(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
+    private static IEnumerable<string> CheckKmsKey(Settings settings, IReadOnlyList<ExistingVolume> planned) => planned
         .Where(volume => settings.Existing.KmsKeyId is { } key ? volume.Key.Length > 0 && volume.Key != key
             : volume.Tags.ContainsKey(KeyTag))
         .Take(1).Select(volume =>
@@ -203,7 +204,7 @@ internal static class MadeVolumes
             + "volume keeps its key: set kmsKeyId to it; for another key create a second stack");
 
     /// <param name="value">The configured value.</param>
-    private static IEnumerable<string> CheckUnchanged(IReadOnlyList<MadeVolume> data, string tag, string value, string key, string why)
+    private static IEnumerable<string> CheckUnchanged(IReadOnlyList<ExistingVolume> data, string tag, string value, string key, string why)
     {
         string Short(string text) => key == "group" && text.StartsWith("mysql.", StringComparison.Ordinal) ? text["mysql.".Length..] : text;
         return data.Where(volume => volume.Tags.TryGetValue(tag, out var made) && made != value).Take(1).Select(volume =>
@@ -211,7 +212,7 @@ internal static class MadeVolumes
             + $"use {Short(volume.Tags[tag])}, or create another stack, or run `pulumi destroy` first if there is no data yet");
     }
 
-    private static IEnumerable<string> CheckZones(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
+    private static IEnumerable<string> CheckZones(Settings settings, IReadOnlyList<ExistingVolume> planned) => planned
         .Where(volume => volume.Zone.Length > 0 && !settings.Zones.Contains(volume.Zone))
         .GroupBy(volume => volume.Zone)
         .Select(zone =>
@@ -224,10 +225,10 @@ internal static class MadeVolumes
                 + " with a copy of the others' data";
         });
 
-    private static IEnumerable<string> CheckSizes(Settings settings, IReadOnlyList<MadeVolume> planned)
+    private static IEnumerable<string> CheckSizes(Settings settings, IReadOnlyList<ExistingVolume> planned)
     {
         var largest = planned.MaxBy(volume => volume.Gb);
-        if (largest is not null && largest.Gb > settings.DataGb && settings.Watch?.MaxGb is null)
+        if (largest is not null && largest.Gb > settings.DataGb && settings.Monitoring?.MaxGb is null)
         {
             yield return $"dataGb '{settings.DataGb}': {largest.Name} ({largest.Id}) has {largest.Gb} GiB, and an EBS volume "
                 + $"can grow, not shrink: use a whole number from {largest.Gb} to {SettingsReader.MaxDataGb}";
@@ -242,7 +243,7 @@ internal static class MadeVolumes
         }
     }
 
-    private static IEnumerable<string> CheckSingleNode(Settings settings, IReadOnlyList<MadeVolume> others)
+    private static IEnumerable<string> CheckSingleNode(Settings settings, IReadOnlyList<ExistingVolume> others)
     {
         if (settings.Nodes == 1 && others.Count > 0)
         {
