@@ -6,7 +6,7 @@ internal static class Paths
     /// <summary>The data volume.</summary>
     public const string Data = "/var/lib/mysqlha";
 
-    /// <summary>The volume for base copies and proofs, if there is one.</summary>
+    /// <summary>The volume for base copies and restore tests, if there is one.</summary>
     public const string Scratch = "/var/lib/mysqlha-scratch";
 
     public const string RingKey = "/etc/mysqlha/ring.key";
@@ -18,6 +18,9 @@ internal static class Paths
 
     /// <summary>Additional host names that clients use for the cluster.</summary>
     public const string ClientNames = "/etc/mysqlha/client-names";
+
+    /// <summary>The folder of the scripts that the units call.</summary>
+    public const string Scripts = "/opt/mysqlha";
 
     /// <summary>The agent that runs: a link into the folder of versions.</summary>
     public const string Current = "/opt/mysqlha/current";

@@ -73,8 +73,8 @@ internal static class Steps
             ("AGENT_UNIT", release.AgentUnit),
             ("GUARD_UNIT", release.GuardUnit),
             ("FENCE_UNIT", release.FenceUnit),
-            ("FENCE", Packaging.DebianFiles.Text("fence")),
-            ("HAND_OVER", Packaging.DebianFiles.Text("hand-over").Replace("/usr/lib/mysqlha/mysqlha", Paths.Tool)),
+            ("FENCE", Units.FenceScript),
+            ("HAND_OVER", Units.HandOverScript),
         ]);
 
     /// <summary>A command. Prints a new ring key.</summary>

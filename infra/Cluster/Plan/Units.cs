@@ -2,18 +2,18 @@ using MySqlHa.Packaging;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>The systemd units of the Debian package, adapted to the stack's paths and its data volume.</summary>
+/// <summary>The systemd units and the scripts that they call, for the stack's paths. The Debian package uses the same templates.</summary>
 internal static class Units
 {
-    public static string Agent { get; } = Adapt("mysqlha.service");
+    private static readonly Layout Stack = new($"{Paths.Current}/mysqlha", Paths.Tool, Paths.Scripts, IsStack: true);
 
-    public static string Guard { get; } = Adapt("mysqlha-guard.service");
+    public static string Agent { get; } = Stack.Render("mysqlha.service");
 
-    public static string Fence { get; } = Adapt("mysqlha-fence.service");
+    public static string Guard { get; } = Stack.Render("mysqlha-guard.service");
 
-    /// <summary>Without its data volume an agent must not start, because it would take itself for a new node.</summary>
-    private static string Adapt(string unit) => DebianFiles.Text(unit)
-        .Replace("ConditionPathExists=/etc/mysqlha/agent.yaml\n", "")
-        .Replace("ExecStart=/usr/lib/mysqlha/", $"ExecStartPre=/usr/bin/mountpoint -q {Paths.Data}\nExecStart={Paths.Current}/")
-        .Replace("/usr/lib/mysqlha/", "/opt/mysqlha/");
+    public static string Fence { get; } = Stack.Render("mysqlha-fence.service");
+
+    public static string FenceScript { get; } = DebianFiles.Text("fence");
+
+    public static string HandOverScript { get; } = Stack.Render("hand-over");
 }
