@@ -5,7 +5,7 @@ main: infra
 options:
   # A machine that somebody deleted is noticed, and made again.
   refresh: always
-# What `pulumi new` asks for. All other keys are in Pulumi.dev.yaml.
+# What `pulumi new` asks for. All other keys are in docs/reference/stack.md.
 template:
   description: A MySQL cluster on AWS that elects its leader, replicates and heals itself
   config:

@@ -30,14 +30,14 @@ internal sealed record ClusterConfiguration(Settings Settings, Output<string>? S
         string[] bags = [.. new[] { Deployment.Instance.ProjectName, Repository }.Distinct()];
         T? First<T>(Func<Config, T?> value)
             where T : class => bags.Select(bag => value(new Config(bag))).FirstOrDefault(found => found is not null);
-        var given = SettingsReader.Keys.Concat(bags.SelectMany(OtherKeys)).Distinct()
+        var given = StackKeys.Names.Concat(bags.SelectMany(OtherKeys)).Distinct()
             .Select(key => (Key: key, Value: First(bag => bag.Get(key)))).Where(pair => pair.Value is not null)
             .ToDictionary(pair => pair.Key, pair => pair.Value!);
         return Checked(
             () => SettingsReader.Read(
                 Deployment.Instance.StackName, new Config("aws").Get("region"), given, bags.SelectMany(SecretKeys)),
-            First(bag => bag.GetSecret("sshPrivateKey")),
-            First(bag => bag.GetSecret("jumpHostPrivateKey")));
+            First(bag => bag.GetSecret(StackKeys.SshPrivateKey)),
+            First(bag => bag.GetSecret(StackKeys.JumpHostPrivateKey)));
     }
 
     /// <summary>Reads a component's arguments. Throws <see cref="RunException"/> with all problems.</summary>

@@ -15,39 +15,9 @@ namespace MySqlHa.Provisioning;
 internal sealed record ArgumentReader(
     IReadOnlyDictionary<string, string> Values, IReadOnlySet<string> Secret, IReadOnlyList<string> Unknown)
 {
-    private const string Later = SettingsReader.Placeholder;
-    private const string Groups = """["sg-00000000"]""";
-    private const string Key = "-----BEGIN PRIVATE KEY-----";
-
-    /// <summary>
-    /// Values for unknown arguments that decide about no resource's existence. Each differs from any real one, so a preview shows the
-    /// resources that the real value will change.
-    /// </summary>
-    public static IReadOnlyDictionary<string, string> Placeholders { get; } = new Dictionary<string, string>
-    {
-        ["sshFrom"] = Groups,
-        ["censusFrom"] = Groups,
-        ["ringFrom"] = Groups,
-        ["clientsFrom"] = Groups,
-        ["securityGroupIds"] = Groups,
-        ["instanceProfile"] = Later,
-        ["placementGroup"] = Later,
-        ["namePrefix"] = Later,
-        ["alarmsTo"] = $"arn:aws:sns:{Later}:000000000000:{Later}",
-        ["linkFrom"] = $"user@{Later}.invalid",
-        ["linkPassword"] = Later,
-        ["linkCa"] = "-----BEGIN CERTIFICATE-----",
-        ["standbyOf"] = StandbySource.UnknownPlace,
-        ["standbyKey"] = StandbySource.KeyStart + Later,
-        ["image"] = "ami-00000000",
-        ["jumpHost"] = $"user@{Later}.invalid",
-        ["jumpHostKey"] = "ssh-ed25519 AAAA",
-        ["jumpHostPrivateKey"] = Key,
-        ["sshPublicKey"] = "ssh-ed25519 AAAA",
-        ["sshPrivateKey"] = Key,
-        ["resourceTags"] = $$"""{"{{Later}}": ""}""",
-        ["mysqlSettings"] = """{"known_after_up": "1"}""",
-    };
+    /// <summary>The values that stand in for unknown arguments in a preview, by key (<see cref="StackKey.Placeholder"/>).</summary>
+    public static IReadOnlyDictionary<string, string> Placeholders { get; } =
+        StackKeys.All.Where(key => key.Placeholder is not null).ToDictionary(key => key.Name, key => key.Placeholder!);
 
     /// <summary>The resources from which arguments come.</summary>
     public IReadOnlyList<Resource> Sources { get; private init; } = [];
@@ -57,25 +27,25 @@ internal sealed record ArgumentReader(
         var values = new Dictionary<string, string>();
         var secret = new HashSet<string>();
         var (unknown, sources) = (new List<string>(), new HashSet<Resource>());
-        foreach (var (name, property) in InputNames.Of(typeof(MySqlClusterArgs)))
+        foreach (var (key, given) in args.Given())
         {
-            if (InputNames.Given(args, property) is not { } given)
+            if (given is null)
             {
                 continue;
             }
 
-            var text = TextOf(name, given);
+            var text = TextOf(key, given);
             sources.UnionWith(await OutputUtilities.GetDependenciesAsync(text));
             if (!await OutputUtilities.GetIsKnownAsync(text))
             {
-                unknown.Add(name);
+                unknown.Add(key);
             }
             else if (await OutputUtilities.GetValueAsync(text) is { } value)
             {
-                values[name] = value;
+                values[key] = value;
                 if (await Output.IsSecretAsync(text))
                 {
-                    _ = secret.Add(name);
+                    _ = secret.Add(key);
                 }
             }
         }
@@ -84,15 +54,15 @@ internal sealed record ArgumentReader(
     }
 
     /// <summary>Null if the input resolves to no value.</summary>
-    private static Output<string?> TextOf(string name, object given) => given switch
+    private static Output<string?> TextOf(StackKey key, object given) => given switch
     {
         Input<string> text => text.Apply(value => (string?)value),
         Input<int> number => number.Apply(value => (string?)value.ToString(CultureInfo.InvariantCulture)),
         Input<bool> choice => choice.Apply(value => (string?)(value ? "true" : "false")),
         InputList<string> list => list.Apply(values => values.IsDefault ? null : JsonSerializer.Serialize(values.AsEnumerable())),
-        InputMap<string> map => map.Apply(values => Json(values, text => name == "agent" ? Parsed(text) : text)),
-        InputMap<NodeTagsArgs> map => map.Apply(values => Json(values, TagsOf)),
-        _ => throw new InvalidOperationException($"{name} has an unsupported type: {given.GetType()}"),
+        InputMap<string> map => map.Apply(values => Json(values, text => key == StackKeys.Agent ? Parsed(text) : text)),
+        InputMap<NodeTagsArgs> map => map.Apply(values => Json(values, tags => tags.ToJson())),
+        _ => throw new InvalidOperationException($"{key} has an unsupported type: {given.GetType()}"),
     };
 
     private static string? Json<T>(ImmutableDictionary<string, T>? values, Func<T, JsonNode?> node) => values is null
@@ -110,19 +80,5 @@ internal sealed record ArgumentReader(
         {
             return text;
         }
-    }
-
-    private static JsonObject TagsOf(NodeTagsArgs tags)
-    {
-        var node = new JsonObject();
-        foreach (var (name, property) in InputNames.Of(typeof(NodeTagsArgs)))
-        {
-            if (property.GetValue(tags) is { } value)
-            {
-                node[name] = JsonSerializer.SerializeToNode(value);
-            }
-        }
-
-        return node;
     }
 }

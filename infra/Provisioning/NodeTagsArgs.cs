@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Pulumi;
 
 namespace MySqlHa.Provisioning;
@@ -24,4 +25,15 @@ public sealed class NodeTagsArgs : ResourceArgs
     /// <summary>0 to 1000: of two equally good nodes the one with the higher priority leads.</summary>
     [Input("priority")]
     public int? Priority { get; set; }
+
+    /// <summary>The tags that are set, as in a stack's configuration.</summary>
+    internal JsonObject ToJson()
+    {
+        KeyValuePair<string, JsonNode?>[] tags =
+        [
+            new("nofailover", NoFailover), new("nosync", NoSync), new("clonefrom", CloneFrom), new("noload", NoLoad),
+            new("priority", Priority),
+        ];
+        return new JsonObject(tags.Where(tag => tag.Value is not null));
+    }
 }

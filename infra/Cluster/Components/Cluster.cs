@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MySqlHa.Infra.Build;
 using MySqlHa.Infra.Census;
 using MySqlHa.Infra.Plan;
@@ -8,7 +7,10 @@ using Pulumi.Utilities;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>All resources of one cluster: machines in different zones, an agent on each, and the current leader.</summary>
+/// <summary>
+/// All resources of one cluster: machines in different zones, an agent on each, and the current leader. Each stage takes the results of
+/// the stages before it as arguments. <see cref="StackOutputs"/> reads the properties.
+/// </summary>
 internal sealed class Cluster
 {
     /// <param name="survey">The results of the AWS queries that ran before any resource was registered.</param>
@@ -32,168 +34,82 @@ internal sealed class Cluster
         var agent = AgentBuild.Of(plan.Settings);
         AssetOrArchive archive = new FileAsset(Blocking.Await(agent.ArchiveAsync));
         plan = WithRecordedAutoRanges(plan, parent);
+        Plan = plan;
 
-        var mayHaveMissed = MayHaveMissed(survey, parent);
-
-        // The bucket comes first, because it refuses another region.
-        var backups = plan.Settings.Backup is { IsOwn: true } ? new OwnBackups("backups", plan, Below()) : null;
-        var network = new ClusterNetwork("network", plan, survey.HasEarlierRoute ?? mayHaveMissed, Below());
-        var firewall = new ClusterFirewall("firewall", plan, network, survey.LacksSecondGroup, Below());
-        var login = new Login("login", plan, configuration, Below());
-
-        var shared = plan.Settings.Standby is { } standby ? new SharedBackups(plan, standby.Place, Below()) : null;
-        var backupRole = backups?.Role ?? shared?.Role;
-        var bucket = backups?.Address ?? shared?.Address;
-        var watch = plan.Settings.Monitoring is not null || survey.WasMonitored ? new ClusterMonitoring(plan, backupRole, Below()) : null;
-        var profile = (backupRole ?? watch?.Role) is { } role ? (Input<string>)role.Profile.Name
-            : plan.Settings.Existing.InstanceProfile.OrNothing();
-
-        var newNodes = mayHaveMissed ? [] : survey.NewNodes;
-        var machines = new List<NodeMachine>();
-        foreach (var node in plan.Nodes)
-        {
-            // New machines are created together. The others are changed one at a time.
-            var previous = newNodes.Contains(node) ? null : machines.FindLast(machine => !newNodes.Contains(machine.Node));
-            machines.Add(new NodeMachine(node, plan, network, firewall, login, image, profile, previous, Below()));
-        }
-
-        var balancer = firewall.LoadBalancerGroupId is { } group
-            ? new LoadBalancer("load-balancer", plan, network, group, machines, Below())
-            : null;
-
+        Aws = new ClusterResources(plan, configuration, survey, MayHaveMissed(survey, parent), Below);
         List<Installation> installations =
         [
-            .. machines.Select(machine =>
-                new Installation(machine, plan, Release.Of(plan, machine.Node, agent.Version), archive, bucket, Below())),
+            .. Aws.Machines.Select(machine =>
+                new Installation(machine, plan, Release.Of(plan, machine.Node, agent.Version), archive, Aws.Bucket, Below())),
         ];
-        var member = Member(census, machines);
-        var ringKey = new RingKey("ring-key", plan, installations[0].NewRingKey(), login, machines, member, Below());
-        installations.ForEach(installation => installation.PutRingKey(ringKey.Now));
-        var backupKey = plan.Settings.Backup is null
-            ? null
-            : new BackupKey("backup-key", plan, installations[0].FirstBackupKey(), login, machines, member, Below());
-        if (backupKey is not null)
+        Secrets = ClusterSecrets.Of(plan, Aws, installations[0], Member(census, Aws.Machines), Below);
+        ExplainBackupKey(Secrets, parent);
+
+        // Only the first node restores backups. The other nodes clone it.
+        List<PreparedNode> prepared =
+        [
+            .. installations.Select((node, index) => node.Prepare(Secrets, Aws.ClientNames, index == 0 ? plan.Settings.Restore : null)),
+        ];
+        var rollout = new Rollout("rollout", plan, prepared, image, Below());
+
+        var losesScratch = survey.HasScratch && plan.Settings.Backup?.ScratchGb is null;
+        Finish(plan, Aws.Machines, losesScratch ? installations : [], rollout);
+        LoginSecretArn = Aws.Monitoring?.Install(Aws.Machines, Aws.Balancer?.Host, rollout.Members);
+        Leader = FindLeader(census, plan, Aws.Machines, rollout);
+        MysqlUpdate = rollout.NewerMysql.Apply(WarnIfAny);
+        Password = rollout.Password;
+    }
+
+    /// <summary>Stands for the leader if none was found.</summary>
+    public static CensusNode NoNode { get; } = new("", "", "");
+
+    public ClusterPlan Plan { get; }
+
+    public ClusterResources Aws { get; }
+
+    public ClusterSecrets Secrets { get; }
+
+    /// <summary>Null or empty: the login is not kept in Secrets Manager.</summary>
+    public Output<string>? LoginSecretArn { get; }
+
+    public Output<CensusNode> Leader { get; }
+
+    /// <inheritdoc cref="Rollout.NewerMysql"/>
+    public Output<string> MysqlUpdate { get; }
+
+    /// <inheritdoc cref="Rollout.Password"/>
+    public Output<string> Password { get; }
+
+    /// <summary>The steps that wait for the rollout, but not for each other.</summary>
+    /// <param name="losingScratch">The installations whose scratch volume this run removes.</param>
+    private static void Finish(ClusterPlan plan, IReadOnlyList<NodeMachine> machines, List<Installation> losingScratch, Rollout rollout)
+    {
+        losingScratch.ForEach(installation => installation.UnmountScratch(rollout.Members));
+        if (plan.Settings.Link is { } link)
         {
-            var stored = backups?.StoreKey(backupKey.Now);
-            installations.ForEach(installation => installation.PutBackupKey(backupKey.Now, stored));
+            _ = machines[0].Ssh.OncePerCluster("link", Output.CreateSecret(Steps.Link(plan, link)), rollout, [rollout.Members]);
+        }
+
+        foreach (var machine in machines)
+        {
+            machine.Ssh.RetireFirstHostKey(rollout.Members);
+        }
+    }
+
+    private static void ExplainBackupKey(ClusterSecrets secrets, Resource? parent)
+    {
+        if (secrets.BackupKey is not null)
+        {
             Log.Info(
-                backups is null
+                secrets.StoredBackupKey is null
                     ? "a restore needs the backup key, and `pulumi destroy` deletes it: keep the secret output backupKey somewhere else"
                     : "the backup key is stored outside the cluster: in AWS Secrets Manager, as mysqlha/ followed by the bucket's name",
                 parent);
         }
-
-        if (plan.Settings.Restore is { } restore)
-        {
-            installations[0].Restore(restore);
-        }
-
-        var pageToken = installations[0].NewPageToken();
-        installations.ForEach(installation => installation.PutTokens(pageToken));
-        var names = Output.All(machines.Select(machine => machine.Address).Concat(balancer is null ? [] : [balancer.Host]));
-        installations.ForEach(installation => installation.PutClientNames(names.Apply(all => all.AsEnumerable())));
-        var rollout = new Rollout("rollout", plan, installations, image, Below());
-        if (survey.HasScratch && plan.Settings.Backup?.ScratchGb is null)
-        {
-            installations.ForEach(installation => installation.UnmountScratch(rollout.Members));
-        }
-
-        if (plan.Settings.Link is { } link)
-        {
-            _ = machines[0].OncePerCluster("link", Output.CreateSecret(Steps.Link(plan, link)), rollout, [rollout.Members]);
-        }
-
-        machines.ForEach(machine => machine.RetireFirstHostKey(rollout.Members));
-        watch?.Install(machines, balancer?.Host, rollout.Members);
-        LoginSecretArn = watch?.LoginSecretArn ?? Output.Create("");
-        var leader = Leader(census, plan, machines, rollout);
-        LeaderIp = leader.Apply(node => node.Address);
-        LeaderPrivateIp = leader.Apply(node => node.PrivateIp);
-        CensusUrl = leader.Apply(node => node == NoNode ? "" : $"{Commands.Scheme(plan.Settings)}://{node.Address}:{Ports.Http}/census");
-        PageUrl = Output.Tuple(leader, pageToken).Apply(both => both.Item1 == NoNode ? "" : PageToken.Url(both.Item1.Address, both.Item2));
-        NodeIps = Output.All(machines.Select(machine => machine.Address));
-        VpcId = network.VpcId;
-        SubnetIds = Output.All(plan.Subnets.Select(subnet => network.SubnetIn(subnet.Zone)));
-        RouteTableId = network.RouteTableId ?? Output.Create("");
-        SecurityGroupId = firewall.CustomGroupId;
-        RoleName = (backupRole ?? watch?.Role)?.RoleName ?? Output.Create("");
-        SshCommands = NodeIps.Apply(ips => ips.Select(ip => Commands.Ssh(plan.Settings, ip)).ToImmutableArray());
-        KnownHosts = Output.All(machines.Select(machine => Output.Format($"{machine.Address} {machine.HostKey}")))
-            .Apply(lines => string.Join('\n', lines));
-        WriterEndpoint = balancer?.WriterEndpoint ?? Output.Create("");
-        ReaderEndpoint = balancer?.ReaderEndpoint ?? Output.Create("");
-        SessionEndpoint = balancer?.SessionEndpoint ?? Output.Create("");
-        BinlogEndpoint = balancer?.BinlogEndpoint ?? Output.Create("");
-        MysqlCommand = leader.Apply(node => node == NoNode ? "" : Commands.Mysql(plan.Settings, node));
-        MysqlUpdate = rollout.NewerMysql.Apply(WarnIfAny);
-        ClientUser = Output.Create(plan.Settings.ClientUser);
-        AdminPassword = rollout.Password;
-        CaCertificate = Output.Unsecret(ringKey.Now.Apply(RingAuthority.Of));
-        BackupKey = backupKey?.Now ?? Output.Create("");
-        BackupBucket = backups?.Address ?? Output.Create(plan.Settings.Backup?.To ?? "");
-        SshPrivateKey = login.PrivateKey;
-        MonthlyCost = Output.Create(Plan.MonthlyCost.Of(plan));
-        MonthlyUsd = Output.Create(Plan.MonthlyCost.Usd(plan));
     }
 
-    public Output<string> LeaderIp { get; }
-
-    public Output<string> LeaderPrivateIp { get; }
-
-    public Output<string> CensusUrl { get; }
-
-    public Output<string> PageUrl { get; }
-
-    public Output<ImmutableArray<string>> NodeIps { get; }
-
-    public Output<string> VpcId { get; }
-
-    public Output<ImmutableArray<string>> SubnetIds { get; }
-
-    public Output<string> RouteTableId { get; }
-
-    public Output<string> SecurityGroupId { get; }
-
-    public Output<string> RoleName { get; }
-
-    public Output<ImmutableArray<string>> SshCommands { get; }
-
-    public Output<string> KnownHosts { get; }
-
-    public Output<string> WriterEndpoint { get; }
-
-    public Output<string> ReaderEndpoint { get; }
-
-    public Output<string> SessionEndpoint { get; }
-
-    public Output<string> BinlogEndpoint { get; }
-
-    public Output<string> MysqlCommand { get; }
-
-    public Output<string> MysqlUpdate { get; }
-
-    public Output<string> ClientUser { get; }
-
-    public Output<string> AdminPassword { get; }
-
-    public Output<string> LoginSecretArn { get; }
-
-    public Output<string> CaCertificate { get; }
-
-    public Output<string> BackupKey { get; }
-
-    public Output<string> BackupBucket { get; }
-
-    public Output<string> SshPrivateKey { get; }
-
-    public Output<string> MonthlyCost { get; }
-
-    public Output<int> MonthlyUsd { get; }
-
-    private static CensusNode NoNode { get; } = new("", "", "");
-
     /// <summary>
-    /// Makes each resource depend on the sources of the arguments. Steps inherit no protection, because changes replace them.
+    /// Makes each resource depend on the sources of the arguments. Steps inherit no protection, because changes replace steps.
     /// </summary>
     private static ResourceTransformationResult? Adjust(ResourceTransformationArgs made, IReadOnlyList<Resource> sources)
     {
@@ -207,7 +123,7 @@ internal sealed class Cluster
         return new ResourceTransformationResult(made.Args, CustomResourceOptions.Merge(defaults, options));
     }
 
-    /// <summary>In another region the survey finds nothing, so only the state can tell that the cluster is not new.</summary>
+    /// <summary>In another region the survey finds nothing, so only Pulumi's state can tell that the cluster is not new.</summary>
     private static void RequireSameRegion(ClusterPlan plan, Resource? parent)
     {
         var region = plan.Settings.Region;
@@ -218,7 +134,7 @@ internal sealed class Cluster
         }
     }
 
-    /// <summary>A preview may run on another computer, such as that of a pull request, whose address is no change of the stack.</summary>
+    /// <summary>A preview keeps the last update's auto ranges: it may run on another computer, such as that of a pull request.</summary>
     private static ClusterPlan WithRecordedAutoRanges(ClusterPlan plan, Resource? parent)
     {
         if (plan.Settings.AutoKeys.Count == 0)
@@ -253,7 +169,7 @@ internal sealed class Cluster
     }
 
     /// <summary>Queries the leader on every up, but not in a preview. No resource depends on the result.</summary>
-    private static Output<CensusNode> Leader(ICensus census, ClusterPlan plan, IReadOnlyList<NodeMachine> machines, Rollout rollout)
+    private static Output<CensusNode> FindLeader(ICensus census, ClusterPlan plan, IReadOnlyList<NodeMachine> machines, Rollout rollout)
     {
         if (Deployment.Instance.IsDryRun)
         {

@@ -24,12 +24,10 @@ internal sealed class ClusterMonitoring : ComponentResource
     /// <summary>Null: the machines need no role, or have that of the user's instanceProfile.</summary>
     public MachineRole? Role { get; }
 
-    /// <summary>Resolves when the machines have done their first run; empty: the login is not kept.</summary>
-    public Output<string> LoginSecretArn { get; private set; } = Output.Create("");
-
     /// <summary>Installs the timers and alarms. Without <see cref="Settings.Monitoring"/> it removes the timers.</summary>
     /// <param name="host">The load balancer's name; null: there is none.</param>
-    public void Install(IReadOnlyList<NodeMachine> machines, Output<string>? host, Resource rolledOut)
+    /// <returns>The ARN of the login's secret, once each machine has run its timer; empty: the login is not kept.</returns>
+    public Output<string> Install(IReadOnlyList<NodeMachine> machines, Output<string>? host, Resource rolledOut)
     {
         var settings = _plan.Settings;
         var cluster = Tags.Owner(settings);
@@ -50,16 +48,13 @@ internal sealed class ClusterMonitoring : ComponentResource
         Output<string> Step(NodeMachine machine) => Output.Tuple(Watched(machine), Output.All(secret, hostInSecret))
             .Apply(known => known.Item1.File(settings, cluster, known.Item2[0], known.Item2[1]))
             .Apply(file => Steps.WatchTimer(_plan, machine.Node, file));
-        var timers = machines.Select(machine => machine.Step(Name, Step(machine), this, before)).ToList();
-        if (keepsLogin)
-        {
-            LoginSecretArn = Output.All(timers.Select(timer => timer.Id).Append(secret)).Apply(ids => ids[^1]);
-        }
-
+        var timers = machines.Select(machine => machine.Ssh.PerChange(Name, Step(machine), this, before)).ToList();
         if (settings.Monitoring?.AlarmsTo is { } to)
         {
             Alarms(cluster, to, [.. timers]);
         }
+
+        return keepsLogin ? Output.All(timers.Select(timer => timer.Id).Append(secret)).Apply(ids => ids[^1]) : secret;
     }
 
     private static Output<WatchedMachine> Watched(NodeMachine machine) =>

@@ -23,7 +23,7 @@ internal static class MemberSecret
             name,
             new Remote.CommandArgs
             {
-                Connection = login.To(Of(machine => machine.Address), Of(machine => machine.HostKey)),
+                Connection = login.To(Of(machine => machine.Address), Of(machine => machine.Ssh.HostKey)),
                 Create = command,
                 Stdin = first,
                 Triggers = all,

@@ -12,57 +12,57 @@ namespace MySqlHa.Infra.Components;
 /// </summary>
 internal sealed class Rollout : ComponentResource
 {
-    /// <param name="image">For new machines.</param>
+    /// <param name="image">The image of new machines.</param>
     public Rollout(
-        string name, ClusterPlan plan, IReadOnlyList<Installation> installations, Input<string> image,
+        string name, ClusterPlan plan, IReadOnlyList<PreparedNode> nodes, Input<string> image,
         ComponentResourceOptions? options = null)
         : base("mysqlha:infra:Rollout", plan.Resource(name), options)
     {
-        var first = installations[0];
+        var first = nodes[0];
         var members = Steps.Members(plan, first.Release.Version);
         // Recorded before a new node joins, so that a revert removes the member before its machine.
         var membersChange = Change.Of(plan.Resource("members"), this, Release.Hash(members));
-        Resource[] before = [membersChange, .. installations.SelectMany(i => i.Done)];
+        Resource[] before = [membersChange, .. nodes.SelectMany(node => node.Steps)];
         if (plan.Settings.AcceptsInterruption)
         {
             // Every machine has the new release staged by now, and no new agent starts before all older ones have stopped.
             var staged = before;
             before =
             [
-                .. installations.Select(
-                    node => node.Machine.Step("stop-older", Steps.StopOlder(plan, node.Machine.Node), this, staged, node.Change)),
+                .. nodes.Select(node =>
+                    node.Machine.Ssh.PerChange("stop-older", Steps.StopOlder(plan, node.Machine.Node), this, staged, node.Change)),
             ];
         }
 
-        foreach (var node in installations)
+        foreach (var node in nodes)
         {
             var step = Steps.ActivateOnFollower(plan, node.Machine.Node, node.Release);
-            before = [node.Machine.Step("first-round", step, this, before, node.Change)];
+            before = [node.Machine.Ssh.PerChange("first-round", step, this, before, node.Change)];
         }
 
-        foreach (var node in installations)
+        foreach (var node in nodes)
         {
             var step = Steps.ActivateOnLeader(plan, node.Machine.Node, node.Release);
-            before = [node.Machine.Step("second-round", step, this, before, node.Change)];
+            before = [node.Machine.Ssh.PerChange("second-round", step, this, before, node.Change)];
         }
 
-        Members = first.Machine.Step("members", members, this, before, membersChange.Id);
-        Password = first.Machine.Secret(
-            "password", Shell.Runner, Steps.ReadPassword(plan), this, [Members], of: installations.Select(node => node.Machine.VolumeId));
+        Members = first.Machine.Ssh.PerChange("members", members, this, before, membersChange.Id);
+        Password = first.Machine.Ssh.Secret(
+            "password", Shell.Runner, Steps.ReadPassword(plan), this, [Members], of: nodes.Select(node => node.Machine.VolumeId));
         before = [Members];
-        foreach (var node in installations.Where(_ => plan.Settings.MysqlVersion is not null))
+        foreach (var node in nodes.Where(_ => plan.Settings.MysqlVersion is not null))
         {
-            before = [node.Machine.Step("mysql-version", Steps.Upgrade(plan, node.Machine.Node), this, before, node.Change)];
+            before = [node.Machine.Ssh.PerChange("mysql-version", Steps.Upgrade(plan, node.Machine.Node), this, before, node.Change)];
         }
 
-        // Any new machine may have another version.
-        object[] nodes = [.. installations.SelectMany(node => new[] { node.Machine.InstanceId, node.Change })];
-        var newer = first.Machine.Step("newer-mysql", image.Apply(id => Steps.Newer(plan, id)), this, before, nodes);
+        // Any new machine may have another version of MySQL.
+        object[] machines = [.. nodes.SelectMany(node => new[] { node.Machine.InstanceId, node.Change })];
+        var newer = first.Machine.Ssh.PerChange("newer-mysql", image.Apply(id => Steps.Newer(plan, id)), this, before, machines);
         NewerMysql = newer.Stdout.Apply(text => text.Trim());
         RegisterOutputs();
     }
 
-    /// <summary>After it as many nodes vote as planned, and only planned ones are members.</summary>
+    /// <summary>The step after which as many nodes vote as planned, and only planned nodes are members.</summary>
     public Remote.Command Members { get; }
 
     /// <summary>Names an available MySQL update, and nodes that run another version than planned; empty if there are none.</summary>

@@ -5,8 +5,8 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// A machine's volume for base copies and proofs. It holds nothing of value, so it has no protection and no last snapshot. It never stops
-/// its machine: Pulumi deletes the attachments of all nodes at once.
+/// A machine's volume for base copies and restore tests. It holds nothing of value, so it has no protection and no last snapshot.
+/// Detaching the volume never stops its machine, because Pulumi deletes the attachments of all nodes at once.
 /// </summary>
 internal sealed record ScratchVolume(Output<string> Id, Aws.Ec2.VolumeAttachment Attachment)
 {

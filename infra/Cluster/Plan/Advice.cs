@@ -24,9 +24,9 @@ internal static class Advice
     /// <summary>The key that fills the cluster with existing data; null: the cluster begins empty.</summary>
     private static string? SourceOf(Settings settings) => settings switch
     {
-        { Standby: not null } => "standbyOf",
-        { Restore: not null } => "restoreFrom",
-        { Link: not null } => "linkFrom",
+        { Standby: not null } => StackKeys.StandbyOf.Name,
+        { Restore: not null } => StackKeys.RestoreFrom.Name,
+        { Link: not null } => StackKeys.LinkFrom.Name,
         _ => null,
     };
 

@@ -32,9 +32,9 @@ internal static partial class AgentKeys
     /// <param name="withoutToken">The stack's key withoutToken, which agent.yaml has below api.</param>
     public static IReadOnlyDictionary<string, string> Agent(ValueReader read, string withoutToken)
     {
-        const string Key = "agent";
+        var stackKey = StackKeys.Agent;
         var lines = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["api"] = $"api: {ApiValue([], withoutToken)}" };
-        if (!read.Has(Key) || read.Mapping(Key, "use a mapping of keys of agent.yaml to their values") is not { } map)
+        if (!read.Has(stackKey) || read.Mapping(stackKey, "use a mapping of keys of agent.yaml to their values") is not { } map)
         {
             return lines;
         }
@@ -47,11 +47,11 @@ internal static partial class AgentKeys
                 : null;
             if (!PassedThrough.Contains(property.Name) || (parts is not null && property.Value.ValueKind != JsonValueKind.Object))
             {
-                read.Refuse($"{Key}.{property.Name}", "is not supported", Allowed);
+                read.Refuse($"{stackKey}.{property.Name}", "is not supported", Allowed);
             }
             else if (of is not null)
             {
-                read.Refuse($"{Key}.{property.Name}.{of}", "is not supported", Allowed);
+                read.Refuse($"{stackKey}.{property.Name}.{of}", "is not supported", Allowed);
             }
             else if (property.Name != "api" || property.Value.EnumerateObject().All(one => CheckApiKey(read, one)))
             {
@@ -68,9 +68,9 @@ internal static partial class AgentKeys
     /// <summary>A line of YAML by the node's name.</summary>
     public static IReadOnlyDictionary<string, string> Tags(ValueReader read, int nodes)
     {
-        const string Key = "tags";
+        var stackKey = StackKeys.Tags;
         var lines = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        if (!read.Has(Key) || read.Mapping(Key, "use a mapping of nodes to their tags, like {\"node3\": {\"nofailover\": true}}")
+        if (!read.Has(stackKey) || read.Mapping(stackKey, "use a mapping of nodes to their tags, like {\"node3\": {\"nofailover\": true}}")
             is not { } map)
         {
             return lines;
@@ -78,7 +78,7 @@ internal static partial class AgentKeys
 
         foreach (var node in map.EnumerateObject())
         {
-            var name = $"{Key}.{node.Name}";
+            var name = $"{stackKey}.{node.Name}";
             if (!Enumerable.Range(1, nodes).Any(n => node.Name == $"node{n.ToString(CultureInfo.InvariantCulture)}"))
             {
                 read.Refuse(name, "is not a node", $"use node1 to node{nodes}");
@@ -104,7 +104,7 @@ internal static partial class AgentKeys
     public static bool ReadNeedsToken(ValueReader read) => ApiKey(read, "read")?.ToString() == "token";
 
     private static JsonElement? ApiKey(ValueReader read, string name) =>
-        read.Raw("agent") is { } text && ValueReader.Json(text) is { ValueKind: JsonValueKind.Object } map
+        read.Raw(StackKeys.Agent) is { } text && ValueReader.Json(text) is { ValueKind: JsonValueKind.Object } map
             && map.TryGetProperty("api", out var api) && api.ValueKind == JsonValueKind.Object
             && api.TryGetProperty(name, out var value)
             ? value

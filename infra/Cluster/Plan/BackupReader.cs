@@ -10,9 +10,6 @@ namespace MySqlHa.Infra.Plan;
 /// </summary>
 internal static partial class BackupReader
 {
-    public const string RegionKey = "backupRegion";
-
-    private const string Key = "backup";
     private const string New = "new";
     private const string None = "none";
     private const string Places = "new (a bucket that the stack creates), none, or an existing bucket, like s3://my-backups/mysql";
@@ -32,10 +29,10 @@ internal static partial class BackupReader
     /// <summary>Adds the backup configuration to the settings.</summary>
     public static Settings Read(ValueReader read, Settings settings)
     {
-        var map = read.Has(Key) ? read.Mapping(Key, Allowed) : null;
+        var map = read.Has(StackKeys.Backup) ? read.Mapping(StackKeys.Backup, Allowed) : null;
         var values = map is { } given ? ValuesOf(read, given) : new SortedDictionary<string, string>(StringComparer.Ordinal);
         settings = settings with { ScratchSpeed = SpeedOf(read, values) };
-        if (values.Count == 0 && !read.Has(RegionKey) && settings.Standby is null)
+        if (values.Count == 0 && !read.Has(StackKeys.BackupRegion) && settings.Standby is null)
         {
             return settings with { BackupByDefault = Of(settings.Region, values, null, null) };
         }
@@ -47,7 +44,10 @@ internal static partial class BackupReader
         {
             if (values.GetValueOrDefault("to", standby.Place) != standby.Place)
             {
-                read.Refuse($"{Key}.to", "differs from standbyOf", "a standby keeps its backups beside the primary's: remove backup.to");
+                read.Refuse(
+                    $"{StackKeys.Backup}.to",
+                    "differs from standbyOf",
+                    "a standby keeps its backups beside the primary's: remove backup.to");
             }
 
             return settings with { Backup = Of(settings.Region, values, standby.Place, scratch) };
@@ -60,7 +60,10 @@ internal static partial class BackupReader
             case New:
                 foreach (var key in bucketKeys)
                 {
-                    read.Refuse($"{Key}.{key}", "needs an existing bucket", "set backup.to to that bucket's address, or remove this key");
+                    read.Refuse(
+                        $"{StackKeys.Backup}.{key}",
+                        "needs an existing bucket",
+                        "set backup.to to that bucket's address, or remove this key");
                 }
 
                 return settings with { Backup = Of(settings.Region, values, null, scratch) };
@@ -72,14 +75,14 @@ internal static partial class BackupReader
 
     private static void AddRegion(ValueReader read, SortedDictionary<string, string> values)
     {
-        if (read.Optional(RegionKey, SettingsReader.RegionPattern(), "a region like eu-west-1") is not { } region)
+        if (read.Optional(StackKeys.BackupRegion, SettingsReader.RegionPattern(), "a region like eu-west-1") is not { } region)
         {
             return;
         }
 
         if (values.GetValueOrDefault("region", region) != region)
         {
-            read.Refuse(RegionKey, $"'{region}'", "backup.region names another region: remove one of them");
+            read.Refuse(StackKeys.BackupRegion, $"'{region}'", "backup.region names another region: remove one of them");
         }
 
         values["region"] = region;
@@ -93,10 +96,12 @@ internal static partial class BackupReader
         }
 
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size)
-            || size is (> 0 and < LeastScratchGb) or > SettingsReader.MaxDataGb)
+            || size is (> 0 and < LeastScratchGb) or > StackKeys.LargestVolumeGb)
         {
             read.Refuse(
-                $"{Key}.{Scratch}", $"'{text}'", $"use a whole number from {LeastScratchGb} to {SettingsReader.MaxDataGb}, or 0 for none");
+                $"{StackKeys.Backup}.{Scratch}",
+                $"'{text}'",
+                $"use a whole number from {LeastScratchGb} to {StackKeys.LargestVolumeGb}, or 0 for none");
         }
 
         return size;
@@ -107,7 +112,7 @@ internal static partial class BackupReader
         _ = values.Remove(Speed, out var text);
         if (text is not (null or "base" or "data"))
         {
-            read.Refuse($"{Key}.{Speed}", $"'{text}'", "use data for the iops and throughput of the data volumes, or base");
+            read.Refuse($"{StackKeys.Backup}.{Speed}", $"'{text}'", "use data for the iops and throughput of the data volumes, or base");
         }
 
         return text switch
@@ -122,12 +127,12 @@ internal static partial class BackupReader
     {
         if (!BucketPattern().IsMatch(to))
         {
-            read.Refuse($"{Key}.to", $"'{to}'", $"use {Places}");
+            read.Refuse($"{StackKeys.Backup}.to", $"'{to}'", $"use {Places}");
         }
         else if (instanceProfile is null && !values.ContainsKey("credentials"))
         {
             read.Refuse(
-                $"{Key}.to", $"'{to}' without instanceProfile",
+                $"{StackKeys.Backup}.to", $"'{to}' without instanceProfile",
                 "set instanceProfile to a profile with access to the bucket (docs/aws/backups.md), or set backup.to to new");
         }
     }
@@ -145,11 +150,11 @@ internal static partial class BackupReader
             };
             if (!Known.Contains(property.Name))
             {
-                read.Refuse($"{Key}.{property.Name}", "is unknown", Allowed);
+                read.Refuse($"{StackKeys.Backup}.{property.Name}", "is unknown", Allowed);
             }
             else if (value is null || value.Any(char.IsControl))
             {
-                read.Refuse($"{Key}.{property.Name}", $"'{property.Value.GetRawText()}'", "use one line of text or a number");
+                read.Refuse($"{StackKeys.Backup}.{property.Name}", $"'{property.Value.GetRawText()}'", "use one line of text or a number");
             }
             else
             {
@@ -163,7 +168,7 @@ internal static partial class BackupReader
     private static Dictionary<string, string> ServiceOf(IReadOnlyDictionary<string, string> values) =>
         OfBucket.Where(values.ContainsKey).ToDictionary(key => key, key => values[key]);
 
-    /// <summary>The agents get the scratch folder in place of its size, so that a larger volume restarts none of them.</summary>
+    /// <summary>The agents get the scratch folder in place of the volume's size, so that a larger volume restarts no agent.</summary>
     /// <param name="scratch">Null: the stack's default.</param>
     private static Backup Of(string region, IReadOnlyDictionary<string, string> values, string? to, int? scratch)
     {
@@ -182,7 +187,7 @@ internal static partial class BackupReader
         }
 
         all["to"] = to;
-        return $"{Key}: {YamlLine.Of(JsonSerializer.Serialize(all, Plain))}";
+        return $"backup: {YamlLine.Of(JsonSerializer.Serialize(all, Plain))}";
     }
 
     [GeneratedRegex(@"\As3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9._/-]*)?\z")]

@@ -6,40 +6,36 @@ namespace MySqlHa.Infra.Plan;
 /// <summary>Reads the settings for existing resources: network, keys, groups, names. Checks that need AWS run later.</summary>
 internal static partial class ExistingReader
 {
-    public static IReadOnlyList<string> Keys { get; } =
-    [
-        "vpcId", "subnetIds", "publicAddresses", "jumpHost", "jumpHostKey", "jumpHostPrivateKey", "iops", "throughput", "kmsKeyId",
-        "securityGroupIds", "instanceProfile", "placementGroup", "tenancy", "resourceTags", "namePrefix", "owner",
-    ];
+    private static readonly string[] JumpHostKeys = [StackKeys.JumpHostKey, StackKeys.JumpHostPrivateKey];
+    private static readonly string[] ImpliedBySubnets = [StackKeys.Network, StackKeys.Zones];
 
-    private static readonly string[] JumpHostKeys = ["jumpHostKey", "jumpHostPrivateKey"];
-    private static readonly string[] ImpliedBySubnets = ["network", "zones"];
-
-    /// <summary>Adds the values of these keys to the settings.</summary>
+    /// <summary>Adds the values of the keys for existing resources to the settings.</summary>
     public static Settings Read(ValueReader read, Settings settings)
     {
         settings = settings with
         {
             Existing = new Existing
             {
-                VpcId = read.Optional("vpcId", VpcPattern(), "the id of a VPC, like vpc-0123456789abcdef0"),
-                SubnetIds = Ids(read, "subnetIds", SubnetPattern(), "subnet-0123456789abcdef0"),
-                SecurityGroupIds = Ids(read, "securityGroupIds", GroupPattern(), "sg-0123456789abcdef0"),
-                InstanceProfile = read.Optional("instanceProfile", ProfilePattern(), "the name of an instance profile, not its ARN"),
-                PlacementGroup = read.Optional("placementGroup", PlacementPattern(), "the name of a placement group"),
+                VpcId = read.Optional(StackKeys.VpcId, VpcPattern(), "the id of a VPC, like vpc-0123456789abcdef0"),
+                SubnetIds = Ids(read, StackKeys.SubnetIds, SubnetPattern(), "subnet-0123456789abcdef0"),
+                SecurityGroupIds = Ids(read, StackKeys.SecurityGroupIds, GroupPattern(), "sg-0123456789abcdef0"),
+                InstanceProfile = read.Optional(
+                    StackKeys.InstanceProfile, ProfilePattern(), "the name of an instance profile, not its ARN"),
+                PlacementGroup = read.Optional(StackKeys.PlacementGroup, PlacementPattern(), "the name of a placement group"),
                 KmsKeyId = read.Optional(
-                    "kmsKeyId", KeyPattern(), "the id, the ARN or the alias (alias/NAME) of a KMS key"),
+                    StackKeys.KmsKeyId, KeyPattern(), "the id, the ARN or the alias (alias/NAME) of a KMS key"),
             },
             JumpHost = JumpHostOf(read),
-            Tenancy = read.Word("tenancy", ["default", "dedicated"], "default"),
-            Iops = read.Has("iops") ? read.Number("iops", 3000, 80000, 3000) : null,
-            Throughput = read.Has("throughput") ? read.Number("throughput", 125, 2000, 125) : null,
+            Tenancy = read.Word(StackKeys.Tenancy),
+            Iops = read.Has(StackKeys.Iops) ? read.Number(StackKeys.Iops) : null,
+            Throughput = read.Has(StackKeys.Throughput) ? read.Number(StackKeys.Throughput) : null,
             NamePrefix = read.Text(
-                "namePrefix", PrefixPattern(), "1 to 64 letters, digits and '-', '_', '.', '/', '+', '=', ':' and '@'", ""),
-            Owner = read.Optional("owner", OwnerPattern(), "the full name of a stack, ORGANIZATION/PROJECT/STACK"),
+                StackKeys.NamePrefix, PrefixPattern(), "1 to 64 letters, digits and '-', '_', '.', '/', '+', '=', ':' and '@'"),
+            Owner = read.Optional(StackKeys.Owner, OwnerPattern(), "the full name of a stack, ORGANIZATION/PROJECT/STACK"),
             ResourceTags = TagsOf(read),
         };
-        settings = settings with { PublicAddresses = read.Switch("publicAddresses", !settings.Existing.HasNetwork) };
+        var isPublic = read.Switch(StackKeys.PublicAddresses with { Default = !settings.Existing.HasNetwork });
+        settings = settings with { PublicAddresses = isPublic };
         CheckNetwork(read, settings);
         CheckDisk(read, settings);
         return settings;
@@ -47,33 +43,34 @@ internal static partial class ExistingReader
 
     private static JumpHost? JumpHostOf(ValueReader read)
     {
-        var key = read.Optional("jumpHostKey", HostKeyPattern(), "a public key like ssh-ed25519 AAAA…, without a leading host name");
+        var key = read.Optional(
+            StackKeys.JumpHostKey, HostKeyPattern(), "a public key like ssh-ed25519 AAAA…, without a leading host name");
         JumpHost? host = null;
-        if (read.Raw("jumpHost") is { } text && (host = JumpHost.Parse(text, key ?? "")) is null)
+        if (read.Raw(StackKeys.JumpHost) is { } text && (host = JumpHost.Parse(text, key ?? "")) is null)
         {
-            read.Refuse("jumpHost", $"'{text}'", "use user@host or user@host:port");
+            read.Refuse(StackKeys.JumpHost, $"'{text}'", "use user@host or user@host:port");
         }
 
-        foreach (var part in JumpHostKeys.Where(part => read.Has(part) && !read.Has("jumpHost")))
+        foreach (var part in JumpHostKeys.Where(part => read.Has(part) && !read.Has(StackKeys.JumpHost)))
         {
             read.Refuse(part, "is given without jumpHost", "set both or neither");
         }
 
-        if (read.Raw("jumpHostPrivateKey") is { } secret && !secret.Contains("PRIVATE KEY-----", StringComparison.Ordinal))
+        if (read.Raw(StackKeys.JumpHostPrivateKey) is { } secret && !secret.Contains("PRIVATE KEY-----", StringComparison.Ordinal))
         {
-            read.Refuse("jumpHostPrivateKey", "(not shown)", "use the text of a private key file, from -----BEGIN to the end");
+            read.Refuse(StackKeys.JumpHostPrivateKey, "(not shown)", "use the text of a private key file, from -----BEGIN to the end");
         }
 
-        if (host is not null && !read.Has("jumpHostPrivateKey") && !read.Has("sshPrivateKey"))
+        if (host is not null && !read.Has(StackKeys.JumpHostPrivateKey) && !read.Has(StackKeys.SshPrivateKey))
         {
             read.Refuse(
-                "jumpHost", $"'{host}'", "its key is missing: run `pulumi config set --secret jumpHostPrivateKey < FILE`");
+                StackKeys.JumpHost, $"'{host}'", "its key is missing: run `pulumi config set --secret jumpHostPrivateKey < FILE`");
         }
 
-        if (host is not null && !read.Has("jumpHostKey"))
+        if (host is not null && !read.Has(StackKeys.JumpHostKey))
         {
             read.Refuse(
-                "jumpHost",
+                StackKeys.JumpHost,
                 $"'{host}'",
                 "it cannot be verified: set jumpHostKey to the text of /etc/ssh/ssh_host_ed25519_key.pub on that machine");
         }
@@ -91,21 +88,22 @@ internal static partial class ExistingReader
                 read.Refuse(key, $"'{read.Raw(key)}'", "subnetIds already determines this: remove one of the two keys");
             }
         }
-        else if (existing.VpcId is { } vpc && !read.Has("network"))
+        else if (existing.VpcId is { } vpc && !read.Has(StackKeys.Network))
         {
-            read.Refuse("vpcId", $"'{vpc}'", "also set subnetIds, or set network to a free range of this VPC for new subnets");
+            read.Refuse(StackKeys.VpcId, $"'{vpc}'", "also set subnetIds, or set network to a free range of this VPC for new subnets");
         }
 
         if (!settings.PublicAddresses && !existing.HasNetwork)
         {
             read.Refuse(
-                "publicAddresses", "'false'",
+                StackKeys.PublicAddresses, "'false'",
                 "machines in a new VPC need public addresses to download MySQL: set publicAddresses to true, or set vpcId or subnetIds");
         }
 
         if (settings is { PublicAddresses: true, JumpHost: { } host })
         {
-            read.Refuse("jumpHost", $"'{host}'", "the machines have public addresses: remove jumpHost, or set publicAddresses to false");
+            read.Refuse(
+                StackKeys.JumpHost, $"'{host}'", "the machines have public addresses: remove jumpHost, or set publicAddresses to false");
         }
     }
 
@@ -115,28 +113,29 @@ internal static partial class ExistingReader
         if (settings.Existing.KmsKeyId is { } key && KeyPattern().Match(key).Groups["region"] is { Success: true, Value: var region }
             && region != settings.Region)
         {
-            read.Refuse("kmsKeyId", $"'{key}'", $"the key is in {region}: use a key in {settings.Region}, the region of the volumes");
+            read.Refuse(
+                StackKeys.KmsKeyId, $"'{key}'", $"the key is in {region}: use a key in {settings.Region}, the region of the volumes");
         }
 
         if (settings.Iops > settings.DataGb * IopsOfGigabyte)
         {
             read.Refuse(
-                "iops", $"'{iops}'",
+                StackKeys.Iops, $"'{iops}'",
                 $"a volume of {settings.DataGb} GiB has at most {settings.DataGb * IopsOfGigabyte}: lower iops, or raise dataGb");
         }
 
         if (settings.Throughput * IopsOfThroughput > iops)
         {
             read.Refuse(
-                "throughput", $"'{settings.Throughput}'",
+                StackKeys.Throughput, $"'{settings.Throughput}'",
                 $"{iops} iops carry at most {iops / IopsOfThroughput} MiB/s: lower throughput, or raise iops");
         }
     }
 
-    private static IReadOnlyList<string> Ids(ValueReader read, string key, Regex pattern, string example)
+    private static IReadOnlyList<string> Ids(ValueReader read, ListKey key, Regex pattern, string example)
     {
         var allowed = $"a list of ids, like [\"{example}\"]";
-        var ids = read.List(key, text => text, allowed, []);
+        var ids = read.List(key, allowed);
         foreach (var id in ids.Where(id => !pattern.IsMatch(id)))
         {
             read.Refuse(key, $"'{id}'", $"use {allowed}");
@@ -153,17 +152,17 @@ internal static partial class ExistingReader
     /// <summary>Validates tags against AWS's rules, and rejects those that the stack uses to find its resources.</summary>
     private static IReadOnlyDictionary<string, string> TagsOf(ValueReader read)
     {
-        const string Key = "resourceTags";
         const int Most = 40;
+        var key = StackKeys.ResourceTags;
         var tags = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        if (!read.Has(Key) || read.Mapping(Key, "use a mapping of tags to strings, like {\"CostCenter\": \"42\"}") is not { } map)
+        if (!read.Has(key) || read.Mapping(key, "use a mapping of tags to strings, like {\"CostCenter\": \"42\"}") is not { } map)
         {
             return tags;
         }
 
         foreach (var tag in map.EnumerateObject())
         {
-            var name = $"{Key}.{tag.Name}";
+            var name = $"{key}.{tag.Name}";
             var value = tag.Value.ValueKind == System.Text.Json.JsonValueKind.String ? tag.Value.GetString()! : tag.Value.GetRawText();
             if (tag.Name == "Name" || tag.Name.StartsWith("mysqlha:", StringComparison.Ordinal))
             {
@@ -187,7 +186,7 @@ internal static partial class ExistingReader
 
         if (tags.Count > Most)
         {
-            read.Refuse(Key, $"has {tags.Count} tags", $"AWS allows 50, including the cluster's own: use at most {Most}");
+            read.Refuse(key, $"has {tags.Count} tags", $"AWS allows 50, including the cluster's own: use at most {Most}");
         }
 
         return tags;

@@ -145,7 +145,7 @@ internal static class ExistingVolumes
         .Where(volume => volume.Gb > settings.Backup?.ScratchGb && settings.Monitoring?.MaxGb is null).OrderByDescending(
             volume => volume.Gb).Take(1).Select(volume =>
             $"backup.scratchGb '{settings.Backup!.ScratchGb}': {volume.Name} ({volume.Id}) has {volume.Gb} GiB, and an EBS volume can "
-            + $"grow, not shrink: use a whole number from {volume.Gb} to {SettingsReader.MaxDataGb}, or first deploy with 0");
+            + $"grow, not shrink: use a whole number from {volume.Gb} to {StackKeys.LargestVolumeGb}, or first deploy with 0");
 
     /// <summary>
     /// The warning for a standby whose standbyOf has changed; null: standbyOf is unchanged. The change is not refused, because it also
@@ -231,7 +231,7 @@ internal static class ExistingVolumes
         if (largest is not null && largest.Gb > settings.DataGb && settings.Monitoring?.MaxGb is null)
         {
             yield return $"dataGb '{settings.DataGb}': {largest.Name} ({largest.Id}) has {largest.Gb} GiB, and an EBS volume "
-                + $"can grow, not shrink: use a whole number from {largest.Gb} to {SettingsReader.MaxDataGb}";
+                + $"can grow, not shrink: use a whole number from {largest.Gb} to {StackKeys.LargestVolumeGb}";
         }
 
         var root = planned.Select(v => int.TryParse(v.Tags.GetValueOrDefault(RootTag), CultureInfo.InvariantCulture, out var gb) ? gb : 0)
@@ -239,7 +239,7 @@ internal static class ExistingVolumes
         if (root > settings.RootGb)
         {
             yield return $"rootGb '{settings.RootGb}': the machines' disks have {root} GiB, and can grow, not shrink: "
-                + $"use a whole number from {root} to {SettingsReader.MaxRootGb}";
+                + $"use a whole number from {root} to {StackKeys.RootGb.Most}";
         }
     }
 

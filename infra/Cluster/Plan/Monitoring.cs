@@ -13,15 +13,17 @@ internal sealed partial record Monitoring(int? MaxGb, string? AlarmsTo, bool Kee
 
     public static Monitoring? Read(ValueReader read, Settings settings)
     {
-        int? max = read.Raw("dataGbMax") is null or "0" ? null : read.Number("dataGbMax", settings.DataGb, SettingsReader.MaxDataGb, 0);
-        var to = read.Raw("alarmsTo") == "none" ? null
-            : read.Optional("alarmsTo", Receiver(), "an e-mail address, the ARN of an SNS topic, or none");
+        int? max = read.Raw(StackKeys.DataGbMax) is null or "0"
+            ? null
+            : read.Number(StackKeys.DataGbMax with { Least = settings.DataGb });
+        var to = read.Raw(StackKeys.AlarmsTo) == "none" ? null
+            : read.Optional(StackKeys.AlarmsTo, Receiver(), "an e-mail address, the ARN of an SNS topic, or none");
         if (to?.Split(':') is [_, _, _, var region, ..] && region != settings.Region && region != SettingsReader.Placeholder)
         {
-            read.Refuse("alarmsTo", $"'{to}'", $"the topic is in {region}: use one in {settings.Region}");
+            read.Refuse(StackKeys.AlarmsTo, $"'{to}'", $"the topic is in {region}: use one in {settings.Region}");
         }
 
-        var keepsLogin = read.Switch("loginSecret", false);
+        var keepsLogin = read.Switch(StackKeys.LoginSecret);
         return max is null && to is null && !keepsLogin ? null : new Monitoring(max, to, keepsLogin);
     }
 

@@ -27,15 +27,15 @@ internal static class Openings
     public static IReadOnlyList<Opening> Of(Settings settings)
     {
         var balancer = settings.HasLoadBalancer;
-        var ssh = ForOperators(settings, "ssh", Ports.Ssh, "sshFrom", settings.SshFrom);
-        var census = ForOperators(settings, "census", Ports.Http, "censusFrom", settings.CensusFrom);
+        var ssh = ForOperators(settings, "ssh", Ports.Ssh, StackKeys.SshFrom, settings.SshFrom);
+        var census = ForOperators(settings, "census", Ports.Http, StackKeys.CensusFrom, settings.CensusFrom);
         var clients = ForClients(settings, ClientCensus, Ports.Http, members: false, balancer: false);
         return
         [
             ssh,
             census with { Members = true, Balancer = balancer },
-            new("ring", "tcp", Ports.Ring, settings.RingFrom, settings.GroupsOf("ringFrom"), Members: true, Balancer: false),
-            new("gossip", "udp", Ports.Ring, settings.RingFrom, settings.GroupsOf("ringFrom"), Members: true, Balancer: false),
+            new("ring", "tcp", Ports.Ring, settings.RingFrom, settings.GroupsOf(StackKeys.RingFrom), Members: true, Balancer: false),
+            new("gossip", "udp", Ports.Ring, settings.RingFrom, settings.GroupsOf(StackKeys.RingFrom), Members: true, Balancer: false),
             ForClients(settings, "mysql", Ports.Mysql, members: true, balancer: false),
             ForClients(settings, "writers", Ports.Writers, members: false, balancer),
             ForClients(settings, "readers", Ports.Readers, members: false, balancer),
@@ -158,5 +158,5 @@ internal static class Openings
         openings.Sum(o => o.From.Count + o.Groups.Count + (o.Members ? 1 : 0) + (o.Balancer ? 1 : 0));
 
     private static Opening ForClients(Settings settings, string what, int port, bool members, bool balancer) =>
-        new(what, "tcp", port, settings.ClientsFrom, settings.GroupsOf("clientsFrom"), members, balancer);
+        new(what, "tcp", port, settings.ClientsFrom, settings.GroupsOf(StackKeys.ClientsFrom), members, balancer);
 }

@@ -8,12 +8,8 @@ namespace MySqlHa.Infra.Plan;
 /// <param name="Key">Secret: text of the file with the backup keys.</param>
 internal sealed partial record Restore(string From, string To, string Key)
 {
-    private const string FromKey = "restoreFrom";
-    private const string ToKey = "restoreTo";
-    private const string KeyKey = "restoreKey";
-    private const string XaKey = "restorePreparedXa";
-
-    public static IReadOnlyList<string> Keys { get; } = [FromKey, ToKey, KeyKey, XaKey];
+    private static readonly string[] OwnKeys =
+        [StackKeys.RestoreFrom, StackKeys.RestoreTo, StackKeys.RestoreKey, StackKeys.RestorePreparedXa];
 
     /// <summary>As in 'mysqlha restore --prepared-xa'; null: the restore stops at such a transaction.</summary>
     public string? PreparedXa { get; init; }
@@ -25,32 +21,39 @@ internal sealed partial record Restore(string From, string To, string Key)
     internal static Restore? Read(ValueReader read, Settings settings)
     {
         var to = read.Text(
-            ToKey, MomentPattern(), "latest, a time like 2026-03-08T14:20:00Z, a transaction (UUID:NUMBER), or a base copy", "latest");
-        var xa = read.Optional(XaKey, XaPattern(), "commit or rollback, or a list like commit:6F31,rollback:6F32 with global ids in hex");
-        var key = read.Raw(KeyKey);
+            StackKeys.RestoreTo, MomentPattern(), "latest, a time like 2026-03-08T14:20:00Z, a transaction (UUID:NUMBER), or a base copy");
+        var xa = read.Optional(
+            StackKeys.RestorePreparedXa, XaPattern(),
+            "commit or rollback, or a list like commit:6F31,rollback:6F32 with global ids in hex");
+        var key = read.Raw(StackKeys.RestoreKey);
         if (key?.Contains("MYSQLHA-BACKUP-KEY-", StringComparison.Ordinal) == false)
         {
-            read.Refuse(KeyKey, "(not shown)", "use the text of the file with the backup key");
+            read.Refuse(StackKeys.RestoreKey, "(not shown)", "use the text of the file with the backup key");
         }
 
-        if (!read.Has(FromKey))
+        if (!read.Has(StackKeys.RestoreFrom))
         {
-            foreach (var other in Keys.Where(read.Has))
+            foreach (var other in OwnKeys.Where(read.Has))
             {
-                read.Refuse(other, $"is given without {FromKey}", "set both or neither");
+                read.Refuse(other, $"is given without {StackKeys.RestoreFrom}", "set both or neither");
             }
 
             return null;
         }
 
-        var from = read.Optional(FromKey, BackupReader.BucketPattern(), "a bucket with backups, like s3://my-backups/mysql") ?? "";
+        var from = read.Optional(
+            StackKeys.RestoreFrom, BackupReader.BucketPattern(), "a bucket with backups, like s3://my-backups/mysql") ?? "";
         if (key is null)
         {
-            read.Refuse(FromKey, $"'{from}'", $"the backup key is missing: run `pulumi config set --secret {KeyKey} < FILE`");
+            read.Refuse(
+                StackKeys.RestoreFrom,
+                $"'{from}'",
+                $"the backup key is missing: run `pulumi config set --secret {StackKeys.RestoreKey} < FILE`");
         }
         else if (from.Length > 0 && settings is { Backup: null, BackupByDefault: null, Existing.InstanceProfile: null })
         {
-            read.Refuse(FromKey, $"'{from}'", "without backups of its own the cluster cannot read this bucket: set instanceProfile");
+            read.Refuse(
+                StackKeys.RestoreFrom, $"'{from}'", "without backups of its own the cluster cannot read this bucket: set instanceProfile");
         }
 
         return from.Length > 0 && key is not null ? new Restore(from, to, key) { PreparedXa = xa } : null;

@@ -1,6 +1,9 @@
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>The operator's settings, checked by <see cref="SettingsReader"/> for validity and consistency.</summary>
+/// <summary>
+/// The operator's settings, checked by <see cref="SettingsReader"/> for validity and consistency. <see cref="StackKeys"/> has their
+/// meanings and defaults.
+/// </summary>
 internal sealed record Settings
 {
     /// <summary>In a list of ranges: the computer that runs Pulumi.</summary>
@@ -14,29 +17,23 @@ internal sealed record Settings
 
     public required string Region { get; init; }
 
-    /// <summary>Habitat's group: the second half of <c>mysql.production</c>.</summary>
     public required string Group { get; init; }
 
-    /// <summary>Number of machines: 1, or 3 to 9. The number of voters is the largest of 3, 5 and 7 that fits.</summary>
     public required int Nodes { get; init; }
 
-    /// <summary>Availability zones: at least three (one for a node alone), all different. Nodes are dealt to them in turn.</summary>
     public required IReadOnlyList<string> Zones { get; init; }
 
     /// <summary>False: the zones are defaults, and the account's may differ (<see cref="ZoneChoice"/>).</summary>
     internal bool ZonesGiven { get; init; }
 
-    /// <summary>Private IPv4 network, /16 to /22; each zone gets a /24 of it.</summary>
     public required Cidr Network { get; init; }
 
     public required Architecture Architecture { get; init; }
 
     public required string InstanceType { get; init; }
 
-    /// <summary>GiB, 8 to 1024.</summary>
     public required int RootGb { get; init; }
 
-    /// <summary>GiB, 10 to 16384. May grow, and never shrinks (<see cref="ExistingVolumes"/>).</summary>
     public required int DataGb { get; init; }
 
     /// <summary>Null: volumes do not grow by themselves, and there are no alarms.</summary>
@@ -59,16 +56,13 @@ internal sealed record Settings
     /// <summary>Null: the machines are reached directly.</summary>
     public JumpHost? JumpHost { get; init; }
 
-    /// <summary>Tenancy of new machines: default or dedicated.</summary>
-    public string Tenancy { get; init; } = "default";
+    public string Tenancy { get; init; } = StackKeys.Tenancy.Default;
 
-    /// <summary>Prefix of the Name tag of all AWS resources.</summary>
     public string NamePrefix { get; init; } = "";
 
     /// <summary>ORGANIZATION/PROJECT/STACK, which identifies the stack's AWS resources; null: its current name.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Additional tags for all AWS resources.</summary>
     public IReadOnlyDictionary<string, string> ResourceTags { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Security groups with access, by the key that names them: sshFrom, censusFrom, ringFrom, clientsFrom.</summary>
@@ -77,7 +71,7 @@ internal sealed record Settings
     public IReadOnlyList<string> GroupsOf(string key) => GroupsFrom.GetValueOrDefault(key, []);
 
     /// <summary>Whether clients outside of the nodes are let in.</summary>
-    public bool HasClients => ClientsFrom.Count > 0 || GroupsFrom.ContainsKey("clientsFrom");
+    public bool HasClients => ClientsFrom.Count > 0 || GroupsFrom.ContainsKey(StackKeys.ClientsFrom);
 
     /// <summary>The keys that have <see cref="Auto"/> beside their ranges: sshFrom, censusFrom.</summary>
     public IReadOnlyList<string> AutoKeys { get; init; } = [];
@@ -97,24 +91,20 @@ internal sealed record Settings
     /// <summary>Ranges with access to MySQL besides the members.</summary>
     public required IReadOnlyList<Cidr> ClientsFrom { get; init; }
 
-    /// <summary>none, internal (addresses of the network only) or internet-facing.</summary>
     public required string LoadBalancer { get; init; }
 
-    /// <summary>The load balancer shows the client's address to the session proxies.</summary>
-    internal bool PreservesClientIp { get; init; } = true;
+    internal bool PreservesClientIp { get; init; } = StackKeys.PreserveClientIp.Default;
 
     public bool HasLoadBalancer => LoadBalancer != "none";
 
     /// <summary>An authorized_keys line; null: the stack makes a key pair.</summary>
     public string? SshPublicKey { get; init; }
 
-    /// <summary>The agents' preset: fast, lan, balanced or wan.</summary>
     public required string Timing { get; init; }
 
-    /// <summary>commit or power.</summary>
     public required string Durability { get; init; }
 
-    /// <summary>Whether a commit waits for one disk flush instead of two. Agents switch this on a running mysqld.</summary>
+    /// <summary>Whether a commit waits for one disk flush instead of two. Agents change this while mysqld runs.</summary>
     public bool OneFlush { get; init; }
 
     /// <summary>More settings of mysqld, by name with underscores.</summary>
@@ -144,7 +134,7 @@ internal sealed record Settings
     /// <summary>What the cluster was founded to follow, also after its promotion; null: it was founded as a primary.</summary>
     internal StandbySource? Standby { get; init; }
 
-    /// <summary>The region of the backups; null: it is that of the machines.</summary>
+    /// <summary>The region of the backups; null: the backups are in the machines' region.</summary>
     internal string? OtherBackupRegion => Backup?.Service.GetValueOrDefault("region") is { } region && region != Region ? region : null;
 
     /// <summary>The server that an empty cluster copies and follows; null: none.</summary>
@@ -170,10 +160,8 @@ internal sealed record Settings
     /// <summary>Node tags: one line of YAML per node name.</summary>
     public required IReadOnlyDictionary<string, string> Tags { get; init; }
 
-    /// <summary>The account that is made for people and applications.</summary>
     public required string ClientUser { get; init; }
 
-    /// <summary>Release of Ubuntu, 26.04.</summary>
     public required string Ubuntu { get; init; }
 
     /// <summary>A custom image; null: Ubuntu's newest.</summary>
@@ -182,10 +170,8 @@ internal sealed record Settings
     /// <summary>MySQL's package or upstream version; null: keep the installed one, or use the newest for a new cluster.</summary>
     public string? MysqlVersion { get; init; }
 
-    /// <summary>The ssh user: root, or a user with sudo.</summary>
     public required string LoginUser { get; init; }
 
-    /// <summary>Whether data volumes and secrets are protected from deletion.</summary>
     public required bool ProtectData { get; init; }
 
     /// <summary>
@@ -194,9 +180,7 @@ internal sealed record Settings
     /// </summary>
     public string? AgentArchive { get; init; }
 
-    /// <summary>Whether agents that are too old for a rolling upgrade may all be stopped.</summary>
     public bool AcceptsInterruption { get; init; }
 
-    /// <summary>How long a node, or the cluster, may take to become healthy without showing progress. 30 to 3600 s.</summary>
     public required int WaitSeconds { get; init; }
 }

@@ -42,19 +42,19 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
         return Matching(key, value, pattern, allowed) ?? "";
     }
 
-    public string Text(string key, Regex pattern, string allowed, string standard) =>
-        Raw(key) is { } text ? Matching(key, text, pattern, allowed) ?? standard : standard;
+    /// <summary>The value, or else the key's default, or else the empty string.</summary>
+    public string Text(TextKey key, Regex pattern, string allowed) => Optional(key, pattern, allowed) ?? key.Default ?? "";
 
-    public string? Optional(string key, Regex pattern, string allowed) =>
+    public string? Optional(StackKey key, Regex pattern, string allowed) =>
         Raw(key) is { } text ? Matching(key, text, pattern, allowed) : null;
 
-    public string Word(string key, string[] words, string standard) =>
-        Named(key, text => words.Contains(text) ? text : null, $"{string.Join(", ", words[..^1])} or {words[^1]}", standard);
+    public string Word(WordKey key) =>
+        Named(key, text => key.Words.Contains(text) ? text : null, $"{string.Join(", ", key.Words[..^1])} or {key.Words[^1]}", key.Default);
 
-    public bool Switch(string key, bool standard) =>
-        Named(key, text => text is "true" or "false" ? text : null, "true or false", standard ? "true" : "false") == "true";
+    public bool Switch(SwitchKey key) =>
+        Named(key, text => text is "true" or "false" ? text : null, "true or false", key.Default ? "true" : "false") == "true";
 
-    public T Named<T>(string key, Func<string, T?> parse, string allowed, T standard)
+    public T Named<T>(StackKey key, Func<string, T?> parse, string allowed, T standard)
         where T : class
     {
         if (Raw(key) is not { } text)
@@ -71,8 +71,9 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
         return standard;
     }
 
-    public int Number(string key, int least, int most, int standard)
+    public int Number(NumberKey key)
     {
+        var (least, most, standard) = (key.Least, key.Most, key.Default);
         if (Raw(key) is not { } text)
         {
             return standard;
@@ -87,23 +88,23 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
         return standard;
     }
 
-    public IReadOnlyList<string> List(string key, Func<string, string> each, string allowed, IReadOnlyList<string>? standard)
+    public IReadOnlyList<string> List(ListKey key, string allowed)
     {
         if (Raw(key) is not { } text)
         {
-            return standard!;
+            return key.Default;
         }
 
         if (Json(text) is { ValueKind: JsonValueKind.Array } array && array.EnumerateArray().All(e => e.ValueKind == JsonValueKind.String))
         {
-            return [.. array.EnumerateArray().Select(e => each(e.GetString()!))];
+            return [.. array.EnumerateArray().Select(e => e.GetString()!)];
         }
 
         Refuse(key, $"'{text}'", $"use {allowed}");
-        return standard!;
+        return key.Default;
     }
 
-    public IReadOnlyDictionary<string, string> MysqlSettings(string key)
+    public IReadOnlyDictionary<string, string> MysqlSettings(MapKey key)
     {
         var settings = new SortedDictionary<string, string>(StringComparer.Ordinal);
         if (!Has(key))
@@ -157,7 +158,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
     }
 
     /// <summary>Records an error and returns null if the value is not a mapping.</summary>
-    public JsonElement? Mapping(string key, string allowed)
+    public JsonElement? Mapping(StackKey key, string allowed)
     {
         if (Json(Raw(key) ?? "") is { ValueKind: JsonValueKind.Object } map)
         {
@@ -180,7 +181,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
     }
 
     /// <summary>The agent configuration always counts as secret, because it may contain keys of webhooks and collectors.</summary>
-    private bool IsSecret(string key) => key.Split('.', '[')[0] is var whole && (whole == "agent" || secret.Contains(whole));
+    private bool IsSecret(string key) => key.Split('.', '[')[0] is var whole && (whole == StackKeys.Agent || secret.Contains(whole));
 
     internal static JsonElement? Json(string text)
     {

@@ -66,7 +66,8 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
     /// <summary>Looks up the profile's role, so that the stack's own bucket can grant it access.</summary>
     private static async Task<string?> RoleAsync(Settings settings, AwsQueries queries)
     {
-        if (settings is not { Existing.InstanceProfile: { } name, Backup.IsOwn: true } || queries.Unknown.Contains("instanceProfile"))
+        if (settings is not { Existing.InstanceProfile: { } name, Backup.IsOwn: true }
+            || queries.Unknown.Contains(StackKeys.InstanceProfile))
         {
             return null;
         }
@@ -114,7 +115,7 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
 
     private static async Task CheckGroupsAsync(Settings settings, AwsQueries queries, List<string> problems)
     {
-        foreach (var id in queries.Unknown.Contains("securityGroupIds") ? [] : settings.Existing.SecurityGroupIds)
+        foreach (var id in queries.Unknown.Contains(StackKeys.SecurityGroupIds) ? [] : settings.Existing.SecurityGroupIds)
         {
             var group = await queries.AskAsync($"the security group {id}", () =>
                 Aws.Ec2.GetSecurityGroup.InvokeAsync(new Aws.Ec2.GetSecurityGroupArgs { Id = id }, queries.Options));

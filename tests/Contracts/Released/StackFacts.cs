@@ -12,7 +12,7 @@ internal static class StackFacts
     public static IEnumerable<string> OfConfiguration()
     {
         var standard = SettingsReader.Read("dev", Good.Region, new Dictionary<string, string>());
-        return SettingsReader.Keys.Select(k => Facts.Of($"key {k}", "known"))
+        return StackKeys.Names.Select(k => Facts.Of($"key {k}", "known"))
             .Concat(Facts.Values("by default", JsonSerializer.SerializeToNode(standard, AgentYamlFacts.Plain)));
     }
 

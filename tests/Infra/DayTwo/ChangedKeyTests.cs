@@ -13,7 +13,7 @@ public sealed class ChangedKeyTests
     public static TheoryData<string> Titles => [.. Rows.All.Select(row => row.ToString())];
 
     [Fact]
-    public void Every_key_has_a_test_row() => Assert.Empty(SettingsReader.Keys.Except(Rows.All.Select(row => row.Key)));
+    public void Every_key_has_a_test_row() => Assert.Empty(StackKeys.Names.Except(Rows.All.Select(row => row.Key)));
 
     [Theory]
     [MemberData(nameof(Titles))]

@@ -38,9 +38,9 @@ public sealed partial class ComponentExamplesTests
         StringComparison.Ordinal);
 
     [Fact]
-    public void The_page_describes_every_argument()
+    public void The_reference_describes_every_argument()
     {
-        var page = Repository.Lines("docs/start/component.md");
+        var page = Repository.Lines("docs/reference/stack.md");
         Assert.All(Names, name => Assert.Contains(page, line => line.StartsWith($"| `{name}` | ", StringComparison.Ordinal)));
     }
 

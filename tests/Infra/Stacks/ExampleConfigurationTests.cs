@@ -54,10 +54,12 @@ public sealed partial class ExampleConfigurationTests
     }
 
     [Fact]
-    public void Every_key_is_in_the_example()
+    public void The_example_names_the_page_that_has_every_key()
     {
-        var text = string.Join('\n', Repository.Lines("Pulumi.dev.yaml"));
-        Assert.All(SettingsReader.Keys, key => Assert.Contains(key, text, StringComparison.Ordinal));
+        const string Page = "docs/reference/stack.md";
+        Assert.Contains(Repository.Lines("Pulumi.dev.yaml"), line => line.Contains(Page, StringComparison.Ordinal));
+        var rows = Repository.Lines(Page);
+        Assert.All(StackKeys.Names, key => Assert.Contains(rows, row => row.StartsWith($"| `{key}` | ", StringComparison.Ordinal)));
     }
 
     private static Dictionary<string, string> Values() =>

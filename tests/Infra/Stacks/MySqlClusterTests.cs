@@ -134,7 +134,7 @@ public sealed class MySqlClusterTests
 
     [Fact]
     public void The_arguments_are_exactly_the_stacks_keys() =>
-        Assert.Equal(SettingsReader.Keys.Order(), InputNames.Of(typeof(MySqlClusterArgs)).Select(input => input.Name).Order());
+        Assert.Equal(StackKeys.Names.Order(), InputNames.Of(typeof(MySqlClusterArgs)).Select(input => input.Name).Order());
 
     /// <summary>
     /// Pulumi's component host throws unless these rules hold. It serves every component of an assembly, including internal ones, and

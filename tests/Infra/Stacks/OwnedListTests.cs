@@ -37,7 +37,7 @@ public sealed class OwnedListTests
 
         var owned = run.Resources.Where(r => r.Type.StartsWith("aws:", StringComparison.Ordinal)).SelectMany(ListsOf);
         Repository.None(owned.Except(Keys.Keys));
-        Repository.None(Keys.Values.OfType<string>().Except(SettingsReader.Keys));
+        Repository.None(Keys.Values.OfType<string>().Except(StackKeys.Names));
         Assert.Empty(ListsOf(run.Named("firewall-custom")));
     }
 

@@ -24,6 +24,8 @@ internal static partial class ReferenceGenerator
         ["sandbox commands"] = () => Sandbox.Groups(),
         ["sandbox options"] = () => Sandbox.SharedOptions(),
         ["keys"] = Keys,
+        ["stack keys"] = StackPage.Keys,
+        ["stack outputs"] = StackPage.Outputs,
         ["mysqld defaults"] = MysqldSettingList.Changeable,
         ["fixed mysqld settings"] = MysqldSettingList.Fixed,
         ["cluster events"] = () => Events(EventScope.Cluster),

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Pulumi;
 
-namespace MySqlHa.Provisioning;
+namespace MySqlHa.Tests.Infra.Stacks;
 
 /// <summary>
 /// The names that programs in other languages use. Pulumi's attribute does not expose the name, so it is read from the metadata.
@@ -14,12 +14,4 @@ internal static class InputNames
         from attribute in property.CustomAttributes
         where attribute.AttributeType == typeof(InputAttribute)
         select ((string)attribute.ConstructorArguments[0].Value!, property);
-
-    /// <summary>Null if unset. Reads the backing field, because a collection's getter creates it on first access.</summary>
-    public static object? Given(object args, PropertyInfo property)
-    {
-        var name = $"_{char.ToLowerInvariant(property.Name[0])}{property.Name[1..]}";
-        var field = args.GetType().GetField(name, BindingFlags.NonPublic | BindingFlags.Instance);
-        return field is null ? property.GetValue(args) : field.GetValue(args);
-    }
 }
