@@ -5,8 +5,8 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// A machine's volume for base copies and proofs. It holds nothing of value, so it has no protection and no last snapshot. It never stops
-/// its machine: Pulumi deletes the attachments of all nodes at once.
+/// A machine's volume for base copies and restore tests. It holds nothing of value, so it has no protection and no last snapshot.
+/// Detaching the volume never stops its machine, because Pulumi deletes the attachments of all nodes at once.
 /// </summary>
 internal sealed record ScratchVolume(Output<string> Id, Aws.Ec2.VolumeAttachment Attachment)
 {
@@ -19,7 +19,7 @@ internal sealed record ScratchVolume(Output<string> Id, Aws.Ec2.VolumeAttachment
         }
 
         var part = $"{node.Name}-scratch";
-        var (size, grown) = Watch.SizeOf(plan.Settings, node, "scratch", planned);
+        var (size, grown) = Monitoring.SizeOf(plan.Settings, node, "scratch", planned);
         var speed = VolumeSpeed.OfScratch(plan.Settings, planned);
         var volume = new Aws.Ebs.Volume(plan.Resource(part), new Aws.Ebs.VolumeArgs
         {

@@ -50,14 +50,16 @@ public sealed partial class ExampleConfigurationTests
         answers["dataGb"] = "20";
         Assert.StartsWith("about 99 USD", MonthlyCost.Of(Plan()), StringComparison.Ordinal);
 
-        ClusterPlan Plan() => ClusterPlan.Of(MadeVolumes.WithDefaults(SettingsReader.Read("dev", Good.Region, answers), []));
+        ClusterPlan Plan() => ClusterPlan.Of(ExistingVolumes.WithDefaults(SettingsReader.Read("dev", Good.Region, answers), []));
     }
 
     [Fact]
-    public void Every_key_is_in_the_example()
+    public void The_example_names_the_page_that_has_every_key()
     {
-        var text = string.Join('\n', Repository.Lines("Pulumi.dev.yaml"));
-        Assert.All(SettingsReader.Keys, key => Assert.Contains(key, text, StringComparison.Ordinal));
+        const string Page = "docs/reference/stack.md";
+        Assert.Contains(Repository.Lines("Pulumi.dev.yaml"), line => line.Contains(Page, StringComparison.Ordinal));
+        var rows = Repository.Lines(Page);
+        Assert.All(StackKeys.Names, key => Assert.Contains(rows, row => row.StartsWith($"| `{key}` | ", StringComparison.Ordinal)));
     }
 
     private static Dictionary<string, string> Values() =>
