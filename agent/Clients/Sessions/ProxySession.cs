@@ -320,7 +320,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, SessionThrea
     }
 
     private static async Task<string> FindOnServerAsync(
-        ServerLink link, SessionState state, uint target)
+        BackendConnection link, SessionState state, uint target)
     {
         _ = await StateReader.ConfirmAsync(link, state); // saves FOUND_ROWS()
         var query = "SELECT CAST(PROCESSLIST_ID AS BINARY)"

@@ -50,7 +50,7 @@ public sealed class SessionProxy : IDisposable
     {
         Options = options;
         Jobs = new JobLocks(_run, SendReports, LockLost);
-        Cluster = new ClusterWatch(options, Jobs, GateChanged, _ends.Token);
+        Cluster = new ClusterTracker(options, Jobs, GateChanged, _ends.Token);
         Agents = new AgentQuestions(Cluster);
         _report = Report();
         Cluster.Start();
@@ -58,7 +58,7 @@ public sealed class SessionProxy : IDisposable
 
     public SessionProxyOptions Options { get; }
 
-    internal ClusterWatch Cluster { get; }
+    internal ClusterTracker Cluster { get; }
 
     internal AgentQuestions Agents { get; }
 
@@ -73,7 +73,7 @@ public sealed class SessionProxy : IDisposable
 
     internal SessionCounters Counters { get; } = new();
 
-    internal LoginTurns Turns { get; } = new();
+    internal LoginQueue Turns { get; } = new();
 
     internal LoginPatience Patience { get; } = new(TimeProvider.System);
 
@@ -128,7 +128,7 @@ public sealed class SessionProxy : IDisposable
                 using var timeout = new CancellationTokenSource(GreetingTimeout);
                 if (Cluster.Gate.Leader is { } leader)
                 {
-                    using var link = await ServerLink.ConnectAsync(leader, SessionThread.LeastUsed, timeout.Token);
+                    using var link = await BackendConnection.ConnectAsync(leader, SessionThread.LeastUsed, timeout.Token);
                     Greeting ??= link.Greeting;
                 }
             }
@@ -217,7 +217,7 @@ public sealed class SessionProxy : IDisposable
         session.Attachment is { Obstacle: null, State: { RisksTransaction: true } state }
         && Clock.Now - state.TransactionSince >= SessionRoute.ShortHold;
 
-    private bool AnnouncesOwnReboot(AgentLink link) =>
+    private bool AnnouncesOwnReboot(AgentConnection link) =>
         link.Notice is { Route.Reboots: true } notice && notice.Node.Hex == Options.Node;
 
     private void LockLost(LockClaim lost)
@@ -357,7 +357,7 @@ public sealed class SessionProxy : IDisposable
         Options.Log($"{leader.Name} {role}");
 
         // Idle sessions follow too, so that they keep one of the server's connections, and KILL finds them.
-        var limit = new ParallelOptions { MaxDegreeOfParallelism = LoginTurns.IdleAtOnce };
+        var limit = new ParallelOptions { MaxDegreeOfParallelism = LoginQueue.IdleAtOnce };
         await Parallel.ForEachAsync(
             Attachments, limit, (attachment, _) => new ValueTask(attachment.AttachSoonAsync()));
     }

@@ -71,7 +71,7 @@ internal static class NodeAddresses
 
     private static async Task<bool> IsHostAsync(string text, CancellationToken cancellation)
     {
-        var place = NodeLink.PlaceIn(text);
+        var place = NodeUrl.PlaceIn(text);
         var isLocal = place.Equals("localhost", StringComparison.OrdinalIgnoreCase);
         if (place.Length == 0 || place.AsSpan().ContainsAny(":.") || isLocal)
         {
@@ -111,7 +111,7 @@ internal static class NodeAddresses
     }
 
     public static PeerAddress Parse(string text, string where) =>
-        PeerAddress.TryParse(NodeLink.PlaceIn(text), HttpPort, out var address)
+        PeerAddress.TryParse(NodeUrl.PlaceIn(text), HttpPort, out var address)
             ? address!
             : throw new ClientException(
                 ExitCodes.Usage,

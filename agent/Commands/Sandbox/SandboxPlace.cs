@@ -183,7 +183,7 @@ public sealed class SandboxPlace
     /// <summary>Like <see cref="Node"/>, but returns null if there is none.</summary>
     public SandboxNode? Find(string text)
     {
-        var place = NodeLink.PlaceIn(text);
+        var place = NodeUrl.PlaceIn(text);
         return Nodes.FirstOrDefault(n => place.Equals(n.Name, StringComparison.OrdinalIgnoreCase) || place.Split(':')[0] == n.Ip
             || place == n.Number.ToString(CultureInfo.InvariantCulture));
     }

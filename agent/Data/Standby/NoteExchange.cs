@@ -12,7 +12,7 @@ namespace MySqlHa.Standby;
 /// Sends a standby's status to its primary, and the application's password, the settings and the stop words the other way. It runs
 /// beside the steps, so that a slow bucket delays none of them.
 /// </summary>
-internal sealed class NoteExchange(IStandbyNode node, BackupKeeper backups, CancellationToken leads)
+internal sealed class NoteExchange(IStandbyNode node, BackupJobs backups, CancellationToken leads)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

@@ -8,7 +8,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Standby;
 
 /// <summary>Reads the turns and carries out the steps for standbys. A failure becomes the problem of the result.</summary>
-public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, StagedData staged)
+public sealed class StandbyRunner(IStandbyNode node, BackupJobs backups, StagedData staged)
     : IAsyncDisposable
 {
     private static readonly TimeSpan AppendTimeout = TimeSpan.FromSeconds(4);
@@ -20,7 +20,7 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
     /// <summary>The progress of the copy of the primary's data; null: this node restores none.</summary>
     public JobProgress? Job => _steps?.Job;
 
-    public Task<StandbyResult> ReadTurnAsync(string root, Turn? known, TimeSpan timeout) =>
+    public Task<StandbyResult> ReadPrimaryTermAsync(string root, PrimaryTerm? known, TimeSpan timeout) =>
         TurnAsync(limit => NewestAsync(backups.VaultOf(root), known, limit), timeout);
 
     /// <param name="leads">Cancelled before a demotion begins.</param>
@@ -28,12 +28,12 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
         LocalServer server,
         StandbyStep step,
         StandbyRecord record,
-        Turn turn,
+        PrimaryTerm turn,
         CancellationToken leads)
     {
         if (step == StandbyStep.Append)
         {
-            return await TurnAsync(limit => TurnLog.AppendAsync(backups.VaultOf(record.Root), turn, limit), AppendTimeout);
+            return await TurnAsync(limit => PrimaryTermLog.AppendAsync(backups.VaultOf(record.Root), turn, limit), AppendTimeout);
         }
 
         await _inUse.WaitAsync(leads);
@@ -115,17 +115,17 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
         }
     }
 
-    private async Task<Turn> NewestAsync(
-        BackupVault root, Turn? known, CancellationToken cancellation)
+    private async Task<PrimaryTerm> NewestAsync(
+        BackupVault root, PrimaryTerm? known, CancellationToken cancellation)
     {
         try
         {
-            return await TurnLog.NewestAsync(root, known, cancellation);
+            return await PrimaryTermLog.NewestAsync(root, known, cancellation);
         }
         catch (BackupDamagedException)
         {
-            var logged = node.Standby?.Turn ?? Turn.First(root.Cluster);
-            if (await TurnLog.DespiteDamageAsync(root, logged, cancellation) is { } turn)
+            var logged = node.Standby?.Turn ?? PrimaryTerm.First(root.Cluster);
+            if (await PrimaryTermLog.DespiteDamageAsync(root, logged, cancellation) is { } turn)
             {
                 return turn;
             }
@@ -136,7 +136,7 @@ public sealed class StandbyRunner(IStandbyNode node, BackupKeeper backups, Stage
 
     /// <summary>A call to a folder may hang for ever, so the limit does not rely on its cancellation.</summary>
     private async Task<StandbyResult> TurnAsync(
-        Func<CancellationToken, Task<Turn>> call, TimeSpan timeout)
+        Func<CancellationToken, Task<PrimaryTerm>> call, TimeSpan timeout)
     {
         var limit = ServerCalls.Within(timeout, node.AgentEnded);
         try

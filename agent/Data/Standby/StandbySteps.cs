@@ -22,7 +22,7 @@ internal sealed class StandbySteps : IAsyncDisposable
     private static readonly TimeSpan SettingsTimeout = TimeSpan.FromSeconds(3);
 
     private readonly IStandbyNode _node;
-    private readonly BackupKeeper _backups;
+    private readonly BackupJobs _backups;
     private readonly StagedData _staged;
     private readonly LocalServer _server;
     private readonly CancellationTokenSource _leads;
@@ -34,7 +34,7 @@ internal sealed class StandbySteps : IAsyncDisposable
 
     public StandbySteps(
         IStandbyNode node,
-        BackupKeeper backups,
+        BackupJobs backups,
         StagedData staged,
         LocalServer server,
         CancellationToken leads)
@@ -55,7 +55,7 @@ internal sealed class StandbySteps : IAsyncDisposable
 
     public JobProgress? Job => _copy?.Job;
 
-    public async Task<StandbyResult> RunAsync(StandbyStep step, StandbyRecord record, Turn turn) => step switch
+    public async Task<StandbyResult> RunAsync(StandbyStep step, StandbyRecord record, PrimaryTerm turn) => step switch
     {
         StandbyStep.Watch =>
             new StandbyResult { Progress = _notes.Watch(record), HasOldKey = turn.Key != _backups.VaultOf(record.Root).Key },

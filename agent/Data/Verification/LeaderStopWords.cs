@@ -9,7 +9,7 @@ namespace MySqlHa.Verification;
 
 /// <summary>Reads the stop words of each table that the leader's log defines. Thread-safe.</summary>
 /// <param name="numberings">Calls <see cref="Defined"/> for what it reads.</param>
-internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, NumberingWatch numberings) : ILeaderStopWords
+internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, NumberingJob numberings) : ILeaderStopWords
 {
     /// <summary>The archived log waits no longer for a table that is locked. Its words are then in a later object.</summary>
     private static readonly TimeSpan NewsPatience = TimeSpan.FromMilliseconds(500);

@@ -8,7 +8,7 @@ namespace MySqlHa.Verification;
 /// R29: what becomes of an <see cref="UnprovedTable"/>. A follower compares it with the leader's. A new leader has nobody to compare it
 /// with, so it sets the table aside before clients come in. A leader that holds the right ids puts it back.
 /// </summary>
-internal sealed class NumberedIds(IVerifiedNode node, LeaderLink link, NumberingWatch watch)
+internal sealed class NumberedIds(IVerifiedNode node, LeaderConnection link, NumberingJob watch)
 {
     private IEnumerable<UnprovedTable> InUse => watch.Unproved.Where(table => !table.IsAside);
 

@@ -11,7 +11,7 @@ namespace MySqlHa.Verification;
 /// Comparisons that operators request. One can take hours, so it runs beside the requests that ask for its progress. It is running, then
 /// done, and forgotten when nobody asks any more, which also ends it. It keeps its position through a repair or a change of leader.
 /// </summary>
-public sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, CheckLedger ledger, StopWordChecks stopWords)
+public sealed class RequestedComparisons(IVerifiedNode node, LeaderConnection link, CheckLedger ledger, StopWordChecks stopWords)
 {
     /// <summary>Each one reads on the leader too, usually without a rest.</summary>
     private const int MaxRunning = 4;

@@ -6,7 +6,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Verification;
 
 /// <summary>On a follower: compares all objects with the leader's, again and again, and altered tables at once.</summary>
-internal sealed class RowChecks(IVerifiedNode node, LeaderLink link, CheckLedger ledger, StopWordChecks stopWords)
+internal sealed class RowChecks(IVerifiedNode node, LeaderConnection link, CheckLedger ledger, StopWordChecks stopWords)
 {
     private readonly CheckPace _pace = new(node.CheckShare, TimeProvider.System);
     private long? _ended;

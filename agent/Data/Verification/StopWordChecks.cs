@@ -7,7 +7,7 @@ using MySqlHa.Tables;
 namespace MySqlHa.Verification;
 
 /// <summary>On a follower: finds full-text tables with other stop words than the leader's, and rebuilds them.</summary>
-public sealed class StopWordChecks(IVerifiedNode node, LeaderLink link)
+public sealed class StopWordChecks(IVerifiedNode node, LeaderConnection link)
 {
     /// <summary>The tables that statements have defined since their last check. After a restart, the pass finds them.</summary>
     private readonly ConcurrentDictionary<TableName, bool> _defined = new();

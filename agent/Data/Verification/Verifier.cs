@@ -20,9 +20,9 @@ public sealed class Verifier
 
     private readonly IVerifiedNode _node;
     private readonly CheckLedger _ledger;
-    private readonly LeaderLink _link;
+    private readonly LeaderConnection _link;
     private readonly AlteredTables _altered;
-    private readonly NumberingWatch _numberings;
+    private readonly NumberingJob _numberings;
     private readonly NumberedIds _ids;
     private readonly StopWordChecks _stopWords;
     private readonly LeaderStopWords _leaderWords;
@@ -32,12 +32,12 @@ public sealed class Verifier
     public Verifier(IVerifiedNode node)
     {
         _node = node;
-        _link = new LeaderLink(node);
+        _link = new LeaderConnection(node);
         _ledger =
             new CheckLedger(Path.Combine(node.StateDirectory, "checks.json"), node.ReportChecks);
         _altered = new AlteredTables(node, _ledger);
         _stopWords = new StopWordChecks(node, _link);
-        _numberings = new NumberingWatch(node, _ledger) { Defined = Defined };
+        _numberings = new NumberingJob(node, _ledger) { Defined = Defined };
         _leaderWords = new LeaderStopWords(node, _ledger, _numberings);
         _ids = new NumberedIds(node, _link, _numberings);
         _pages = new PageChecks(node, _ledger);
@@ -89,7 +89,7 @@ public sealed class Verifier
     public Task<Outcome<Nothing>> SetAsideAsync(CancellationToken cancellation) =>
         Outcomes.OfAsync(() => _ids.SetAsideAsync(cancellation), () => "setting tables aside");
 
-    /// <inheritdoc cref="NumberingWatch.HasNumbered"/>
+    /// <inheritdoc cref="NumberingJob.HasNumbered"/>
     public bool HasNumbered(GtidSet transaction) => _numberings.HasNumbered(transaction);
 
     /// <summary>After a start of mysqld: when this returns, the core has been told of the damage that mysqld reported.</summary>

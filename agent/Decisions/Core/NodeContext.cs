@@ -28,20 +28,20 @@ internal sealed class NodeContext : NodeState
         Drain = new ProxyDrain(this, Switchover, Clients);
         Routing = new ClientRouting(this, Ring, Switchover, Drain, Reboot);
         Link = new LinkDriver(this, Leases, Proposals, Audit, Drain);
-        Turns = new TurnWatch(this);
-        Standby = new StandbyDriver(this, Leases, Proposals, Audit, Turns);
+        PrimaryTerms = new PrimaryTermTracker(this);
+        Standby = new StandbyDriver(this, Leases, Proposals, Audit, PrimaryTerms);
         Steps = new MysqldSteps(this);
         Applier = new ApplierUnblocker(this, Steps);
         Settings = new SettingsReconciler(this);
         Binlogs = new BinlogPurger(this, Host);
-        Room = new RoomKeeper(this);
+        DiskPressure = new DiskPressure(this);
         Errants = new ErrantReconciler(this, Steps);
         Clones = new CloneCoordination(this, restored.Mysqld);
         Repairs = new DataRepairs(this, Host);
         Receiver = new ReceiverFailures(this);
         Reach = new ReplicationReachability(this);
         AccountHold = new AccountStatementHold(this, Switchover);
-        Results = new StepResults(this, Steps, Settings, Repairs, Turns, Errants);
+        Results = new StepResults(this, Steps, Settings, Repairs, PrimaryTerms, Errants);
         Reconciler = new MysqldReconciler(this);
         Transfer = new CommitTransfer(this, Reconciler, Steps, Results);
         Server = new ServerRequests(this, Audit, Link, Standby, Host, Results, AccountHold);
@@ -61,13 +61,13 @@ internal sealed class NodeContext : NodeState
             Ring, Greeter, Join, Log, Changes, Controller, Delegated, Leases, Epochs, Host, Busy,
 
             // What runs on mysqld beside the main step comes before the step that its role requires.
-            new MysqldProbe(this), Applier, Clients, Drain, Settings, Binlogs, Room, new CommitThrottle(this, Switchover), Errants,
-            Transfer, Switchover, Receiver, Clones, Turns, Reconciler, AccountHold, Standby, Link,
+            new MysqldProbe(this), Applier, Clients, Drain, Settings, Binlogs, DiskPressure, new CommitThrottle(this, Switchover), Errants,
+            Transfer, Switchover, Receiver, Clones, PrimaryTerms, Reconciler, AccountHold, Standby, Link,
             Operators, Reach, Reporter, Routing,
         ];
     }
 
-    /// <summary>In the order in which they advance. That order is behaviour: it decides the order of effects, messages and events.</summary>
+    /// <summary>In the order in which they advance, which decides the order of effects, messages and events.</summary>
     public ImmutableArray<NodePart> Parts { get; }
 
     public RingMembers Ring { get; }
@@ -100,7 +100,7 @@ internal sealed class NodeContext : NodeState
 
     public LinkDriver Link { get; }
 
-    public TurnWatch Turns { get; }
+    public PrimaryTermTracker PrimaryTerms { get; }
 
     public StandbyDriver Standby { get; }
 
@@ -112,7 +112,7 @@ internal sealed class NodeContext : NodeState
 
     public BinlogPurger Binlogs { get; }
 
-    public RoomKeeper Room { get; }
+    public DiskPressure DiskPressure { get; }
 
     public ErrantReconciler Errants { get; }
 

@@ -130,7 +130,7 @@ public sealed class NodeCore
                 _node.Mysqld.GaveSignOfLife(_node.Now);
                 break;
             case DiskFills:
-                _node.Room.DiskFills();
+                _node.DiskPressure.DiskFills();
                 break;
             case RoomNoted noted:
                 _node.Binlogs.Measured(noted);

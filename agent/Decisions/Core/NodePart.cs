@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Core;
 
-/// <summary>A part of a node that acts without being asked. <see cref="NodeCore"/> calls those in <see cref="NodeContext.Parts"/>.</summary>
+/// <summary>A part of a node that acts without an input. It has to be listed in <see cref="NodeContext.Parts"/>.</summary>
 internal abstract class NodePart
 {
     /// <summary>When the part needs a step, even if no input arrives.</summary>

@@ -8,11 +8,11 @@ namespace MySqlHa.Replication;
 // A leader's regular work on users' events and tables.
 public sealed partial class LocalServer
 {
-    public EventKeeper EventKeeper { get; } = new();
+    public EventReconciler EventReconciler { get; } = new();
 
-    /// <inheritdoc cref="EventKeeper.SettleAsync"/>
+    /// <inheritdoc cref="EventReconciler.SettleAsync"/>
     public Task<Outcome<int>> SettleEventsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, EventKeeper.SettleAsync, cancellation);
+        RunAsync(_slow, EventReconciler.SettleAsync, cancellation);
 
     /// <inheritdoc cref="RefusedTables.CountAsync"/>
     public Task<Outcome<(long Definitions, long Warnings)>> CountDefinitionsAsync(CancellationToken cancellation) =>

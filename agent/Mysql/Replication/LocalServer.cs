@@ -31,9 +31,9 @@ public sealed partial class LocalServer : IAsyncDisposable
     private readonly Probe _probe;
     private readonly Markers _markers;
     private readonly Cloning _cloning;
-    private readonly AccountKeeper _accounts;
+    private readonly AccountReconciler _accounts;
     private readonly EffectsLock _lock = new();
-    private readonly ReadLockWatch _readLocks = new();
+    private readonly ReadLockLimit _readLocks = new();
     private volatile bool _demotionHangs;
 
     public LocalServer(ServerAccess access)
@@ -52,7 +52,7 @@ public sealed partial class LocalServer : IAsyncDisposable
         var readers = new ChangeReaders();
         _markers = new Markers(access, readers);
         _cloning = new Cloning(access, _effects);
-        _accounts = new AccountKeeper(access, readers);
+        _accounts = new AccountReconciler(access, readers);
         AccountGate = new AccountGate(access);
     }
 
@@ -196,7 +196,7 @@ public sealed partial class LocalServer : IAsyncDisposable
     /// acknowledgement.
     /// </summary>
     public Task<Outcome<int>> EnableEventsAsync(CancellationToken cancellation) =>
-        RunAsync(_slow, connection => Leading.EnableEventsAsync(connection, EventKeeper), cancellation);
+        RunAsync(_slow, connection => Leading.EnableEventsAsync(connection, EventReconciler), cancellation);
 
     /// <summary>R12: commits a marker. Returns when it was acknowledged; several may be under way.</summary>
     public Task<Outcome<MarkerCommitted>> MarkerAsync(long epoch, CancellationToken cancellation) =>

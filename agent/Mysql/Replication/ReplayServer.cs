@@ -92,13 +92,13 @@ public sealed class ReplayServer(ServerAccess access, Func<ProcessWork> process,
     public Task<Outcome<ImmutableArray<string>>> SettleForStandbyAsync(IReadOnlyList<string> own, CancellationToken cancellation) =>
         Outcomes.RunAsync(_session, connection => RestoredData.SettleForStandbyAsync(connection, own), cancellation);
 
-    /// <inheritdoc cref="EventKeeper.LastChangeAsync"/>
+    /// <inheritdoc cref="EventReconciler.LastChangeAsync"/>
     public Task<Outcome<DateTimeOffset?>> LastEventChangeAsync(CancellationToken cancellation) =>
-        Outcomes.RunAsync(_session, EventKeeper.LastChangeAsync, cancellation);
+        Outcomes.RunAsync(_session, EventReconciler.LastChangeAsync, cancellation);
 
-    /// <inheritdoc cref="EventKeeper.ApplyAsync"/>
+    /// <inheritdoc cref="EventReconciler.ApplyAsync"/>
     public Task<Outcome<Nothing>> ApplyEventsAsync(IEnumerable<(GtidSet, EventStatement)> logged, CancellationToken cancellation) =>
-        Outcomes.RunAsync(_session, connection => EventKeeper.ApplyAsync(connection, logged), cancellation);
+        Outcomes.RunAsync(_session, connection => EventReconciler.ApplyAsync(connection, logged), cancellation);
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 

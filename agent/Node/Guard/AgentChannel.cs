@@ -13,7 +13,7 @@ internal sealed class AgentChannel : IDisposable
     private readonly LineFile _signs;
     private readonly BootAlarm _alarm;
     private readonly Socket _listener;
-    private GuardLink? _link;
+    private GuardConnection? _link;
     private bool _fileHasNews = true;
 
     public AgentChannel(string runDirectory)
@@ -21,7 +21,7 @@ internal sealed class AgentChannel : IDisposable
         _orders = GuardFiles.Orders(runDirectory);
         _signs = GuardFiles.Signs(runDirectory);
         _alarm = new BootAlarm(_orders.Path);
-        _listener = GuardLink.Listen(runDirectory);
+        _listener = GuardConnection.Listen(runDirectory);
     }
 
     /// <summary>The agent's newest line; null: there is no new one, or it is damaged.</summary>
@@ -30,7 +30,7 @@ internal sealed class AgentChannel : IDisposable
         if (_listener.Poll(0, SelectMode.SelectRead))
         {
             _link?.Dispose();
-            _link = GuardLink.Accept(_listener);
+            _link = GuardConnection.Accept(_listener);
         }
 
         return _link?.ReadNewest() ?? (_fileHasNews ? _orders.Read() : null);

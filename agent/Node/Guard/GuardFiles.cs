@@ -9,7 +9,7 @@ public static class GuardFiles
 
     public static LineFile Signs(string runDirectory) => new(Path.Combine(runDirectory, "guard.sign"));
 
-    /// <summary>The path by which this process reaches the socket of a <see cref="GuardLink"/>.</summary>
+    /// <summary>The path by which this process reaches the socket of a <see cref="GuardConnection"/>.</summary>
     internal static string Socket(string runDirectory) => SocketPath.ForUs(runDirectory, "guard.sock");
 
     /// <summary>Locked by the guard as long as it runs.</summary>

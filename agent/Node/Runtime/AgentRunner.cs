@@ -50,8 +50,8 @@ public static class AgentRunner
             var life = await RunNodeAsync(options, logger, stopping);
             while (life.DiskFull)
             {
-                NodeLog.WaitsForRoom(logger, options.Data);
-                await DiskWatch.WaitForSpaceAsync(options.Data, stopping);
+                NodeLog.WaitsForDiskSpace(logger, options.Data);
+                await DataDisk.WaitForSpaceAsync(options.Data, stopping);
                 NodeLog.HasRoom(logger, options.Data);
                 life = await RunNodeAsync(options, logger, stopping);
             }
@@ -103,18 +103,18 @@ public static class AgentRunner
         using var lease = new LeaseFile(Path.Combine(options.RunDirectory, "lease"));
         using var announced = new AnnouncedFile(Path.Combine(options.StateDirectory, "announced"));
         using var notes = new RestartNotes(lease, announced);
-        using var disk = new SyncWatch(Path.Combine(options.StateDirectory, "sync-probe"), options.Timing, logger);
+        using var disk = new DiskSpeedJob(Path.Combine(options.StateDirectory, "sync-probe"), options.Timing, logger);
         using var guard = new GuardClient(
             options.RunDirectory, Path.Combine(options.Data, "guard.log"), options.Guard == GuardOwner.Agent, options.Timing, logger);
         local = local.WithConfigured(options.Mysqld);
         var loop = new LoopPort(local);
-        var certificate = new CertificateKeeper(options, keys, loop.MembersNames);
+        var certificate = new NodeCertificate(options, keys, loop.MembersNames);
         await using var services = new NodeServices(options, self, loop, guard, certificate, logger);
         var (state, pid) = services.Find(local.ClusterId);
         await StartPorts.RequireFreeAsync(options, mysqldRuns: state == MysqldState.Running, kept, stopping);
         if (state == MysqldState.Absent)
         {
-            DiskWatch.RequireRoom(options.Data); // a node with data can make room by itself
+            DataDisk.RequireRoom(options.Data); // a node with data can make room by itself
         }
 
         // A running mysqld shows that its program works. Calling the program for its version would take a tenth of the lease.
@@ -173,8 +173,8 @@ public static class AgentRunner
         var living = RunLoopAsync(steps, logger, ends.Token);
         try
         {
-            var usage = new UsageWatch(options, services.Setup, services.Host, loop, history);
-            jobs.Start(guard.Job(loop), disk.Job(loop.PostOrWait), hosts.Job(), usage.Job());
+            var usage = new UsageJob(options, services.Setup, services.Host, loop, history);
+            jobs.Start(guard.Job(loop), disk.Define(loop.PostOrWait), hosts.Job(), usage.Define());
             jobs.Start(NodeJobs.All(options, services, certificate, proxies, loop, logger));
             var apiOptions = ApiOptionsOf(options, keys, certificate, loop) with
             {
@@ -188,8 +188,8 @@ public static class AgentRunner
             var clusterPort = new NodeClusterPort(loop, ring, options.Timing);
             await using var api = await ApiServer.StartAsync(apiOptions, clusterPort, logger, stopping);
             loop.Count(() => [new("requests_refused", api.Refused)]);
-            jobs.Start(new RingKeyWatch(options.RingKeyPath, keys, UseKeys, loop.PostOrWait).Job(), proxies.Job());
-            jobs.Start(new ProxyKeeper(options, self, certificate, proxies, () => loop.KnownView, loop.PostOrWait).Jobs());
+            jobs.Start(new RingKeyJob(options.RingKeyPath, keys, UseKeys, loop.PostOrWait).Define(), proxies.Job());
+            jobs.Start(new SessionProxyJob(options, self, certificate, proxies, () => loop.KnownView, loop.PostOrWait).Define());
             await using var publisher = EventPublisher.Start(
                 loop.History, () => loop.KnownView, WebhooksOf(options), TracesOf(options), logger);
             loop.Count(() => publisher?.Counters ?? []);
@@ -342,7 +342,7 @@ public static class AgentRunner
         options.Telemetry is { } telemetry ? new TraceTarget(telemetry.Traces, telemetry.Grpc, telemetry.Headers, Version) : null;
 
     private static ApiOptions ApiOptionsOf(
-        AgentOptions options, RingKeys keys, CertificateKeeper certificate, LoopPort loop) => new(options.HttpListen, options.Ports.Http)
+        AgentOptions options, RingKeys keys, NodeCertificate certificate, LoopPort loop) => new(options.HttpListen, options.Ports.Http)
         {
             Access = new AccessOptions
             {

@@ -37,7 +37,7 @@ internal static partial class NodeLog
     public static partial void CannotStart(ILogger logger, string why);
 
     [LoggerMessage(4009, LogLevel.Critical, "The disk of {Data} is full: this node is offline until space is freed; nothing is lost")]
-    public static partial void WaitsForRoom(ILogger logger, string data);
+    public static partial void WaitsForDiskSpace(ILogger logger, string data);
 
     [LoggerMessage(4010, LogLevel.Information, "The disk of {Data} has free space again: this node rejoins")]
     public static partial void HasRoom(ILogger logger, string data);

@@ -16,7 +16,7 @@ internal sealed class NodeServices : IAsyncDisposable
     private readonly LinkRunner _link;
     private readonly ILogger _logger;
 
-    public NodeServices(AgentOptions options, NodeId self, LoopPort loop, GuardClient guard, CertificateKeeper certificate, ILogger logger)
+    public NodeServices(AgentOptions options, NodeId self, LoopPort loop, GuardClient guard, NodeCertificate certificate, ILogger logger)
     {
         _options = options;
         _logger = logger;
@@ -29,11 +29,11 @@ internal sealed class NodeServices : IAsyncDisposable
         Verifier = new Verifier(Node);
         Node.HasNumbered = Verifier.HasNumbered;
         Node.StopWords = Verifier.LeaderWords;
-        Backups = new BackupKeeper(Node, () => Verifier.Requested.CompareAllAsync(self, Node.Life), logger);
+        Backups = new BackupJobs(Node, () => Verifier.Requested.CompareAllAsync(self, Node.Life), logger);
         _link = new LinkRunner(Node);
         Standby = new StandbyRunner(Node, Backups, Data.Staged);
         Reserve = new DiskReserve(options.Data, logger);
-        Notes = new NotesUpkeep(options.ClientFile, Setup, loop);
+        Notes = new NotesJob(options.ClientFile, Setup, loop);
         ClientAuthority = new ClientAuthority(Setup.Peers, () => loop.View, () => loop.Link);
         ProxyAnswers = new ProxyAnswers(options, self, Setup, Host, Notes);
         var server = new ServerEffects(options, self, Setup, Host, probe, loop, guard, Backups, Verifier, Reserve);
@@ -53,13 +53,13 @@ internal sealed class NodeServices : IAsyncDisposable
 
     public Verifier Verifier { get; }
 
-    public BackupKeeper Backups { get; }
+    public BackupJobs Backups { get; }
 
     public StandbyRunner Standby { get; }
 
     public DiskReserve Reserve { get; }
 
-    public NotesUpkeep Notes { get; }
+    public NotesJob Notes { get; }
 
     public ClientAuthority ClientAuthority { get; }
 

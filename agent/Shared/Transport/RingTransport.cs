@@ -14,7 +14,7 @@ namespace MySqlHa.Transport;
 /// </summary>
 public sealed class RingTransport : IAsyncDisposable
 {
-    private readonly ConcurrentDictionary<NodeId, Lazy<PeerLink>> _links = [];
+    private readonly ConcurrentDictionary<NodeId, Lazy<PeerConnection>> _links = [];
     private readonly ConcurrentDictionary<string, IPAddress?> _addresses = [];
     private readonly HostNames _names;
     private readonly CancellationTokenSource _stop = new();
@@ -124,7 +124,8 @@ public sealed class RingTransport : IAsyncDisposable
             return;
         }
 
-        _links.GetOrAdd(to, peer => new Lazy<PeerLink>(() => new PeerLink(peer, address, _context))).Value.Send(address, payload);
+        _links.GetOrAdd(to, peer => new Lazy<PeerConnection>(() => new PeerConnection(peer, address, _context)))
+            .Value.Send(address, payload);
     }
 
     /// <summary>

@@ -15,10 +15,10 @@ public sealed class DiskPartsTests
     [Fact]
     public void The_statement_that_fills_the_disk_is_ended_and_the_leader_gets_time()
     {
-        var pressure = new RoomKeeper(_node.State);
+        var pressure = new DiskPressure(_node.State);
         _node.BeginsNothing(pressure);
         pressure.DiskFills();
-        var search = _node.Begins<FindRoomUsers>(pressure);
+        var search = _node.Begins<FindDiskConsumers>(pressure);
         _node.BeginsNothing(pressure);
 
         _node.Answers(search, Filling);
@@ -32,9 +32,9 @@ public sealed class DiskPartsTests
     [Fact]
     public void Sessions_that_were_found_before_mysqld_ended_are_not_ended_on_the_next_one()
     {
-        var pressure = new RoomKeeper(_node.State);
+        var pressure = new DiskPressure(_node.State);
         pressure.DiskFills();
-        var search = _node.Begins<FindRoomUsers>(pressure);
+        var search = _node.Begins<FindDiskConsumers>(pressure);
 
         pressure.MysqldExited();
 

@@ -80,11 +80,11 @@ public sealed class FollowerPartsTests
     [Fact]
     public void A_term_counts_as_checked_only_for_a_while_after_it_was_read()
     {
-        var terms = new TurnWatch(_node.State);
-        var read = _node.Begins<ReadTurn>(terms);
+        var terms = new PrimaryTermTracker(_node.State);
+        var read = _node.Begins<ReadPrimaryTerm>(terms);
         Assert.False(terms.IsChecked);
 
-        _node.Answers(read, new StandbyResult { Turn = Turn.First("cluster") });
+        _node.Answers(read, new StandbyResult { Turn = PrimaryTerm.First("cluster") });
 
         Assert.True(terms.IsChecked);
         _node.Waits(TimeSpan.FromSeconds(5));

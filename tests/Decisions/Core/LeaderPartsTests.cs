@@ -88,7 +88,7 @@ public sealed class LeaderPartsTests
     [Fact]
     public void A_cluster_without_a_standby_refuses_a_promotion()
     {
-        var standby = new StandbyDriver(_node.State, _leases, _proposals, _audit, new TurnWatch(_node.State));
+        var standby = new StandbyDriver(_node.State, _leases, _proposals, _audit, new PrimaryTermTracker(_node.State));
         var promote = new StandbyRequest(0, StandbyAction.Promote);
 
         standby.Requested(Peer, new ForwardedRequest(5, promote), promote);
@@ -101,7 +101,7 @@ public sealed class LeaderPartsTests
     public void The_outcome_of_a_request_is_unknown_if_its_effect_fails()
     {
         var steps = new MysqldSteps(_node.State);
-        var terms = new TurnWatch(_node.State);
+        var terms = new PrimaryTermTracker(_node.State);
         var requests = new ServerRequests(
             _node.State, _audit, new LinkDriver(_node.State, _leases, _proposals, _audit, _drain),
             new StandbyDriver(_node.State, _leases, _proposals, _audit, terms), _host,

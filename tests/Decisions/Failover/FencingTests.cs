@@ -49,10 +49,10 @@ public sealed class FencingTests
     [InlineData(MysqldRole.Demoted, false)]
     public void A_mysqld_still_waiting_after_disk_space_is_freed_is_restarted_unless_it_has_writers(MysqldRole role, bool killed)
     {
-        var input = Input(role) with { WaitsForRoom = true };
+        var input = Input(role) with { WaitsForDiskSpace = true };
         var act = MysqldPolicy.Decide(input);
         Assert.Equal(killed, act is MysqldAction.Kill { Why.Code: "waits-for-room" });
-        Assert.NotEqual("waits-for-room", MysqldPolicy.Decide(input with { WaitsForRoom = false }).Why.Code);
+        Assert.NotEqual("waits-for-room", MysqldPolicy.Decide(input with { WaitsForDiskSpace = false }).Why.Code);
     }
 
     [Fact]

@@ -18,12 +18,12 @@ public sealed class PromotionRiskTests
     [InlineData(false, 60, null)] // the primary is silent, which has a question of its own
     public void A_risk_keeps_the_primary_open_unless_the_operator_accepts_it(bool accepts, int silentSeconds, string? refusal)
     {
-        var input = Input(new Turn(1, "a"), accepts) with { WallClock = Now.AddSeconds(silentSeconds) };
+        var input = Input(new PrimaryTerm(1, "a"), accepts) with { WallClock = Now.AddSeconds(silentSeconds) };
 
         var move = StandbyPolicy.After(input, StandbyStep.CatchUp, Result(new StandbyStatus("b") { Risk = "it lacks a setting" }));
 
         Assert.Equal(refusal, move.Answer?.Reason.Code);
-        Assert.Equal(refusal is null ? TurnStage.Asked : null, move.Turn?.Stage);
+        Assert.Equal(refusal is null ? PrimaryTermStage.Asked : null, move.Turn?.Stage);
     }
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class PromotionRiskTests
     [InlineData(null, "no way back", "has all commits of cluster a. When it was the standby, this was not in order: no way back")]
     public void Nothing_is_lost_only_if_rows_settings_and_the_way_back_are_in_order(string? risk, string? caveat, string ending)
     {
-        var released = new Turn(3, "a") { Stage = TurnStage.Released, Next = "b", Final = End.Transactions };
+        var released = new PrimaryTerm(3, "a") { Stage = PrimaryTermStage.Released, Next = "b", Final = End.Transactions };
         var input = Input(released, accepts: true);
         var drained = Result(new StandbyStatus("b") { Risk = risk, Caveat = caveat });
         var claimed = StandbyPolicy.After(input, StandbyStep.Drain, drained).Record!;
@@ -66,7 +66,7 @@ public sealed class PromotionRiskTests
 
         Assert.True(proof.IsAbout(record));
         Assert.False(proof.IsAbout(record with { Mark = GtidSet.Of(Server, 2) }));
-        Assert.False(proof.IsAbout(record with { Turn = new Turn(2, "c") }));
+        Assert.False(proof.IsAbout(record with { Turn = new PrimaryTerm(2, "c") }));
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class PromotionRiskTests
             IsExact = true,
             Inherited = common,
         };
-        var closed = Input(new Turn(4, "a") { Generation = 1, Promotion = promotion }, accepts: false) with { Call = null };
+        var closed = Input(new PrimaryTerm(4, "a") { Generation = 1, Promotion = promotion }, accepts: false) with { Call = null };
         closed = closed with { Record = closed.Record with { Phase = StandbyPhase.Closing, Position = null } };
         var counted = new StandbyResult { Own = End, Lost = new LostWrites(GtidSet.Empty) };
 
@@ -103,7 +103,7 @@ public sealed class PromotionRiskTests
     private static StandbyResult Result(StandbyStatus status) =>
         new() { Applied = End, Own = End, Progress = new StandbyProgress { Standbys = [status] } };
 
-    private static StandbyInput Input(Turn turn, bool accepts) =>
+    private static StandbyInput Input(PrimaryTerm turn, bool accepts) =>
         new(ClusterState.Empty with { ClusterId = "b" }, new StandbyRecord("a", StandbyPhase.Following, turn) { Position = End }, turn)
         {
             Executed = End.Transactions,

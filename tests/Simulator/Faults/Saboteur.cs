@@ -140,7 +140,8 @@ internal sealed class Saboteur(World world, CoreFaults faults)
 
     private void Reopen(SimNode node, NodeContext context, RunStandbyStep step)
     {
-        var open = step.Record with { Phase = StandbyPhase.Primary, Turn = context.Turns.Seen!, Revision = step.Record.Revision + 1 };
+        var seen = context.PrimaryTerms.Seen!;
+        var open = step.Record with { Phase = StandbyPhase.Primary, Turn = seen, Revision = step.Record.Revision + 1 };
         if (context.Raft?.Leader is { } controller)
         {
             context.Send(controller, new StandbyProposal(open));

@@ -98,7 +98,7 @@ internal static partial class SimEffects
     /// <summary>Maintenance effects on a running server.</summary>
     private static EffectResult Maintain(SimNode node, Effect effect)
     {
-        if (effect is FindRoomUsers find)
+        if (effect is FindDiskConsumers find)
         {
             return find.Returns(node.Space!.Use());
         }

@@ -11,7 +11,8 @@ internal static partial class SimEffects
 
     private static EffectResult ReadRelayLog(SimNode node, ReadRelayLog read)
     {
-        var found = node.Mysqld.Relay.Where(t => read.Wanted.Contains(t.Gtid)).TakeWhile(t => t.Size is null).Take(CommitsInOneMessage).ToList();
+        var found = node.Mysqld.Relay.Where(t => read.Wanted.Contains(t.Gtid)).TakeWhile(t => t.Size is null)
+            .Take(CommitsInOneMessage).ToList();
         return found.Count == 0
             ? Failed("the relay log lacks them, or the first is too large")
             : read.Returns(new RelayLogPiece(found.Aggregate(GtidSet.Empty, (all, t) => all.Union(t.Gtid)), [(byte)node.Number]));

@@ -212,7 +212,7 @@ internal static partial class SimEffects
                 var (refusal, lost) = mysqld.Follow(world.Node(follow.Leader.Id), follow.SemiSync, follow.ReportedFinalSet);
                 tell(follow.Returns(lost, Good(node) with { Failure = refusal is null ? null : Failed(refusal).Failure }));
                 break;
-            case RequireAcks or PurgeLogs or DelayCommits or FindRoomUsers or EndClients:
+            case RequireAcks or PurgeLogs or DelayCommits or FindDiskConsumers or EndClients:
                 tell(Maintain(node, effect));
                 break;
             case DropRelayLog or DiscardData or RepairTables:

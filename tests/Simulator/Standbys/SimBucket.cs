@@ -5,12 +5,12 @@ namespace MySqlHa.Tests.Simulator;
 /// <summary>All that a primary and its standbys share: the turns, and each cluster's backups.</summary>
 internal sealed class SimBucket
 {
-    private readonly SortedList<long, Turn> _turns = [];
+    private readonly SortedList<long, PrimaryTerm> _turns = [];
 
     public List<SimRegion> Regions { get; } = [];
     public StandbyCheckers Checkers => field ??= new StandbyCheckers(this);
     public World First => Regions[0].World;
-    public Turn Newest => _turns.Count > 0 ? _turns.Values[^1] : Turn.First(Regions[0].Id);
+    public PrimaryTerm Newest => _turns.Count > 0 ? _turns.Values[^1] : PrimaryTerm.First(Regions[0].Id);
 
     /// <summary>When the newest turn last began to name another cluster.</summary>
     public Instant ChangedAt { get; private set; } = Instant.Zero;
@@ -42,7 +42,7 @@ internal sealed class SimBucket
     public bool EverNamed(SimRegion region) => region.Number == 0 || _turns.Values.Any(turn => turn.Primary == region.Id);
 
     /// <summary>Returns the turn that has this one's number afterwards.</summary>
-    public Turn Append(Turn turn)
+    public PrimaryTerm Append(PrimaryTerm turn)
     {
         var before = Newest.Primary;
         if (_turns.TryAdd(turn.Number, turn))
@@ -54,7 +54,7 @@ internal sealed class SimBucket
         return _turns[turn.Number];
     }
 
-    public Turn NewestAfter(Turn? known) => known is not null && !_turns.ContainsKey(known.Number + 1) ? known : Newest;
+    public PrimaryTerm NewestAfter(PrimaryTerm? known) => known is not null && !_turns.ContainsKey(known.Number + 1) ? known : Newest;
 
     /// <summary>Runs the action when a step next reaches the point.</summary>
     public void Once(string point, Action<SimNode> action) => AtPoint = (node, reached) =>

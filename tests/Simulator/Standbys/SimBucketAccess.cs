@@ -44,7 +44,7 @@ internal sealed class SimBucketAccess(World world)
             world.After(world.Random.Next(15_000_000), () => serve());
         }
 
-        var end = world.Now + (isLate || world.Random.Next(2) == 0 ? ReadTurn.Timeout : Delay());
+        var end = world.Now + (isLate || world.Random.Next(2) == 0 ? ReadPrimaryTerm.Timeout : Delay());
         FailedAt = Instant.Later(FailedAt ?? end, end);
         Reply(end, null);
     }

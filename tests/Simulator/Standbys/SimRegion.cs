@@ -92,13 +92,13 @@ internal sealed class SimRegion(SimBucket bucket, World world)
     /// <summary>False: the effect has nothing to do with standbys.</summary>
     public bool TryRun(SimNode node, Effect effect)
     {
-        void Reply(Turn? turn) => node.Step(new EffectDone(
+        void Reply(PrimaryTerm? turn) => node.Step(new EffectDone(
             effect.Id,
             ((IEffect<StandbyResult>)effect).Returns(new StandbyResult { Turn = turn, Problem = turn is null ? NoAnswer : null })));
 
         switch (effect)
         {
-            case ReadTurn read:
+            case ReadPrimaryTerm read:
                 Access.Request(node, () => bucket.NewestAfter(read.Known), Reply);
                 return true;
             case RunStandbyStep { Step: StandbyStep.Append } step:

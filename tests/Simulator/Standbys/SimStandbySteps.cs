@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Simulator;
 /// <summary>
 /// The steps of one leader beside one primary, as in <c>StandbySteps</c>. Each yields the names of the points at which time passes.
 /// </summary>
-internal sealed class SimStandbySteps(SimRegion region, SimNode node, Turn turn)
+internal sealed class SimStandbySteps(SimRegion region, SimNode node, PrimaryTerm turn)
 {
     private readonly (long Agent, long Mysqld) _lives = (node.AgentLife, node.Mysqld.Life);
     private StandbyResult _result = new();
@@ -30,7 +30,7 @@ internal sealed class SimStandbySteps(SimRegion region, SimNode node, Turn turn)
     /// <summary>A primary sends it when it knows of the standby.</summary>
     private InheritedLogin? Login => region.Bucket.RegionOf(turn.Primary).Record is null ? null : new InheritedLogin("", "sealed");
 
-    public bool AreFor(Turn other) => !IsOver && (other.Generation, other.Primary) == (turn.Generation, turn.Primary);
+    public bool AreFor(PrimaryTerm other) => !IsOver && (other.Generation, other.Primary) == (turn.Generation, turn.Primary);
 
     public void Run(RunStandbyStep step)
     {

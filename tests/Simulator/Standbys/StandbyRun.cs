@@ -71,7 +71,7 @@ internal static class StandbyRun
         var restless = bucket.Regions.Find(region => region.Record?.Turn.Generation != turn.Generation
             || (region.HasTurn ? region.Writable is null : !region.Follows));
         return restless is not null ? $"{restless.Name} is {restless.Record?.Phase}, and turn {turn.Number} names {turn.Primary}"
-            : turn.Stage != TurnStage.Open ? $"the turn is {turn.Stage}"
+            : turn.Stage != PrimaryTermStage.Open ? $"the turn is {turn.Stage}"
             : null;
     }
 

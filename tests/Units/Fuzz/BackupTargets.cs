@@ -17,7 +17,7 @@ internal static class BackupTargets
     public static readonly IReadOnlyList<FuzzTarget> All =
     [
         Keys(), Objects(), Manifests(), Logs(), Proofs(), Rows(), Documents(), Points(),
-        StoredJson("turns", StandbySamples.Turn, BackupJson.Default.Turn),
+        StoredJson("turns", StandbySamples.Turn, BackupJson.Default.PrimaryTerm),
         StoredJson("notes of clusters", StandbySamples.Note, BackupJson.Default.ClusterNote),
     ];
 

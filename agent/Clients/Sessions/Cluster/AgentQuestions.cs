@@ -4,7 +4,7 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>What a proxy asks the agents, because its clients' accounts may not read it, or clients would notice. Thread-safe.</summary>
-internal sealed class AgentQuestions(ClusterWatch cluster)
+internal sealed class AgentQuestions(ClusterTracker cluster)
 {
     /// <summary>For answers that a command can do without.</summary>
     private static readonly TimeSpan Brief = TimeSpan.FromSeconds(1);
@@ -16,7 +16,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
 
     private readonly SharedQuery<bool> _listing = new();
     private readonly SharedQuery<bool> _indexing = new();
-    private readonly SourceCodeWatch _source = new();
+    private readonly SourceCodeTracker _source = new();
 
     /// <summary>The transactions that <see cref="Code"/> includes. Null: the agent has not said.</summary>
     private GtidSet? _codeAsOf = GtidSet.Empty;
@@ -61,7 +61,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         AskAnyAsync(new ProxyMessage { Suspect = suspect }, answer => answer.IsNoted == true ? answer : null);
 
     /// <summary>R19: waits for the leader of a later, established epoch, and asks it about a lost connection.</summary>
-    public async Task<CommitOutcome> OutcomeAsync(ServerLink lost, long mark, Instant deadline)
+    public async Task<CommitOutcome> OutcomeAsync(BackendConnection lost, long mark, Instant deadline)
     {
         var epoch = SessionTerms.EpochOf(lost.Term);
         while (Clock.Now < deadline && SessionTerms.StayInCluster(lost.Term, cluster.Gate.Term))
@@ -86,7 +86,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     }
 
     /// <summary>R19: advances the mark past all commits of a connection. False: its server's agent did not answer.</summary>
-    public async Task<bool> ReadMarkAsync(ServerLink link)
+    public async Task<bool> ReadMarkAsync(BackendConnection link)
     {
         var answer = await AskLeaderAsync(new ProxyMessage { Executed = true }, Brief);
         if (answer is not { Executed: { } executed } || cluster.Gate.Term != link.Term)
@@ -127,7 +127,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     /// Waits until <see cref="Code"/> has all that exists now on this connection's server. False: its agent has not told in time. Throws
     /// <see cref="WireEndedException"/> if that server no longer leads.
     /// </summary>
-    public async Task<bool> RenewCodeAsync(ServerLink link)
+    public async Task<bool> RenewCodeAsync(BackendConnection link)
     {
         for (var asked = Clock.Now; Clock.Now - asked < Patient; await Task.Delay(AskAgainAfter))
         {
@@ -159,7 +159,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     }
 
     /// <summary>Null: no leader can tell yet what was committed in this term.</summary>
-    private AgentLink? EstablishedLeaderAfter(long term)
+    private AgentConnection? EstablishedLeaderAfter(long term)
     {
         var leader = cluster.LinkOf(cluster.Gate.Leader);
         if (leader is not { Notice.Route: { Established: true } route })

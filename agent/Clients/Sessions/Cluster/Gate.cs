@@ -27,4 +27,4 @@ internal sealed record Gate(
 
 /// <summary>A step of R20 that the leader's agent has asked for.</summary>
 internal sealed record Drain(
-    AgentLink Agent, long Round, DrainStep Step, DrainWait Wait, RouteTarget? Next);
+    AgentConnection Agent, long Round, DrainStep Step, DrainWait Wait, RouteTarget? Next);

@@ -33,7 +33,7 @@ internal sealed class FreeLinks
 
     /// <summary>Counts a login. Null: it needs a new connection.</summary>
     /// <param name="kind">Equal for logins with the same leader, name, password and capabilities.</param>
-    public ServerLink? Take(string kind)
+    public BackendConnection? Take(string kind)
     {
         lock (_lock)
         {
@@ -59,7 +59,7 @@ internal sealed class FreeLinks
     }
 
     /// <summary>Closes the connection unless a login takes it soon.</summary>
-    public async Task KeepAsync(string kind, ServerLink link)
+    public async Task KeepAsync(string kind, BackendConnection link)
     {
         link.Wire.Wakeup = new Wakeup();
         var free = new Free(kind, link);
@@ -83,10 +83,10 @@ internal sealed class FreeLinks
     }
 
     /// <summary>Not a record, because each time that a connection is free has its own end.</summary>
-    private sealed class Free(string kind, ServerLink link)
+    private sealed class Free(string kind, BackendConnection link)
     {
         public string Kind => kind;
 
-        public ServerLink Link => link;
+        public BackendConnection Link => link;
     }
 }

@@ -20,7 +20,7 @@ public static class ProxyProcess
     /// <summary>Lets short transactions end, without a long one delaying the exit.</summary>
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Longer than one attempt of an <see cref="AgentLink"/>, so that the first one has a result.</summary>
+    /// <summary>Longer than one attempt of an <see cref="AgentConnection"/>, so that the first one has a result.</summary>
     private static readonly TimeSpan FirstContact = TimeSpan.FromSeconds(5);
 
     /// <summary>A node's proxy without clients and agents ends after this time. Its agent starts a new one when it returns.</summary>

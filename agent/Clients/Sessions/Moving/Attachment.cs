@@ -24,7 +24,7 @@ internal sealed class Attachment : IDisposable
     private readonly SessionProxy _proxy;
     private readonly Wire _client;
     private readonly MoveCheck _check;
-    private volatile ServerLink? _link;
+    private volatile BackendConnection? _link;
     private TaskCompletionSource? _wanted;
     private Instant _activeAt = Clock.Now;
     private long _term;
@@ -52,7 +52,7 @@ internal sealed class Attachment : IDisposable
     public SessionState State { get; set; } = new();
 
     /// <summary>Null: the session has no server at the moment.</summary>
-    public ServerLink? Link => _link;
+    public BackendConnection? Link => _link;
 
     /// <summary>See <see cref="LostCommand.Judge"/>.</summary>
     public bool MarkIsCurrent { get; set; } = true;
@@ -223,7 +223,7 @@ internal sealed class Attachment : IDisposable
     }
 
     /// <summary>Leaves a server that has become read-only without a drain. False: it is writable.</summary>
-    public async Task<bool> LeaveReadOnlyAsync(ServerLink link)
+    public async Task<bool> LeaveReadOnlyAsync(BackendConnection link)
     {
         try
         {
@@ -279,10 +279,10 @@ internal sealed class Attachment : IDisposable
     }
 
     /// <summary>A server sends nothing between commands, unless it is closing the connection.</summary>
-    public bool IsLost(ServerLink link, Gate gate) =>
+    public bool IsLost(BackendConnection link, Gate gate) =>
         link.Wire.Has(1) || link.Wire.HasEnded || !gate.LeadsTo(link.Target) || Locks.JobLostOne;
 
-    private bool MustAbort(ServerLink link)
+    private bool MustAbort(BackendConnection link)
     {
         var guardsLocks = Locks.Copy is not null && !Locks.JobLostOne;
         return Locks.StopCommand || (!_proxy.Cluster.Gate.LeadsTo(link.Target) && !guardsLocks);
@@ -315,7 +315,7 @@ internal sealed class Attachment : IDisposable
         _link is { } kept ? KeepServerAsync(kept, gate) : ConnectAsync(gate);
 
     /// <summary>The same server leads a new term.</summary>
-    private async Task KeepServerAsync(ServerLink kept, Gate gate)
+    private async Task KeepServerAsync(BackendConnection kept, Gate gate)
     {
         kept.Term = gate.Term;
         if (State.CanBeRead)
@@ -334,7 +334,7 @@ internal sealed class Attachment : IDisposable
         var copy = Locks.Copy;
         var news = _proxy.Cluster.News;
         var mayLogIn = !moves || await _check.VerifyAsync(gate);
-        ServerLink? link = null;
+        BackendConnection? link = null;
         if (mayLogIn)
         {
             link = await Login.AttachAsync(gate, State, holdsLocks: copy is not null);
@@ -377,7 +377,7 @@ internal sealed class Attachment : IDisposable
         _ = Interlocked.Exchange(ref _wanted, null)?.TrySetResult();
     }
 
-    private void Detach(ServerLink link)
+    private void Detach(BackendConnection link)
     {
         _check.RequireKnownState();
         _link = null;

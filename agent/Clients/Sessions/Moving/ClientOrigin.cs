@@ -21,7 +21,7 @@ internal static class ClientOrigin
     }
 
     /// <summary>Throws if the server would refuse the client from its own address, or without TLS. False: no agent can tell now.</summary>
-    public static async Task<bool> AdmitAsync(SessionProxy proxy, Wire client, string user, ServerLink link, IPAddress proxyAddress)
+    public static async Task<bool> AdmitAsync(SessionProxy proxy, Wire client, string user, BackendConnection link, IPAddress proxyAddress)
     {
         var isSecure = IsSecure(client, proxy.Options);
         var from = ClientAddress.Direct(client.Remote, link.Wire.Remote!, proxyAddress);

@@ -15,7 +15,7 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
     /// <summary>False: the command is settled, and must not be sent.</summary>
     /// <param name="index">The stored code that was known before the command waited.</param>
     public async ValueTask<bool> PrepareAsync(
-        ServerLink link, ClientCommand command, CodeIndex index)
+        BackendConnection link, ClientCommand command, CodeIndex index)
     {
         if (command.OnlyOn is { } meant && meant != link)
         {
@@ -121,7 +121,7 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
     }
 
     /// <summary>Answers a command that must not be sent again. Its transaction is lost, so that no other part of it commits.</summary>
-    public async Task RefuseAsync(ServerLink link, ClientCommand command, SqlError refusal)
+    public async Task RefuseAsync(BackendConnection link, ClientCommand command, SqlError refusal)
     {
         // The cause may be a read that the proxy was repeating.
         attachment.OwesReads = false;
@@ -159,7 +159,7 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
         return !attachment.MarkIsCurrent && usuallyCommits && State.Obstacle is null;
     }
 
-    private async Task ResetAsync(ServerLink link)
+    private async Task ResetAsync(BackendConnection link)
     {
         link.Add(CommandCode.ResetConnection);
         link.Add($"SET {SessionState.TrackersOn}");
@@ -172,7 +172,7 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
         attachment.WriteOk();
     }
 
-    private async Task ContinueTransactionAsync(ServerLink link, ClientCommand command)
+    private async Task ContinueTransactionAsync(BackendConnection link, ClientCommand command)
     {
         attachment.OwesReads = false;
         if (command.IsCommitOrRollback || command.Code == CommandCode.ResetConnection)
@@ -184,7 +184,7 @@ internal sealed class CommandPreparer(SessionProxy proxy, Wire client, Attachmen
     }
 
     /// <summary>The schema may exist again. Without it the server refuses its tables, but would say NULL for its name.</summary>
-    private async Task<SqlError?> SelectSchemaAsync(ServerLink link, ClientCommand command)
+    private async Task<SqlError?> SelectSchemaAsync(BackendConnection link, ClientCommand command)
     {
         var context = State.Context;
         if (command.Has(SqlTraits.ReadsDiagnostics) && !command.Has(SqlTraits.ReadsSchemaName))

@@ -164,7 +164,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         client.Output.Sequence = sequence;
     }
 
-    private Answer Begin(ServerLink link, ClientCommand command)
+    private Answer Begin(BackendConnection link, ClientCommand command)
     {
         link.Wire.Output.Sequence = 0;
         var answer = new Answer(command.Code, State, Capabilities, client.Output)
@@ -179,7 +179,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     }
 
     /// <summary>False: the error only says that this server no longer leads, and nothing was done.</summary>
-    private async Task<bool> ErrorStandsAsync(ServerLink link, ClientCommand command, Answer answer)
+    private async Task<bool> ErrorStandsAsync(BackendConnection link, ClientCommand command, Answer answer)
     {
         if (answer.Error!.SaysReadOnly && !proxy.Cluster.Gate.ReadOnly)
         {
@@ -232,7 +232,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     }
 
     private void Finish(
-        ServerLink link, ClientCommand command, Answer answer, bool wasInTransaction, bool recorded)
+        BackendConnection link, ClientCommand command, Answer answer, bool wasInTransaction, bool recorded)
     {
         var failed = answer.Error is not null;
         UpdateMark(link, command, wasInTransaction, failed);
@@ -262,7 +262,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     }
 
     private void UpdateMark(
-        ServerLink link, ClientCommand command, bool wasInTransaction, bool failed)
+        BackendConnection link, ClientCommand command, bool wasInTransaction, bool failed)
     {
         link.Server.Committed(State.Committed ?? 0);
         if (State.Committed is null)
@@ -276,7 +276,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             && !LostCommand.Rules.OutdatesMark(command.Kind, wasInTransaction, failed);
     }
 
-    private void KeepPrepared(ServerLink link, ClientCommand command, uint serverId, int parameters)
+    private void KeepPrepared(BackendConnection link, ClientCommand command, uint serverId, int parameters)
     {
         var context = State.Context;
         var facts = SqlFacts.Of(command.Payload.Span[1..], State.Dialect, context.Schema);
@@ -288,7 +288,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         State.Statements[_lastStatement] = prepared;
     }
 
-    private void KeepOption(ServerLink link, bool allowsSeveralStatements)
+    private void KeepOption(BackendConnection link, bool allowsSeveralStatements)
     {
         link.AllowsSeveralStatements = allowsSeveralStatements;
         var capabilities = allowsSeveralStatements
@@ -298,7 +298,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     }
 
     /// <summary>The client's choice of trackers may have hidden the other assignments of its statement, so these are read.</summary>
-    private async Task RestoreTrackersAsync(ServerLink link, SqlFacts facts)
+    private async Task RestoreTrackersAsync(BackendConnection link, SqlFacts facts)
     {
         var context = State.Context;
         var areAllRead = facts.SystemVariables.Except(SystemVariables.OfRoutines)

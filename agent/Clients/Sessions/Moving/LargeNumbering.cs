@@ -19,7 +19,7 @@ internal static class LargeNumbering
         command.RunsSql && (command.Kind == CommandKind.ImplicitCommit || command.Facts.HasSeveralStatements);
 
     /// <summary>Null: the command may run.</summary>
-    public static async Task<SqlError?> RefuseAsync(ServerLink link, ClientCommand command, string schema)
+    public static async Task<SqlError?> RefuseAsync(BackendConnection link, ClientCommand command, string schema)
     {
         foreach (var table in NumberedBy(command, schema))
         {
@@ -42,7 +42,7 @@ internal static class LargeNumbering
     }
 
     /// <summary>If the session may not read the table or its description, the server decides about the statement.</summary>
-    private static async Task<bool> IsLargeWithoutKeyAsync(ServerLink link, TableName table)
+    private static async Task<bool> IsLargeWithoutKeyAsync(BackendConnection link, TableName table)
     {
         var named = $"TABLE_SCHEMA = {Text(table.Schema)} AND TABLE_NAME = {Text(table.Name)}";
         var hasKey = $"EXISTS (SELECT 1 FROM information_schema.STATISTICS WHERE {named} AND NON_UNIQUE = 0"
@@ -61,7 +61,8 @@ internal static class LargeNumbering
             return false;
         }
 
-        async Task<bool> HoldsAsync(string condition) => (await link.Add(ServerLink.Select($"({condition})")).RunAsync()).Text(0) == "1";
+        async Task<bool> HoldsAsync(string condition) =>
+            (await link.Add(BackendConnection.Select($"({condition})")).RunAsync()).Text(0) == "1";
     }
 
     private static string Text(string text) => $"_utf8mb3 x'{Convert.ToHexString(System.Text.Encoding.UTF8.GetBytes(text))}'";

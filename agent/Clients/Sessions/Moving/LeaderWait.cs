@@ -10,7 +10,7 @@ internal sealed class LeaderWait(SessionProxy proxy, Wire client, Attachment att
 
     /// <summary>Waits until a command may be sent, and returns its connection.</summary>
     /// <param name="command">Null: the first login.</param>
-    public ValueTask<ServerLink> ReadyAsync(ClientCommand? command, Instant deadline)
+    public ValueTask<BackendConnection> ReadyAsync(ClientCommand? command, Instant deadline)
     {
         if (attachment.Link is { } link && IsReady(link))
         {
@@ -21,7 +21,7 @@ internal sealed class LeaderWait(SessionProxy proxy, Wire client, Attachment att
     }
 
     /// <summary>Whether the server of an ended connection still leads, and lets the session in.</summary>
-    public async Task<bool> StillServesAsync(ServerLink link)
+    public async Task<bool> StillServesAsync(BackendConnection link)
     {
         var gate = proxy.Cluster.Gate;
         if (gate.Term != link.Term || gate.Closing.IsCancellationRequested)
@@ -33,7 +33,7 @@ internal sealed class LeaderWait(SessionProxy proxy, Wire client, Attachment att
         return probe is not null;
     }
 
-    private bool IsReady(ServerLink link)
+    private bool IsReady(BackendConnection link)
     {
         var gate = proxy.Cluster.Gate;
         var leaderServes = gate is { Drain: null, IsOpen: true } && gate.Term == link.Term;
@@ -45,7 +45,7 @@ internal sealed class LeaderWait(SessionProxy proxy, Wire client, Attachment att
         return !attachment.AwaitsJob() && !attachment.IsLost(link, gate);
     }
 
-    private async Task<ServerLink> WaitAsync(ClientCommand? command, Instant deadline)
+    private async Task<BackendConnection> WaitAsync(ClientCommand? command, Instant deadline)
     {
         while (true)
         {

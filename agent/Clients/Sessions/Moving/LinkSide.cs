@@ -13,9 +13,9 @@ internal sealed record LinkSide(bool IsSource, string Roles, string SystemZone)
     public static readonly string SystemZoneQuery = OffsetsOf($"'{OfSystem}'");
 
     /// <summary>Changes the session's state so that it means the same on the other side, where it has just logged in.</summary>
-    public async Task<LinkSide> CrossAsync(ServerLink link, SessionState state)
+    public async Task<LinkSide> CrossAsync(BackendConnection link, SessionState state)
     {
-        var query = ServerLink.Select(
+        var query = BackendConnection.Select(
             "CURRENT_ROLE()", SystemZoneQuery, "@@time_zone", OffsetsOf("@@time_zone"));
         var result = await link.Add(query).RunAsync();
         var next = new LinkSide(!IsSource, result.Text(0), result.Text(1));

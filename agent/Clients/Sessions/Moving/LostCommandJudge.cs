@@ -7,7 +7,7 @@ namespace MySqlHa.Sessions;
 /// <param name="Mark">See <see cref="OutcomeQuestion.Mark"/>.</param>
 /// <param name="Enclosed">See <see cref="SessionState.Encloses"/>.</param>
 /// <param name="Deadline">How long it waits for the next leader.</param>
-internal sealed record LostAttempt(ServerLink Link, ClientCommand Command, Answer Answer, long Mark, bool Enclosed, Instant Deadline)
+internal sealed record LostAttempt(BackendConnection Link, ClientCommand Command, Answer Answer, long Mark, bool Enclosed, Instant Deadline)
 {
     /// <summary>It has had an effect that no log shows.</summary>
     public bool IsCut => Answer.HasEffect || Command.Facts.Has(SqlTraits.Kills);

@@ -29,7 +29,7 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
     }
 
     /// <summary>Null: the command may run. Throws <see cref="SessionClosedException"/>.</summary>
-    public async Task<SqlError?> RefuseAsync(ServerLink link, ClientCommand command)
+    public async Task<SqlError?> RefuseAsync(BackendConnection link, ClientCommand command)
     {
         if (NeedsPresentCode(command))
         {
@@ -78,7 +78,7 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
         return !lacksOnlyExpiredValue || Clock.Now - agents.CodeAt > OldIndex;
     }
 
-    private async Task<bool> HasInsertIdAsync(ServerLink link, ClientCommand command)
+    private async Task<bool> HasInsertIdAsync(BackendConnection link, ClientCommand command)
     {
         var values = State.Values;
         List<InsertTarget> sources =
@@ -116,7 +116,7 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
     private async Task<bool> AllGenerateIdsAsync(List<InsertTarget> inserts) =>
         attachment.Obstacle is null && await agents.GenerateIdsAsync(inserts);
 
-    private async Task<bool> HasDiagnosticsAsync(ServerLink link, ClientCommand command)
+    private async Task<bool> HasDiagnosticsAsync(BackendConnection link, ClientCommand command)
     {
         var last = State.Last;
         var lacksOnlyFoundRows = (command.Traits & last.Lost) == SqlTraits.ReadsFoundRows;

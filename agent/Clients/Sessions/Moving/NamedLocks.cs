@@ -24,7 +24,7 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
     /// <summary>As long as the longest hold.</summary>
     private static readonly TimeSpan CopyTimeout = 2 * SessionProxy.Heartbeat;
 
-    private volatile ServerLink? _copy;
+    private volatile BackendConnection? _copy;
     private volatile bool _jobLostOne;
     private volatile bool _commandMayFinish;
     private bool _areLost;
@@ -32,7 +32,7 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
     private Instant? _movedAt;
 
     /// <summary>The connection to the next leader that holds them all; null: none. Any thread may read it.</summary>
-    public ServerLink? Copy => _copy;
+    public BackendConnection? Copy => _copy;
 
     /// <summary>They could not be copied in the present switchover.</summary>
     public bool AreStuck { get; set; }
@@ -130,7 +130,7 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
     }
 
     /// <summary>False: they cannot move.</summary>
-    public async Task<bool> CopyAsync(ServerLink link, SessionState state, ServerLink? next)
+    public async Task<bool> CopyAsync(BackendConnection link, SessionState state, BackendConnection? next)
     {
         if (next is null || state.Hidden.LockNames is not { Length: <= SqlFacts.MostNames } names)
         {
@@ -182,20 +182,20 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
     }
 
     private static async Task<bool> TakeAsync(
-        ServerLink link, IEnumerable<string> names, int seconds)
+        BackendConnection link, IEnumerable<string> names, int seconds)
     {
         var all = string.Join(" AND ", names.Select(name => $"GET_LOCK({name}, {seconds})"));
-        var result = await link.Add(ServerLink.Select($"({all})")).RunAsync();
+        var result = await link.Add(BackendConnection.Select($"({all})")).RunAsync();
         return result.Text(0) == "1";
     }
 
     /// <summary>
     /// How often the session holds a lock. MySQL tells that only by releasing it, so the lock is free for an instant within one statement.
     /// </summary>
-    private static async Task<int> CountAsync(ServerLink link, string name)
+    private static async Task<int> CountAsync(BackendConnection link, string name)
     {
         const string StillHeld = "2", TakenAgain = "1";
-        var release = ServerLink.Select(
+        var release = BackendConnection.Select(
             $"IF(RELEASE_LOCK({name}), IF(IS_USED_LOCK({name}) <=> CONNECTION_ID(), {StillHeld}, GET_LOCK({name}, 0)), 0)");
         var count = 0;
         string answer;

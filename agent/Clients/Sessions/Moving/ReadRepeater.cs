@@ -6,7 +6,7 @@ namespace MySqlHa.Sessions;
 internal static class ReadRepeater
 {
     /// <summary>Continues a transaction that has only read. If any rows differ, it is lost.</summary>
-    public static async Task RepeatTransactionAsync(ServerLink link, SessionState state)
+    public static async Task RepeatTransactionAsync(BackendConnection link, SessionState state)
     {
         foreach (var (read, digest) in state.Reads.All)
         {
@@ -27,7 +27,7 @@ internal static class ReadRepeater
     }
 
     /// <summary>The session's transaction is lost, although the new server may have begun it again.</summary>
-    public static async Task GiveUpTransactionAsync(ServerLink link, SessionState state)
+    public static async Task GiveUpTransactionAsync(BackendConnection link, SessionState state)
     {
         state.LoseTransaction();
         _ = await link.Add("ROLLBACK AND NO CHAIN NO RELEASE").RunAsync();
@@ -35,7 +35,7 @@ internal static class ReadRepeater
 
     /// <summary>Discards the answer. False: it has failed.</summary>
     public static async Task<bool> RepeatAsync(
-        ServerLink link, SessionState state, ClientCommand read, RepeatableReads? reads)
+        BackendConnection link, SessionState state, ClientCommand read, RepeatableReads? reads)
     {
         link.Sent = new SentCommand(read, Clock.Now);
         var isRepeated = await RunAsync(link, state, read, reads);
@@ -44,7 +44,7 @@ internal static class ReadRepeater
     }
 
     private static async Task<bool> RunAsync(
-        ServerLink link, SessionState state, ClientCommand read, RepeatableReads? reads)
+        BackendConnection link, SessionState state, ClientCommand read, RepeatableReads? reads)
     {
         if (read.Statement is { } statement && !statement.IsOn(link))
         {

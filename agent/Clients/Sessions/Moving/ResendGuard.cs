@@ -17,7 +17,7 @@ internal sealed class ResendGuard(SessionProxy proxy, Attachment attachment, Pro
 
     /// <summary>Call it as soon as the server is lost.</summary>
     /// <param name="error">The server's answer; null: none.</param>
-    public void Interrupted(ServerLink link, SentCommand sent, SqlError? error)
+    public void Interrupted(BackendConnection link, SentCommand sent, SqlError? error)
     {
         var wasTurnedAway = error is { SaysReadOnly: true };
         var isSuspect = MayHarm(sent.Command) && !wasTurnedAway;
@@ -107,5 +107,5 @@ internal sealed class ResendGuard(SessionProxy proxy, Attachment attachment, Pro
     private static string ShapeOf(ClientCommand command, SqlDialect dialect) =>
         StatementShape.Of(command.Statement is { } prepared ? prepared.Sql : command.Payload.Span[1..], dialect);
 
-    private sealed record Loss(SentCommand Sent, bool IsSuspect, ServerLink Link, long Term, Instant At);
+    private sealed record Loss(SentCommand Sent, bool IsSuspect, BackendConnection Link, long Term, Instant At);
 }

@@ -18,7 +18,7 @@ internal sealed class SessionDefaults
     private int _sessions;
 
     /// <summary>Settings with the inherited variables that this server has. A link's source may be older than MySQL 8.4.</summary>
-    public static async Task<SessionSettings> VariablesOfAsync(ServerLink link)
+    public static async Task<SessionSettings> VariablesOfAsync(BackendConnection link)
     {
         if (link.Server.LastSettings is null && link.Target.IsSource())
         {
@@ -41,7 +41,7 @@ internal sealed class SessionDefaults
         _recent.RemoveExpired();
     }
 
-    public async Task InheritAsync(ServerLink link, SessionState state, LoginRequest request)
+    public async Task InheritAsync(BackendConnection link, SessionState state, LoginRequest request)
     {
         var context = state.Context;
         var kind = request.Capabilities & Capabilities.ChangeDefaults;

@@ -105,7 +105,7 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
         proxy.Settled.Set();
     }
 
-    public async Task SaveAsync(ServerLink link)
+    public async Task SaveAsync(BackendConnection link)
     {
         var isListed = State.Hidden.CurrentList is not null || proxy.Agents.CannotList;
         if (!isListed || proxy.Agents.CodeAt <= State.Hidden.RanAt)
@@ -129,7 +129,7 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
         IsSaved = await StateReader.ConfirmAsync(link, State, withVariables: true);
     }
 
-    private async Task PrepareAsync(Drain drain, ServerLink link)
+    private async Task PrepareAsync(Drain drain, BackendConnection link)
     {
         // Idle sessions are saved before the hold, to keep that short.
         var holds = drain.Step == DrainStep.Hold;

@@ -22,7 +22,7 @@ internal sealed class SessionLogin(
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(2);
 
     private readonly KeptPassword _kept = KeptPassword.Of(request.User, password);
-    private (NodeId Node, Task<ServerLink?> Link)? _spare;
+    private (NodeId Node, Task<BackendConnection?> Link)? _spare;
     private long _lineage;
     private LinkSide? _side;
     private AccountFacts _facts = AccountFacts.Unknown;
@@ -45,14 +45,14 @@ internal sealed class SessionLogin(
     public string Problem { get; private set; } = "";
 
     /// <summary>The last login at a next leader. Its result is null if it has failed.</summary>
-    public Task<ServerLink?> Prepared { get; private set; } = Task.FromResult<ServerLink?>(null);
+    public Task<BackendConnection?> Prepared { get; private set; } = Task.FromResult<BackendConnection?>(null);
 
     /// <summary>Is 0 on a leader. A standby's leader has read_only, and only its followers have super_read_only.</summary>
     private string Closed => proxy.Cluster.Gate.ReadOnly ? "@@super_read_only" : "@@read_only";
 
     private string[] Identity => ["@@server_uuid", "@@global.gtid_executed", Closed, "CURRENT_USER()"];
 
-    private string FirstQuery => ServerLink.Select(
+    private string FirstQuery => BackendConnection.Select(
         [.. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "CURRENT_ROLE()", LinkSide.SystemZoneQuery]);
 
     private LoginRequest ForServer =>
@@ -61,10 +61,10 @@ internal sealed class SessionLogin(
     /// <summary>Null: the leader does not serve now. Throws <see cref="RefusedException"/> if it refuses this session.</summary>
     /// <param name="state">Null: only find out whether the leader serves.</param>
     /// <param name="holdsLocks">See <see cref="StateRestorer.AddCommands"/>.</param>
-    public async Task<ServerLink?> AttachAsync(
+    public async Task<BackendConnection?> AttachAsync(
         Gate gate, SessionState? state, bool holdsLocks = false)
     {
-        ServerLink? spare = null;
+        BackendConnection? spare = null;
         if (Account is null)
         {
             spare = proxy.FreeLinks.Take(KindIn(gate.Term));
@@ -78,7 +78,7 @@ internal sealed class SessionLogin(
 
         return await OpenAsync(gate.Leader!, spare, SetUpAsync, gate.Closing);
 
-        async Task<bool> SetUpAsync(ServerLink link)
+        async Task<bool> SetUpAsync(BackendConnection link)
         {
             if (Account is null)
             {
@@ -105,9 +105,9 @@ internal sealed class SessionLogin(
     }
 
     /// <summary>Reads which server this is and what it has committed. False: it does not serve as the leader.</summary>
-    public async Task<bool> IdentifyAsync(ServerLink link, long term)
+    public async Task<bool> IdentifyAsync(BackendConnection link, long term)
     {
-        var result = await link.Add(ServerLink.Select(Identity)).RunAsync();
+        var result = await link.Add(BackendConnection.Select(Identity)).RunAsync();
         return Identify(link, term, result);
     }
 
@@ -123,7 +123,7 @@ internal sealed class SessionLogin(
     }
 
     /// <summary>Ends the session on the server. True: the connection is kept for another client.</summary>
-    public async Task<bool> LogOutAsync(ServerLink link, bool isPinned)
+    public async Task<bool> LogOutAsync(BackendConnection link, bool isPinned)
     {
         // The server applies these flags only to the first session of a connection.
         var hasFlags = (Request.Capabilities & Capabilities.ChangeDefaults) != 0;
@@ -167,7 +167,7 @@ internal sealed class SessionLogin(
     private string KindIn(long term) => $"{term} {(uint)Request.Capabilities} {_kept.Key}";
 
     private async Task<bool> RestoreAsync(
-        ServerLink link, long term, SessionState state, bool holdsLocks)
+        BackendConnection link, long term, SessionState state, bool holdsLocks)
     {
         if (_side!.IsSource != link.Target.IsSource())
         {
@@ -187,7 +187,7 @@ internal sealed class SessionLogin(
             link.AddOption();
         }
 
-        link.Add(ServerLink.Select(Identity));
+        link.Add(BackendConnection.Select(Identity));
         var restorer = new StateRestorer(link, state);
         restorer.AddCommands(holdsLocks);
         var results = await link.RunAllAsync(tolerated: SqlError.UnknownSchema);
@@ -201,7 +201,7 @@ internal sealed class SessionLogin(
         return true;
     }
 
-    private async Task<ServerLink?> LoginEarlyAsync(
+    private async Task<BackendConnection?> LoginEarlyAsync(
         RouteTarget next, bool isIdle, CancellationToken closing)
     {
         if (isIdle)
@@ -234,8 +234,8 @@ internal sealed class SessionLogin(
         }
     }
 
-    private async Task<ServerLink?> OpenAsync(
-        RouteTarget target, ServerLink? link, Func<ServerLink, Task<bool>> setUp, CancellationToken ends)
+    private async Task<BackendConnection?> OpenAsync(
+        RouteTarget target, BackendConnection? link, Func<BackendConnection, Task<bool>> setUp, CancellationToken ends)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(ends);
         var serves = false;
@@ -249,7 +249,7 @@ internal sealed class SessionLogin(
         limit.CancelAfter(Timeout);
         try
         {
-            link ??= await ServerLink.ConnectAsync(target, thread, limit.Token);
+            link ??= await BackendConnection.ConnectAsync(target, thread, limit.Token);
             await using var abort = limit.Token.Register(link.Wire.Abort);
             link.SparesQuota = _facts.LimitQueries;
             NoRoom = null;
@@ -289,13 +289,13 @@ internal sealed class SessionLogin(
         _ => error.SaysReadOnly,
     };
 
-    private Task<byte[]> LoginAsync(ServerLink link, LoginRequest login) =>
+    private Task<byte[]> LoginAsync(BackendConnection link, LoginRequest login) =>
         link.LoginAsync(login, _kept.Password, proxy.Cluster.TlsFor(link.Target));
 
-    private Task LoginAgainAsync(ServerLink link) => _kept.LoginAgainAsync(
+    private Task LoginAgainAsync(BackendConnection link) => _kept.LoginAgainAsync(
         link.Target.Node, () => LoginAsync(link, ForServer with { Schema = [] }));
 
-    private async Task<bool> LoginFirstAsync(ServerLink link, Gate gate, SessionState state)
+    private async Task<bool> LoginFirstAsync(BackendConnection link, Gate gate, SessionState state)
     {
         // This comes first, so that a client from a refused address can neither try passwords nor lock the account.
         var isAdmitted = await AdmitAsync(link, link.Wire.Local!);
@@ -354,7 +354,7 @@ internal sealed class SessionLogin(
         return true;
     }
 
-    private bool Identify(ServerLink link, long term, Result result)
+    private bool Identify(BackendConnection link, long term, Result result)
     {
         if (Account is not null && result.Text(3) != Account)
         {
@@ -375,7 +375,7 @@ internal sealed class SessionLogin(
         return true;
     }
 
-    private async Task<bool> AdmitAsync(ServerLink link, IPAddress proxyAddress)
+    private async Task<bool> AdmitAsync(BackendConnection link, IPAddress proxyAddress)
     {
         var isAdmitted = await ClientOrigin.AdmitAsync(proxy, client, Request.UserName, link, proxyAddress);
         if (!isAdmitted)

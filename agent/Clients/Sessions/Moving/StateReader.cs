@@ -13,7 +13,7 @@ internal sealed record RealState(
     SessionSettings Settings)
 {
     /// <param name="known">Names the variables.</param>
-    public static string Query(SessionSettings known) => ServerLink.Select(
+    public static string Query(SessionSettings known) => BackendConnection.Select(
         "FOUND_ROWS()",
         "LAST_INSERT_ID()",
         "DATABASE()",
@@ -35,7 +35,7 @@ internal static class StateReader
 {
     /// <summary>False: the server has refused, so the state stays as unknown as it was.</summary>
     public static async Task<bool> ConfirmAsync(
-        ServerLink link, SessionState state, bool withVariables = false)
+        BackendConnection link, SessionState state, bool withVariables = false)
     {
         var context = state.Context;
         var values = state.Values;
@@ -76,9 +76,9 @@ internal static class StateReader
     }
 
     /// <summary>A fixed timestamp is the same in two statements.</summary>
-    private static async Task<bool> HasTemporaryValueAsync(ServerLink link)
+    private static async Task<bool> HasTemporaryValueAsync(BackendConnection link)
     {
-        var query = ServerLink.Select("@@timestamp", "@@insert_id");
+        var query = BackendConnection.Select("@@timestamp", "@@insert_id");
         var results = await link.Add(query).Add(query).RunAllAsync();
         var hasFixedTimestamp = results[0].Text(0) == results[1].Text(0);
         var hasInsertId = results[1].Text(1) != "0";

@@ -4,7 +4,7 @@ using MySqlHa.Packets;
 namespace MySqlHa.Sessions;
 
 /// <summary>Gives a new connection the state of a session, and reads it back. A session whose state differs is closed.</summary>
-internal sealed class StateRestorer(ServerLink link, SessionState state)
+internal sealed class StateRestorer(BackendConnection link, SessionState state)
 {
     /// <summary>An assignment can change another variable, which the next correction then sets.</summary>
     private const int MostCorrections = 2;

@@ -10,7 +10,7 @@ internal sealed record ClientCommand(
     public CommandKind Kind { get; init; } = Facts.Kind;
 
     /// <summary>The command has a meaning only on this connection's server; null: on any.</summary>
-    public ServerLink? OnlyOn { get; init; }
+    public BackendConnection? OnlyOn { get; init; }
 
     public ReachedCode Reached { get; set; } = ReachedCode.None;
 

@@ -56,7 +56,7 @@ internal sealed class HiddenEffects
     public string[]? LockNames => CurrentList?.LockNames?.GetValueOrDefault(_place.Id);
 
     /// <summary>The session has nothing on this connection but these locks.</summary>
-    public void Begin(ServerLink link, long locks)
+    public void Begin(BackendConnection link, long locks)
     {
         _place = new Place(link.Server, link.Greeting.Connection, Clock.Now);
         _lockedAt = locks > 0 ? Clock.Now : Instant.Zero;

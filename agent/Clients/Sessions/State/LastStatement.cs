@@ -169,7 +169,7 @@ internal sealed class LastStatement
     }
 
     /// <summary>Adds the commands that restore the values. They also clear the warnings of the proxy's statements.</summary>
-    public ServerLink AddRestoring(ServerLink link)
+    public BackendConnection AddRestoring(BackendConnection link)
     {
         var counts = _replaced.HasFlag(SqlTraits.ReadsFoundRows);
         _replaced = SqlTraits.None;
@@ -210,6 +210,7 @@ internal sealed class LastStatement
 
         var side = string.Join(',', Enumerable.Repeat(0, (int)Math.Sqrt(rows) + 1));
         var table = $"JSON_TABLE(_utf8mb4 '[{side}]', _utf8mb4 '$[*]' COLUMNS (n FOR ORDINALITY))";
-        return $"SELECT /*+ {ServerLink.Unlimited} SET_VAR(sql_big_selects = ON) */ X'' FROM {table} a, {table} b LIMIT {rows - 1}, 1";
+        return $"SELECT /*+ {BackendConnection.Unlimited} SET_VAR(sql_big_selects = ON) */ X''"
+            + $" FROM {table} a, {table} b LIMIT {rows - 1}, 1";
     }
 }

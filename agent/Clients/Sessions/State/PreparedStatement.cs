@@ -15,7 +15,7 @@ internal sealed class PreparedStatement(
     int parameters)
 {
     private byte[] _types = [];
-    private ServerLink? _link;
+    private BackendConnection? _link;
     private uint _serverId;
     private bool _serverKnowsTypes;
 
@@ -29,7 +29,7 @@ internal sealed class PreparedStatement(
     /// <summary>In COM_STMT_EXECUTE, the byte that says whether types follow: after code, id, flags, count and NULL bits.</summary>
     private int TypesFlag => 1 + 4 + 1 + 4 + ((parameters + 7) / 8);
 
-    public bool IsOn(ServerLink link) => _link == link;
+    public bool IsOn(BackendConnection link) => _link == link;
 
     public void Adapt(Func<SessionSettings, SessionSettings> change)
     {
@@ -39,7 +39,7 @@ internal sealed class PreparedStatement(
         }
     }
 
-    public void Prepared(ServerLink link, uint serverId)
+    public void Prepared(BackendConnection link, uint serverId)
     {
         _link = link;
         _serverId = serverId;
@@ -47,7 +47,7 @@ internal sealed class PreparedStatement(
     }
 
     /// <summary>Returns the server's error, or null.</summary>
-    public async Task<SqlError?> PrepareAsync(ServerLink link, SessionState state)
+    public async Task<SqlError?> PrepareAsync(BackendConnection link, SessionState state)
     {
         var context = state.Context;
         var changesSchema = schema.Length > 0 && schema != context.Schema;
@@ -96,7 +96,7 @@ internal sealed class PreparedStatement(
     }
 
     /// <summary>Adds COM_STMT_CLOSE, which has no answer, to the connection's output.</summary>
-    public void CloseOn(ServerLink link)
+    public void CloseOn(BackendConnection link)
     {
         link.Wire.Output.Sequence = 0;
         link.Wire.Output.Begin().Byte((byte)CommandCode.CloseStatement).Fixed(_serverId, 4).End();
@@ -152,7 +152,7 @@ internal sealed class PreparedStatement(
     }
 
     private static async Task ChangeAsync(
-        ServerLink link, string? schema, SessionSettings from, SessionSettings to)
+        BackendConnection link, string? schema, SessionSettings from, SessionSettings to)
     {
         if (schema is not null)
         {

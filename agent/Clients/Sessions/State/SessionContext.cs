@@ -185,7 +185,7 @@ internal sealed class SessionContext
     }
 
     /// <summary>Adds COM_INIT_DB, whose argument is in the client's character set.</summary>
-    public static ServerLink AddSchema(ServerLink link, string schema, SessionSettings settings)
+    public static BackendConnection AddSchema(BackendConnection link, string schema, SessionSettings settings)
     {
         var name = Encoding.UTF8.GetBytes(schema);
         if (Ascii.IsValid(name))

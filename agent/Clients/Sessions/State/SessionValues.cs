@@ -79,7 +79,7 @@ internal sealed class SessionValues
     }
 
     /// <summary>Adds the query for <see cref="Save"/> and <see cref="AreIn"/>.</summary>
-    public void AddQuery(ServerLink link)
+    public void AddQuery(BackendConnection link)
     {
         var columns = Names.Select(name => $"@`{name}`").Select(
             n => $"IF(LENGTH({n}) <= {LongestNumber}, {n}, NULL), LEFT(CAST({n} AS BINARY), {Longest + 1}),"

@@ -90,7 +90,7 @@ internal static class AddCommand
     private static PeerAddress? RingAddressIn(string text)
     {
         var usualPort = new NodeAddress("").RingPort;
-        var link = NodeLink.PlaceIn(text);
+        var link = NodeUrl.PlaceIn(text);
         if (!PeerAddress.TryParse(link, usualPort, out var place))
         {
             return null;

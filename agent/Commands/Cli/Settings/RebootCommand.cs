@@ -108,7 +108,7 @@ internal static class RebootCommand
             ? TimeSpan.FromMilliseconds(milliseconds)
             : RebootRequest.UsualTimeout;
         var error = parse.InvocationConfiguration.Error;
-        var watch = new RollingWatch(anyNode, CommandOutput.Messages(parse), error)
+        var watch = new RollingProgress(anyNode, CommandOutput.Messages(parse), error)
         {
             PollTimeout = away,
             QuorumTimeout = away,

@@ -133,7 +133,7 @@ internal static class RestartCommand
             parse.GetValue(BusyClientOptions.Force),
             parse.GetValue(BusyClientOptions.WritersOnly));
         var error = parse.InvocationConfiguration.Error;
-        var watch = new RollingWatch(client, CommandOutput.Messages(parse), error);
+        var watch = new RollingProgress(client, CommandOutput.Messages(parse), error);
         return watch.RunCommandAsync(parse, request, Waiting.Waits(parse), cancellation);
     }
 

@@ -37,7 +37,7 @@ public static class PrimaryHistory
     {
         var root = await PrimarySearch.RootOfAsync(cluster, cancellation);
         Promotion? next = null;
-        await foreach (var turn in TurnLog.NewestFirstAsync(root, cancellation))
+        await foreach (var turn in PrimaryTermLog.NewestFirstAsync(root, cancellation))
         {
             if (turn.Promotion is not { } promotion || promotion.Start.Until <= time)
             {

@@ -21,7 +21,7 @@ public static class PrimarySearch
             await using var storage = settings.Open();
             var keys = BackupKeyFile.Read(settings.Key);
             var root = await ChooseAsync(storage, keys, wanted, cancellation);
-            var turn = await TurnLog.NewestAsync(root, null, cancellation);
+            var turn = await PrimaryTermLog.NewestAsync(root, null, cancellation);
             var reader = new ArchiveReader(root.Of(turn.Primary), retries: false);
             var archive = await reader.KnownAsync(cancellation);
             if (archive is { Log: [], Unusable: [var unusable, ..] })
@@ -54,7 +54,7 @@ public static class PrimarySearch
         BackupVault cluster, CancellationToken cancellation)
     {
         var root = await RootOfAsync(cluster, cancellation);
-        return (await TurnLog.NewestAsync(root, null, cancellation)).Primary;
+        return (await PrimaryTermLog.NewestAsync(root, null, cancellation)).Primary;
     }
 
     /// <summary>The backups that have this cluster's turns.</summary>

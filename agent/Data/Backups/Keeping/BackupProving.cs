@@ -7,7 +7,7 @@ namespace MySqlHa.Backups;
 
 /// <summary>Proves the backups on this node: every day if this node makes the base copies, and on an operator's request.</summary>
 internal sealed class BackupProving(
-    OpenBackups backups, BackupTurn turn, IBackupNode node,
+    OpenBackups backups, BackupLock backupLock, IBackupNode node,
     BackupConditions conditions, Action needsCopy, Func<Task> compareWithLeader, ILogger logger)
 {
     private static readonly TimeSpan Every = BackupSchedule.ProofEvery;
@@ -40,8 +40,8 @@ internal sealed class BackupProving(
             return;
         }
 
-        var hasTurn = Take();
-        if (hasTurn)
+        var hasLock = Take();
+        if (hasLock)
         {
             await ProveAsync(isRequested: false, cancellation);
         }
@@ -77,7 +77,7 @@ internal sealed class BackupProving(
 
         if (!Take())
         {
-            return Refused(ReasonCodes.BackupRuns, $"{node.Name} is busy with backups already: {turn.Doing}");
+            return Refused(ReasonCodes.BackupRuns, $"{node.Name} is busy with backups already: {backupLock.Doing}");
         }
 
         _ = Task.Run(() => ProveAsync(isRequested: true, node.AgentEnded));
@@ -173,7 +173,7 @@ internal sealed class BackupProving(
         && proof.Transactions.Contains(node.Standby?.Mark ?? GtidSet.Empty);
 
     private bool Take() =>
-        turn.Take($"comparing the backups with {node.Name}", BackupWork.QueuedProof);
+        backupLock.Take($"comparing the backups with {node.Name}", BackupWork.QueuedProof);
 
     /// <summary>Runs after <see cref="Take"/>, and undoes it at the end.</summary>
     private async Task ProveAsync(bool isRequested, CancellationToken cancellation)
@@ -187,12 +187,12 @@ internal sealed class BackupProving(
             }
 
             var needsFollower = node.View is not { Standalone: true };
-            _ = turn.WatchAsync(ends, isRequested, needsFollower);
-            await turn.AwaitOtherProofsAsync(ends.Token);
+            _ = backupLock.WatchAsync(ends, isRequested, needsFollower);
+            await backupLock.AwaitOtherProofsAsync(ends.Token);
             var begun = DateTimeOffset.UtcNow;
             var progress = new Progress<ProofProgress>(reached =>
             {
-                turn.Report(ProofText.Of(reached));
+                backupLock.Report(ProofText.Of(reached));
                 WarnOfLateness(DateTimeOffset.UtcNow - begun);
             });
             var order = Order(Following, isRequested);
@@ -202,8 +202,8 @@ internal sealed class BackupProving(
             Report(proof);
             if (!proof.Differences.IsEmpty)
             {
-                // The fault may be this node's. It keeps its turn, so that no base copy is made of its rows before that is known.
-                turn.Report($"comparing {node.Name} with the leader, because it differs from the backups");
+                // The fault may be this node's. The node keeps the lock, so that no base copy is made of its rows before that is known.
+                backupLock.Report($"comparing {node.Name} with the leader, because it differs from the backups");
                 await compareWithLeader();
             }
         }
@@ -217,15 +217,15 @@ internal sealed class BackupProving(
         {
             const string Usual = "this node leads now or needs a repair, or its server or agent ended;"
                 + " another node runs the comparison";
-            RecordFailure(turn.Obstacle ?? Usual);
-            if (node.Standby is not null && turn.Obstacle is null)
+            RecordFailure(backupLock.Obstacle ?? Usual);
+            if (node.Standby is not null && backupLock.Obstacle is null)
             {
                 _notBefore = default; // a new role or copy needs its proof at once
             }
         }
         finally
         {
-            turn.End();
+            backupLock.End();
         }
     }
 

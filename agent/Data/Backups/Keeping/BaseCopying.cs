@@ -11,7 +11,7 @@ namespace MySqlHa.Backups;
 
 /// <summary>Makes base copies of this node's data: on an operator's request, and when one is due and this node has to make it.</summary>
 internal sealed class BaseCopying(
-    BackupSettings settings, OpenBackups backups, BackupTurn turn,
+    BackupSettings settings, OpenBackups backups, BackupLock backupLock,
     IBackupNode node, BackupConditions conditions, Action made, ILogger logger)
 {
     private static readonly TimeSpan AfterFailures = TimeSpan.FromMinutes(15);
@@ -50,7 +50,7 @@ internal sealed class BaseCopying(
     public bool FollowsGap => MayBegin && BackupSchedule.GapOf(node.View) is { Length: > 0 } gap && gap != _madeFor;
 
     private bool MayBegin =>
-        IsOwnJob(node.View) && BackupSchedule.MayBeginCopy(node.View) && turn.Doing is null && DateTimeOffset.UtcNow >= _notBefore;
+        IsOwnJob(node.View) && BackupSchedule.MayBeginCopy(node.View) && backupLock.Doing is null && DateTimeOffset.UtcNow >= _notBefore;
 
     /// <summary>Makes a copy if one is due.</summary>
     public async Task CheckAsync(CancellationToken cancellation)
@@ -61,14 +61,14 @@ internal sealed class BaseCopying(
             && DateTimeOffset.UtcNow >= _notBefore
             && node.View is { } view && view.Member(view.Self) is { Mysqld: MysqldState.Running }
             && BackupSchedule.MayBeginCopy(view);
-        turn.NoteCopy(isWanted);
+        backupLock.NoteCopy(isWanted);
         if (!isWanted)
         {
             return;
         }
 
-        var hasTurn = Take();
-        if (hasTurn)
+        var hasLock = Take();
+        if (hasLock)
         {
             await CopyAsync(isRequested: false, cancellation);
             var pause = _failures > Tolerated ? AfterFailures : ShortestPause;
@@ -81,7 +81,7 @@ internal sealed class BaseCopying(
     {
         if (!Take())
         {
-            var why = $"{node.Name} is busy with backups already: {turn.Doing}";
+            var why = $"{node.Name} is busy with backups already: {backupLock.Doing}";
             return new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.BackupRuns, why));
         }
 
@@ -106,8 +106,8 @@ internal sealed class BaseCopying(
             return;
         }
 
-        var hasTurn = turn.Take("removing the files of an earlier base copy");
-        if (!hasTurn)
+        var hasLock = backupLock.Take("removing the files of an earlier base copy");
+        if (!hasLock)
         {
             return;
         }
@@ -128,7 +128,7 @@ internal sealed class BaseCopying(
         }
         finally
         {
-            turn.End();
+            backupLock.End();
         }
     }
 
@@ -217,7 +217,7 @@ internal sealed class BaseCopying(
     /// <summary>While a copy or a proof fills the disk, the last result stays.</summary>
     private void WarnOfSpace()
     {
-        if (turn.Doing is null && Directory.Exists(settings.Scratch ?? node.Data))
+        if (backupLock.Doing is null && Directory.Exists(settings.Scratch ?? node.Data))
         {
             var disk = new DriveInfo(settings.Scratch ?? node.Data);
             var own = new DriveInfo(node.Data);
@@ -264,7 +264,7 @@ internal sealed class BaseCopying(
         return MysqlVersions.CompareSeries(version, view.Member(leader)?.MysqlVersion) == 0;
     }
 
-    private bool Take() => turn.Take(Describe(null), BackupWork.Copy);
+    private bool Take() => backupLock.Take(Describe(null), BackupWork.Copy);
 
     /// <summary>Runs after <see cref="Take"/>, and undoes it at the end.</summary>
     private async Task CopyAsync(bool isRequested, CancellationToken cancellation)
@@ -281,7 +281,7 @@ internal sealed class BaseCopying(
             var gap = BackupSchedule.GapOf(node.View);
             _copying.Restart();
             var needsFollower = !isRequested && node.View is not { Standalone: true };
-            _ = turn.WatchAsync(ends, isRequested, needsFollower);
+            _ = backupLock.WatchAsync(ends, isRequested, needsFollower);
             var epoch = node.View?.Epoch ?? 0;
             var share = settings.Every * BackupSchedule.ShareOfInterval;
             var order = Order() with
@@ -317,7 +317,7 @@ internal sealed class BaseCopying(
         }
         catch (OperationCanceledException)
         {
-            Error = turn.Obstacle
+            Error = backupLock.Obstacle
                 ?? "this node leads now, or its server or agent ends; another node makes the copy";
             BackupLog.NotCopied(logger, Error);
         }
@@ -325,14 +325,14 @@ internal sealed class BaseCopying(
         {
             _copying.Reset();
             conditions.Update(known => known with { ClonesItself = false });
-            turn.End();
+            backupLock.End();
         }
     }
 
     private void Report(CopyProgress progress)
     {
         conditions.Update(known => known with { ClonesItself = progress.Step == CopyStep.Clone });
-        turn.Report(Describe(progress));
+        backupLock.Report(Describe(progress));
         WarnOfLateness();
     }
 

@@ -11,6 +11,6 @@ namespace MySqlHa.Backups;
 [JsonSerializable(typeof(LogHead))]
 [JsonSerializable(typeof(BaseCopy))]
 [JsonSerializable(typeof(ProofRecord))]
-[JsonSerializable(typeof(Model.Turn))]
+[JsonSerializable(typeof(Model.PrimaryTerm))]
 [JsonSerializable(typeof(ClusterNote))]
 internal sealed partial class BackupJson : JsonSerializerContext;

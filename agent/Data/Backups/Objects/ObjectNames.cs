@@ -18,7 +18,7 @@ internal static class ObjectNames
     /// <summary>See <see cref="ApplierStop"/>.</summary>
     public const string Stops = "stop/";
 
-    /// <summary>See <see cref="TurnLog"/>.</summary>
+    /// <summary>See <see cref="PrimaryTermLog"/>.</summary>
     public const string Turns = "turn/";
 
     /// <summary>See <see cref="NoteBoard"/>.</summary>

@@ -36,7 +36,7 @@ internal static class ScheduledEvents
     /// <summary>Records and returns the events that the cluster runs.</summary>
     public static async Task<List<string>> ObserveClusterAsync(TableReader cluster)
     {
-        _ = await cluster.UseAsync(new EventKeeper().SettleAsync);
+        _ = await cluster.UseAsync(new EventReconciler().SettleAsync);
         var enabled = await EnabledAsync(cluster);
         var known = await RunningEvents.ReadAsync(cluster);
         await RunningEvents.WriteAsync(cluster, known, [.. enabled]);

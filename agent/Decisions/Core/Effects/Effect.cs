@@ -186,7 +186,7 @@ public sealed record FreeApplier(bool Ends) : Effect, IEffect<ApplierBlockers>;
 public sealed record ProbeClients(ClientGrace Grace, bool Ends) : Effect, IEffect<ClientsFound>;
 
 /// <summary>Find out which clients may be filling the disk.</summary>
-public sealed record FindRoomUsers : Effect, IEffect<RoomUse>;
+public sealed record FindDiskConsumers : Effect, IEffect<RoomUse>;
 
 /// <summary>End statements and sessions of clients, and use the reserve. The effect does not wait for their rollbacks.</summary>
 public sealed record EndClients(RoomRemedy Remedy) : Effect;
@@ -212,14 +212,14 @@ public sealed record RunLinkStep(long Epoch, LinkStep Step, LinkRecord? Link, Li
 
 /// <summary>R25: read the newest turn from the backups of the cluster <paramref name="Root"/>. It needs no mysqld.</summary>
 /// <param name="Known">The result if no later one exists; null: search all turns.</param>
-public sealed record ReadTurn(string Root, Turn? Known) : Effect, IEffect<StandbyResult>
+public sealed record ReadPrimaryTerm(string Root, PrimaryTerm? Known) : Effect, IEffect<StandbyResult>
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 }
 
 /// <summary>R25. A <see cref="DemoteServer"/> cancels the step and removes the channel, as for a link.</summary>
 /// <param name="Turn">The turn to append; for other steps the newest one.</param>
-public sealed record RunStandbyStep(long Epoch, StandbyStep Step, StandbyRecord Record, Turn Turn) : Effect, IEffect<StandbyResult>;
+public sealed record RunStandbyStep(long Epoch, StandbyStep Step, StandbyRecord Record, PrimaryTerm Turn) : Effect, IEffect<StandbyResult>;
 
 /// <summary>R26: archive <paramref name="Lost"/>, and exchange the data of the stopped mysqld for the copy with this mark.</summary>
 public sealed record InstallCopy(GtidSet Mark, GtidSet Lost) : Effect, IEffect<ArchivedTail>;

@@ -10,7 +10,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class ApplierUnblocker(NodeState node, MysqldSteps steps) : NodePart
 {
-    private readonly ApplierWatch _watch = new(node.Timing, node.Options.ReaderPatience);
+    private readonly ApplierTracker _watch = new(node.Timing, node.Options.ReaderPatience);
     private readonly EffectSlot _freeing = new(node.Effects);
     private long _killedInEpoch;
 

@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class LeaderClients(NodeState node, SwitchoverProgress switchovers, HostConditions host) : NodePart
 {
-    private readonly ClientWatch _watch = new(node.Timing, node.Options.Rules);
+    private readonly ClientTracker _watch = new(node.Timing, node.Options.Rules);
     private readonly EffectSlot _probing = new(node.Effects);
     private int _switchovers;
 

@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// promised, held and acknowledged.
 /// </summary>
 internal sealed class StepResults(
-    NodeState node, MysqldSteps steps, SettingsReconciler settings, DataRepairs repairs, TurnWatch turns, ErrantReconciler errants)
+    NodeState node, MysqldSteps steps, SettingsReconciler settings, DataRepairs repairs, PrimaryTermTracker terms, ErrantReconciler errants)
 {
     /// <summary>
     /// A receiver that is trying to connect stops only after that attempt, so the stop is tried this many times before mysqld is killed.
@@ -224,7 +224,7 @@ internal sealed class StepResults(
     /// <summary>Hooks may send clients here, so a leader that another cluster keeps read-only is announced when it opens.</summary>
     private void Announce(PromoteServer promote)
     {
-        var hasOtherCluster = node.State.Standby is not null || turns.Seen?.Generation > 0;
+        var hasOtherCluster = node.State.Standby is not null || terms.Seen?.Generation > 0;
         if (!(promote.ReadOnly && hasOtherCluster))
         {
             node.Out.Event(EventCodes.Promoted, $"this node's mysqld is writable in epoch {promote.Epoch}", epoch: promote.Epoch);

@@ -8,7 +8,8 @@ namespace MySqlHa.Core;
 /// accepts them and forwards them.
 /// </summary>
 internal sealed class ServerRequests(
-    NodeState node, AuditTrail audit, LinkDriver links, StandbyDriver standbys, HostConditions host, StepResults results, AccountStatementHold accountHold)
+    NodeState node, AuditTrail audit, LinkDriver links, StandbyDriver standbys, HostConditions host, StepResults results,
+    AccountStatementHold accountHold)
 {
     /// <summary>The member that has to carry out a request that has arrived at this node. Null: the request is refused.</summary>
     public NodeId? DestinationOf(long callId, ServerRequest request)

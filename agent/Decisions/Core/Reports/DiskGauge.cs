@@ -3,7 +3,7 @@ using static MySqlHa.Failover.DiskSpace;
 
 namespace MySqlHa.Core;
 
-/// <summary>Turns readings of the disk's free space into inputs of the core.</summary>
+/// <summary>PrimaryTerms readings of the disk's free space into inputs of the core.</summary>
 /// <param name="directory">The node's data, for messages.</param>
 public sealed class DiskGauge(string directory)
 {

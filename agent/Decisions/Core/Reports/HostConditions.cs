@@ -24,7 +24,7 @@ internal sealed class HostConditions(NodeState node) : NodePart
     /// The disk was completely full and mysqld has waited since, so it has to be restarted. A leader notices by itself, and must not be
     /// restarted for it when it follows later.
     /// </summary>
-    public bool WaitsForRoom { get; private set; }
+    public bool WaitsForDiskSpace { get; private set; }
 
     public bool IsUnguarded => Conditions.Has(Condition.Unguarded);
 
@@ -77,7 +77,7 @@ internal sealed class HostConditions(NodeState node) : NodePart
 
     public IEnumerable<Reason> KeyProblems() => _ringKeys.Problem.Length > 0 ? [new Reason(ReasonCodes.RingKey, _ringKeys.Problem)] : [];
 
-    public override void MysqldExited() => WaitsForRoom = false;
+    public override void MysqldExited() => WaitsForDiskSpace = false;
 
     public void Handle(HostInput input)
     {
@@ -123,7 +123,7 @@ internal sealed class HostConditions(NodeState node) : NodePart
             return false;
         }
 
-        WaitsForRoom = !IsDiskFull && disk.RanOut
+        WaitsForDiskSpace = !IsDiskFull && disk.RanOut
             && node.Mysqld is { State: MysqldState.Running or MysqldState.Hung, Role: not (MysqldRole.Leading or MysqldRole.Demoted) };
         return true;
     }

@@ -5,7 +5,7 @@ namespace MySqlHa.Core;
 
 /// <summary>R25, on a leader: carries out the moves of <see cref="StandbyPolicy"/>, and has each record logged before the next.</summary>
 internal sealed class StandbyDriver(
-    NodeState node, LeaseCoordinator leases, LogProposals proposals, AuditTrail audit, TurnWatch turns) : NodePart
+    NodeState node, LeaseCoordinator leases, LogProposals proposals, AuditTrail audit, PrimaryTermTracker terms) : NodePart
 {
     /// <summary>The pause before a routine step, and after a failed one. It trades the standby's lag for requests to the backups.</summary>
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(0.5);
@@ -36,9 +36,9 @@ internal sealed class StandbyDriver(
             var isCurrent = _progress?.Epoch == node.CurrentEpoch && _progress?.Phase == record.Phase;
             var last = isCurrent ? _progress?.Result : null;
             var hasNoBackups = node.Options.BackupsConfigured == false;
-            var cause = hasNoBackups ? "its agent.yaml has no 'backup'; add it again" : turns.Failure;
+            var cause = hasNoBackups ? "its agent.yaml has no 'backup'; add it again" : terms.Failure;
             var cutOff = $"the leader cannot read which cluster is the primary: {cause}";
-            return turns.KeepsFailing || hasNoBackups ? (last ?? new StandbyProgress()) with { Problem = cutOff } : last;
+            return terms.KeepsFailing || hasNoBackups ? (last ?? new StandbyProgress()) with { Problem = cutOff } : last;
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class StandbyDriver(
                 return "'standby-of' has no effect, because this cluster was created without it; remove it, or create a new cluster";
             }
 
-            return turns.Seen?.Number > 0 && _leader.Leads && node.Reports.Unheard() is [_, ..] unheard
+            return terms.Seen?.Number > 0 && _leader.Leads && node.Reports.Unheard() is [_, ..] unheard
                 ? $"a standby waits for members that are not heard: {string.Join(", ", unheard)}; start or remove them"
                 : null;
         }
@@ -70,7 +70,7 @@ internal sealed class StandbyDriver(
     private long Revision => node.State.Standby?.Revision ?? 0;
 
     /// <summary>The first record waits for every member: one that is not heard may have an agent that ignores it.</summary>
-    private bool IsInUse => node.State.Standby is not null || (turns.Seen?.Number > 0 && node.Reports.Unheard() is []);
+    private bool IsInUse => node.State.Standby is not null || (terms.Seen?.Number > 0 && node.Reports.Unheard() is []);
 
     public void Requested(NodeId from, ForwardedRequest ask, StandbyRequest request)
     {
@@ -133,7 +133,7 @@ internal sealed class StandbyDriver(
         _hasFailed = result.Problem is not null;
         if (result.Turn is { } turn)
         {
-            turns.Saw(turn);
+            terms.Saw(turn);
         }
 
         if (effect.Step == StandbyStep.Close)
@@ -166,10 +166,10 @@ internal sealed class StandbyDriver(
     private StandbyInput Observe()
     {
         var record = StandbyGate.RecordOf(node.State);
-        return new StandbyInput(node.State, record, turns.Seen ?? Turn.First(record.Root))
+        return new StandbyInput(node.State, record, terms.Seen ?? PrimaryTerm.First(record.Root))
         {
-            SeenFor = turns.Seen is null ? TimeSpan.Zero : node.Now - turns.SeenSince,
-            ReachesBackups = turns is { Seen: not null, Failure: null },
+            SeenFor = terms.Seen is null ? TimeSpan.Zero : node.Now - terms.SeenSince,
+            ReachesBackups = terms is { Seen: not null, Failure: null },
             OwnsRecord = record.Epoch == node.CurrentEpoch && record.Life == node.Local.Life,
             Executed = node.Mysqld.Status!.Executed,
             HasBaseCopy = _call is not null && HasBaseCopy(),

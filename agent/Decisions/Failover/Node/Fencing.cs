@@ -18,7 +18,7 @@ public static class Fencing
         return LostRightToWrite(input)
             ?? DemotionIsUnproven(input)
             ?? UnfitToLead(input)
-            ?? WaitsForRoom(input)
+            ?? WaitsForDiskSpace(input)
             ?? LoginsWait(input)
             ?? AcksAreLost(input)
             ?? DelaysReinit(input)
@@ -93,17 +93,17 @@ public static class Fencing
                 ReasonCodes.Unguarded, "this node's guard is missing, and a follower that has one can lead");
     }
 
-    private static MysqldAction.Kill? WaitsForRoom(MysqldInput input)
+    private static MysqldAction.Kill? WaitsForDiskSpace(MysqldInput input)
     {
         // mysqld checks the disk only once a minute, and until then its receiver and applier wait. After a restart it continues at once,
         // with everything that it acknowledged.
-        if (!input.WaitsForRoom || input.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted)
+        if (!input.WaitsForDiskSpace || input.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted)
         {
             return null;
         }
 
         return Kill(
-            ReasonCodes.WaitsForRoom,
+            ReasonCodes.WaitsForDiskSpace,
             "the disk has room again; mysqld is restarted, because it could take a minute to notice");
     }
 

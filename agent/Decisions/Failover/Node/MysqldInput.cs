@@ -40,10 +40,10 @@ public sealed record MysqldInput
     public bool CannotReceiveForLong { get; init; }
 
     /// <summary>R25: the newest turn that this node has read; null: none.</summary>
-    public Turn? Turn { get; init; }
+    public PrimaryTerm? Turn { get; init; }
 
     /// <summary>It has just been read, or the node is cut off from the backups.</summary>
-    public bool TurnIsChecked { get; init; }
+    public bool PrimaryTermIsChecked { get; init; }
 
     public StandbyRules StandbyRules { get; init; } = StandbyRules.All;
 
@@ -54,7 +54,7 @@ public sealed record MysqldInput
     public bool RoomMayReturn { get; init; }
 
     /// <summary>The disk was full while this mysqld ran, and has room again. mysqld itself checks that only once a minute.</summary>
-    public bool WaitsForRoom { get; init; }
+    public bool WaitsForDiskSpace { get; init; }
 
     /// <summary>The node's guard is missing: nothing would kill its mysqld if the agent froze.</summary>
     public bool Unguarded { get; init; }

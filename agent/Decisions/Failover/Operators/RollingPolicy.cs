@@ -159,7 +159,7 @@ public static class RollingPolicy
 
         return step.HandsOver
             ? WatchHandOver(input, rolling, step, progress)
-            : new RestartWatch(input, rolling, step, progress).Decide();
+            : new RestartStep(input, rolling, step, progress).Decide();
     }
 
     /// <summary>Continues where the controller before left off. If that one is lost, only the current step is completed.</summary>

@@ -55,7 +55,7 @@ internal static class FollowingPolicy
 
     public static StandbyMove Follow(StandbyInput input)
     {
-        var isReleased = input.Newest.Stage == TurnStage.Released && input.Newest.Next == input.Self;
+        var isReleased = input.Newest.Stage == PrimaryTermStage.Released && input.Newest.Next == input.Self;
         return ChangesPrimary(input) || isReleased
             ? Run(StandbyStep.Drain)
             : KeepTurn(input) ?? Repeat(StandbyStep.Follow);
@@ -95,7 +95,7 @@ internal static class FollowingPolicy
     }
 
     /// <param name="holdsTheSame">This cluster has exactly the commits of clients with which the new primary began.</param>
-    public static StandbyRecord OfNewPrimary(StandbyInput input, StandbyRecord record, Turn turn, bool holdsTheSame)
+    public static StandbyRecord OfNewPrimary(StandbyInput input, StandbyRecord record, PrimaryTerm turn, bool holdsTheSame)
     {
         // If either cluster has numbered rows by itself, the two may differ although they have the same transactions.
         var numbered = record.Position?.Numbered ?? turn.Promotion?.Applied?.Numbered;
@@ -130,7 +130,7 @@ internal static class FollowingPolicy
             return Append(turn.Successor());
         }
 
-        var isUnknown = turn.Stage == TurnStage.Open && !turn.Standbys.Contains(input.Self);
+        var isUnknown = turn.Stage == PrimaryTermStage.Open && !turn.Standbys.Contains(input.Self);
         return isUnknown ? Append(turn.Successor() with { Standbys = turn.Standbys.Add(input.Self) }) : null;
     }
 }

@@ -28,7 +28,7 @@ internal static class PrimaryPolicy
 
         if (seen.Number > record.Turn.Number)
         {
-            var phase = seen.Stage == TurnStage.Open ? StandbyPhase.Primary : StandbyPhase.Closing;
+            var phase = seen.Stage == PrimaryTermStage.Open ? StandbyPhase.Primary : StandbyPhase.Closing;
             return Log(record with { Phase = phase, Turn = seen });
         }
 
@@ -47,11 +47,11 @@ internal static class PrimaryPolicy
 
         return turn.Stage switch
         {
-            TurnStage.Open => Log(record with { Phase = StandbyPhase.Primary, Turn = turn }),
-            TurnStage.Asked when turn.Number > record.Turn.Number => Log(record with { Turn = turn }),
-            TurnStage.Asked when input.State.Link is { Phase: not LinkPhase.Ended } =>
+            PrimaryTermStage.Open => Log(record with { Phase = StandbyPhase.Primary, Turn = turn }),
+            PrimaryTermStage.Asked when turn.Number > record.Turn.Number => Log(record with { Turn = turn }),
+            PrimaryTermStage.Asked when input.State.Link is { Phase: not LinkPhase.Ended } =>
                 Keep(turn, "it has a link; run 'mysqlha link end' there"),
-            TurnStage.Asked => Run(StandbyStep.Close),
+            PrimaryTermStage.Asked => Run(StandbyStep.Close),
             _ when input.SeenFor < LongestRelease => None,
             _ => Keep(turn, "the standby did not take over in time; try again"),
         };
@@ -61,7 +61,7 @@ internal static class PrimaryPolicy
     {
         var asked = input.Record.Turn;
         return result.Own is { Transactions: var final }
-            ? Append(asked.Successor() with { Stage = TurnStage.Released, Next = asked.Next, Final = final })
+            ? Append(asked.Successor() with { Stage = PrimaryTermStage.Released, Next = asked.Next, Final = final })
             : Keep(asked, result.Problem);
     }
 
@@ -92,5 +92,5 @@ internal static class PrimaryPolicy
         return FollowingPolicy.OfNewPrimary(input, inheriting, fenced.Turn, holdsTheSame);
     }
 
-    private static StandbyMove Keep(Turn turn, string? why) => Append(turn.Successor() with { Refusal = why });
+    private static StandbyMove Keep(PrimaryTerm turn, string? why) => Append(turn.Successor() with { Refusal = why });
 }

@@ -58,14 +58,14 @@ internal static class PromotionPolicy
             return Refuse(new Reason(RequestCodes.StandbyDiffers, $"{risk}. To promote all the same, add --accept-data-loss"));
         }
 
-        var asked = input.Newest.Successor() with { Stage = TurnStage.Asked, Next = input.Self };
+        var asked = input.Newest.Successor() with { Stage = PrimaryTermStage.Asked, Next = input.Self };
         return Append(asked) with { Call = input.Call! with { CaughtUp = result.Applied, Asked = asked.Number } };
     }
 
     public static StandbyMove Drained(StandbyInput input, StandbyResult result)
     {
         var turn = input.Newest;
-        var isReleased = turn.Stage == TurnStage.Released && turn.Next == input.Self;
+        var isReleased = turn.Stage == PrimaryTermStage.Released && turn.Next == input.Self;
         var isExact = input.Record.Phase == StandbyPhase.Following && NotAtEnd(result) is null;
         var hasFinal = isReleased && isExact && result.Applied!.Transactions.Contains(turn.Final!);
         var isPlanned = hasFinal || (isReleased && !input.Rules.ApplyFinalSet);
@@ -155,7 +155,7 @@ internal static class PromotionPolicy
     private static StandbyMove? Ask(StandbyInput input, StandbyCall call)
     {
         var turn = input.Newest;
-        if (turn.Next == input.Self && turn.Stage == TurnStage.Released)
+        if (turn.Next == input.Self && turn.Stage == PrimaryTermStage.Released)
         {
             return Run(StandbyStep.Drain);
         }

@@ -18,7 +18,7 @@ public static class StandbyGate
         var record = input.State.Standby;
         var isNotPrimary = record?.KeepsReadOnly() == true && rules.OnlyPrimaryWrites;
         var phaseIsUnknown = IsBehind(input.State, input.Local) && rules.RememberStandby;
-        var mayBeReplaced = record is { Turn.Standbys.IsEmpty: false } && !input.TurnIsChecked && rules.ReadTurnBeforeOpening;
+        var mayBeReplaced = record is { Turn.Standbys.IsEmpty: false } && !input.PrimaryTermIsChecked && rules.ReadTurnBeforeOpening;
         return isNotPrimary || phaseIsUnknown || mayBeReplaced || IsReplaced(input);
     }
 

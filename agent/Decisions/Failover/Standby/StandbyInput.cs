@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Failover;
 
 /// <summary>An operator's request, and how far it is.</summary>
-/// <param name="Generation">The <see cref="Turn.Generation"/> when it arrived.</param>
+/// <param name="Generation">The <see cref="PrimaryTerm.Generation"/> when it arrived.</param>
 public sealed record StandbyCall(StandbyRequest Request, long Generation)
 {
     /// <summary>The end of the primary's archive before the primary was asked; null: it was not asked yet.</summary>
@@ -18,7 +18,7 @@ public sealed record StandbyCall(StandbyRequest Request, long Generation)
 
 /// <summary>What the leader of an established epoch knows when it decides about standbys.</summary>
 /// <param name="Seen">The newest turn that this node has read.</param>
-public sealed record StandbyInput(ClusterState State, StandbyRecord Record, Turn Seen)
+public sealed record StandbyInput(ClusterState State, StandbyRecord Record, PrimaryTerm Seen)
 {
     /// <summary>For how long that has been the newest one.</summary>
     public TimeSpan SeenFor { get; init; }
@@ -43,7 +43,7 @@ public sealed record StandbyInput(ClusterState State, StandbyRecord Record, Turn
     public string Self => State.ClusterId;
 
     /// <summary>The record may be newer than what this node has read.</summary>
-    public Turn Newest => Seen.Number >= Record.Turn.Number ? Seen : Record.Turn;
+    public PrimaryTerm Newest => Seen.Number >= Record.Turn.Number ? Seen : Record.Turn;
 }
 
 /// <summary>What the leader does next. It has a record or a step, or neither.</summary>
@@ -57,7 +57,7 @@ public sealed record StandbyMove
     public StandbyStep? Step { get; init; }
 
     /// <summary>The turn to append.</summary>
-    public Turn? Turn { get; init; }
+    public PrimaryTerm? Turn { get; init; }
 
     /// <summary>The step is repeated for as long as nothing changes, so it runs with pauses.</summary>
     public bool IsRoutine { get; init; }
@@ -74,7 +74,7 @@ public sealed record StandbyMove
 
     internal static StandbyMove Repeat(StandbyStep step) => new() { Step = step, IsRoutine = true };
 
-    internal static StandbyMove Append(Turn turn) => new() { Step = StandbyStep.Append, Turn = turn };
+    internal static StandbyMove Append(PrimaryTerm turn) => new() { Step = StandbyStep.Append, Turn = turn };
 
     internal static StandbyMove Refuse(Reason why, PromotionView? data = null) =>
         new() { Answer = new OperatorAnswer(OperatorOutcome.Refused, why) { Promotion = data } };

@@ -41,7 +41,7 @@ public static class StandbyPolicy
     };
 
     /// <summary>Whether this turn gives the writes to another cluster than the record does.</summary>
-    internal static bool Supersedes(Turn seen, StandbyRecord record) =>
+    internal static bool Supersedes(PrimaryTerm seen, StandbyRecord record) =>
         seen.Generation > record.Turn.Generation
         || (seen.Generation == record.Turn.Generation && seen.Primary != record.Turn.Primary);
 
@@ -87,7 +87,7 @@ public static class StandbyPolicy
     private static StandbyMove? Forget(StandbyInput input, StandbyCall call)
     {
         var turn = input.Newest;
-        if (input.Record.Phase != StandbyPhase.Primary || turn.Stage != TurnStage.Open || turn.Primary != input.Self)
+        if (input.Record.Phase != StandbyPhase.Primary || turn.Stage != PrimaryTermStage.Open || turn.Primary != input.Self)
         {
             return NotNow(input.Record);
         }

@@ -68,7 +68,7 @@ public static class Adopting
             await connection.ExecuteAsync(statement);
         }
 
-        foreach (var shield in await AccountKeeper.ShieldsAsync(connection, application))
+        foreach (var shield in await AccountReconciler.ShieldsAsync(connection, application))
         {
             await connection.ExecuteAsync(shield);
         }

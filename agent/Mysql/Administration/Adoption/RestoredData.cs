@@ -45,7 +45,7 @@ public static class RestoredData
         try
         {
             // The list of disabled events is in the schema that is removed.
-            _ = await new EventKeeper().SettleAsync(connection);
+            _ = await new EventReconciler().SettleAsync(connection);
         }
         catch (RefusedException e)
         {

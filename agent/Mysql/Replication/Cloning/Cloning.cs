@@ -39,7 +39,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         DroppedData = true;
         var before = await DroppedAsync(cancellation);
         var throttle = new CloneThrottle(order.Pace);
-        var watch = new CloneWatch(_watch, throttle, order.Timeout, progress.Report);
+        var watch = new CloneSupervisor(_watch, throttle, order.Timeout, progress.Report);
         var outcome = await watch.RunAsync(ending => CloneAsync(order, ending), cancellation);
         if (outcome is Outcome<Nothing>.Failed { ErrorNumber: NotSupervised })
         {

@@ -61,7 +61,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
     public async Task<Outcome<Nothing>> RunAsync(string directory, Func<int, int, int> pace, CancellationToken cancellation)
     {
         var throttle = new CloneThrottle(pace) { KeepsLowerSetting = false };
-        var watch = new CloneWatch(_control, throttle, Patience, _ => { });
+        var watch = new CloneSupervisor(_control, throttle, Patience, _ => { });
         var outcome = await watch.RunAsync(ending => CloneAsync(directory, ending), cancellation);
         _ = await Outcomes.RunAsync(_control, throttle.RestoreAsync, Deadline());
         if (outcome is Outcome<Nothing>.Failed failed

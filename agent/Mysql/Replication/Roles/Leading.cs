@@ -230,7 +230,7 @@ internal static class Leading
     }
 
     /// <summary>The scheduler starts last, so that no event runs in a wrong state.</summary>
-    public static async Task<int> EnableEventsAsync(DbConnection connection, EventKeeper events)
+    public static async Task<int> EnableEventsAsync(DbConnection connection, EventReconciler events)
     {
         try
         {

@@ -284,14 +284,14 @@ public sealed class TableReader : IAsyncDisposable
         return ScanAsync(table.Name, async c => await c.StreamBytesAsync(query).Select(sql.KeyIn).FirstOrDefaultAsync());
     }
 
-    private async Task<SessionWatch> NewWatchAsync()
+    private async Task<SessionKiller> NewWatchAsync()
     {
         if (_id == 0)
         {
             _ = await RunAsync("DO 0");
         }
 
-        return new SessionWatch(_access, _id, _cancellation);
+        return new SessionKiller(_access, _id, _cancellation);
     }
 
     private async Task KillAsync()

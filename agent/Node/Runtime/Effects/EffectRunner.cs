@@ -19,7 +19,7 @@ namespace MySqlHa.Runtime;
 /// </summary>
 internal sealed class EffectRunner(
     AgentOptions options, MysqldSetup setup, MysqldHost host, DataEffects data, ServerEffects serverEffects, LinkRunner link,
-    StandbyRunner standbys, Verifier verifier, BackupKeeper backups, DiskReserve reserve, CommitEvidence evidence, LoopPort loop,
+    StandbyRunner standbys, Verifier verifier, BackupJobs backups, DiskReserve reserve, CommitEvidence evidence, LoopPort loop,
     ILogger logger)
 {
     private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(10);
@@ -120,8 +120,8 @@ internal sealed class EffectRunner(
                 return await data.DiscardAsync(discard);
             case RunRequest { Request: CompareRequest compare } asked:
                 return asked.Returns(await verifier.Requested.AnswerAsync(compare, host.AgentEnded));
-            case ReadTurn turn:
-                return turn.Returns(await standbys.ReadTurnAsync(turn.Root, turn.Known, ReadTurn.Timeout));
+            case ReadPrimaryTerm turn:
+                return turn.Returns(await standbys.ReadPrimaryTermAsync(turn.Root, turn.Known, ReadPrimaryTerm.Timeout));
             case InstallCopy install:
                 verifier.DataReplaced(byClone: false);
                 return await data.InstallAsync(install);
@@ -134,7 +134,7 @@ internal sealed class EffectRunner(
             case PurgeLogs { Stopped: true } purge:
                 return purge.Returns(new PurgeResult(await FreeDiskAsync(purge.Had), BinlogPurge.Committed(options.MysqldDirectory)));
             case StartMysqld start:
-                DiskWatch.RequireRoom(options.Data); // an agent that has just started may not have detected a full disk yet
+                DataDisk.RequireRoom(options.Data); // an agent that has just started may not have detected a full disk yet
                 var (started, endedByItself) = await host.StartAsync();
                 await verifier.StartedAsync(endedByItself);
                 return start.Returns(new StartResult(endedByItself), started);
@@ -246,7 +246,7 @@ internal sealed class EffectRunner(
         var needless = await backups.ArchivedOfAsync(had, ServerCalls.Within(PurgeTimeout, host.AgentEnded));
         lock (_deleting) // a purge that the loop began may still run when the loop has ended
         {
-            var wanted = DiskWatch.Measure(options.Data).Lacks(DiskRoom.Low);
+            var wanted = DataDisk.Measure(options.Data).Lacks(DiskRoom.Low);
             var freed = needless.IsEmpty ? 0 : BinlogPurge.Run(options.MysqldDirectory, needless, wanted);
             if (freed > 0)
             {

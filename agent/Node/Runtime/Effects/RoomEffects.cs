@@ -15,7 +15,7 @@ using static MySqlHa.Runtime.EffectResults;
 namespace MySqlHa.Runtime;
 
 /// <summary>Effects that make room on the disk of a running server.</summary>
-internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupKeeper backups, DiskReserve reserve, LoopPort loop)
+internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupJobs backups, DiskReserve reserve, LoopPort loop)
 {
     private const long WorthRotating = 16 * DiskSpace.MiB;
 
@@ -31,7 +31,7 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(10);
     private readonly NewNames _behind = new();
 
-    public async Task<EffectResult> FindUsersAsync(LocalServer server, FindRoomUsers find, CancellationToken life)
+    public async Task<EffectResult> FindUsersAsync(LocalServer server, FindDiskConsumers find, CancellationToken life)
     {
         var outcome = await server.DiskUsersAsync(Within(options.Timing.Lease * 2, life));
         if (outcome is not Outcome<ImmutableArray<DiskUser>>.Done { Value: var users })
@@ -41,7 +41,7 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
 
         var fast = users.Any(IsCertain) ? [] : await FastWriters.AmongAsync(users, WrittenBy, life);
         var found = users.Select(user => UserOf(user, writesFast: fast.Contains(user.Session.Id)));
-        return find.Returns(new RoomUse(DiskWatch.Measure(options.Data).Free, [.. found]));
+        return find.Returns(new RoomUse(DataDisk.Measure(options.Data).Free, [.. found]));
     }
 
     public async Task<EffectResult> EndAsync(LocalServer server, RoomRemedy remedy, CancellationToken life)
@@ -60,7 +60,7 @@ internal sealed class RoomEffects(AgentOptions options, MysqldHost host, BackupK
     {
         var logs = BinlogSizes.Read(options.MysqldDirectory);
         var archived = logs.FirstToKeep(purge.Had) is null ? GtidSet.Empty : await ArchivedOfAsync(purge.Had, life);
-        var disk = DiskWatch.Measure(options.Data);
+        var disk = DataDisk.Measure(options.Data);
         if (FirstToKeep(logs, disk, archived, purge.IfScarce) is { } first)
         {
             var isScarce = disk.Lacks(DiskRoom.Scarce) > 0;

@@ -19,7 +19,7 @@ namespace MySqlHa.Runtime;
 /// <summary>Effects on the running server. Before a statement that makes it writable, the lease is read once more.</summary>
 internal sealed class ServerEffects(
     AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, ServerProbe prober, LoopPort loop, GuardClient guard,
-    BackupKeeper backups, Verifier verifier, DiskReserve reserve)
+    BackupJobs backups, Verifier verifier, DiskReserve reserve)
 {
     /// <summary>
     /// How many errant transactions are committed at a time. Each waits for its acknowledgement, and the next status query names the rest.
@@ -55,7 +55,7 @@ internal sealed class ServerEffects(
             Math.Max(delay.Microseconds, setup.OwnCommitDelay ?? delay.Usual), Within(Lease * 5, life))),
         HoldAccountStatements hold => Hold(server, hold.Mode),
         PurgeLogs purge => await _room.PurgeAsync(server, purge, life),
-        FindRoomUsers find => await _room.FindUsersAsync(server, find, life),
+        FindDiskConsumers find => await _room.FindUsersAsync(server, find, life),
         EndClients end => await _room.EndAsync(server, end.Remedy, life),
         SetAccess set => await SetAccessAsync(server, set.Access, life),
         WriteMarker marker => Of(await server.MarkerAsync(marker.Epoch, life)),
@@ -67,7 +67,8 @@ internal sealed class ServerEffects(
         ApplySettings apply => await _settings.ApplyAsync(server, apply, life),
         CheckSettings check => await _settings.CheckAsync(server, check, life),
         InitialiseData or StartMysqld or KillMysqld or CloseData or DiscardData or ReseedServer or AbandonClone or InstallCopy
-            or RewindBinlog or ReadOwnLog or ReadRelayLog or ReadErrants or MeasureReach or RunLinkStep or ReadTurn or RunStandbyStep =>
+            or RewindBinlog or ReadOwnLog or ReadRelayLog or ReadErrants or MeasureReach or RunLinkStep or ReadPrimaryTerm
+            or RunStandbyStep =>
             throw new InvalidOperationException($"{effect.GetType().Name} is an effect of {nameof(EffectRunner)}"),
     };
 
@@ -254,9 +255,9 @@ internal sealed class ServerEffects(
         return outcome switch
         {
             Outcome<OperatorAnswer>.Done { Value.Rotation: not null } done =>
-                asked.Returns(await NotesUpkeep.SpreadAsync(done.Value, loop, life)),
+                asked.Returns(await NotesJob.SpreadAsync(done.Value, loop, life)),
             Outcome<OperatorAnswer>.Done { Value.ToolLogins: not null } done =>
-                asked.Returns(await ToolSessionUpkeep.AwaitAsync(done.Value, loop, life)),
+                asked.Returns(await ToolSessionJob.AwaitAsync(done.Value, loop, life)),
             Outcome<OperatorAnswer>.Done done => asked.Returns(done.Value),
             Outcome<OperatorAnswer>.Refused or Outcome<OperatorAnswer>.Failed =>
                 asked.Returns(new OperatorAnswer(OperatorOutcome.Refused, Of(outcome).Failure!)),

@@ -139,7 +139,7 @@ internal sealed class TailReplay(MysqldOptions options, CancellationToken cancel
 
             if (state.HasStalled)
             {
-                DiskWatch.RequireRoom(options.DataDirectory); // mysqld waits on a full disk, which is no damage
+                DataDisk.RequireRoom(options.DataDirectory); // mysqld waits on a full disk, which is no damage
                 throw ReplayLog.Failed($"MySQL has made no progress for {WithoutProgress.TotalMinutes} minutes");
             }
         }

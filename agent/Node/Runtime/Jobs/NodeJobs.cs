@@ -12,15 +12,15 @@ namespace MySqlHa.Runtime;
 internal static class NodeJobs
 {
     public static IEnumerable<BackgroundJob> All(
-        AgentOptions options, NodeServices services, CertificateKeeper certificate, ProxyHub proxies, LoopPort loop, ILogger logger) =>
+        AgentOptions options, NodeServices services, NodeCertificate certificate, ProxyHub proxies, LoopPort loop, ILogger logger) =>
     [
-        new DiskWatch(options.Data, DiskWatch.Measure, services.Reserve, loop.PostOrWait).Job(),
-        SizeWatch.Job(options.MysqldDirectory, loop.PostOrWait),
-        ErrorLogWatch.Job(services.Setup.Options.ErrorLog, services.Host),
-        new MachineWatch(options, services.Backups, proxies, loop).Job(),
-        new OwnJobWatch(services.Setup, services.Host, services.Data, services.Standby, loop).Job(),
-        new UpgradeChecks(options, services.Setup, services.Backups, loop).Job(),
-        new RecordUpkeep(services.Node, loop).Job(),
+        new DiskSpaceJob(options.Data, DataDisk.Measure, services.Reserve, loop.PostOrWait).Define(),
+        DataSizeJob.Define(options.MysqldDirectory, loop.PostOrWait),
+        ErrorLogJob.Define(services.Setup.Options.ErrorLog, services.Host),
+        new MachineJob(options, services.Backups, proxies, loop).Define(),
+        new ProgressJob(services.Setup, services.Host, services.Data, services.Standby, loop).Define(),
+        new UpgradeCheckJob(options, services.Setup, services.Backups, loop).Define(),
+        new RecordJob(services.Node, loop).Define(),
         new("oom-kills", "read the kernel's kills for memory", () => OomKills.Every, () => services.Host.OomKills.Look(BootClock.Now)),
         new("system-certificates", "read the system's certificates", () => TimeSpan.FromSeconds(5), SystemCertificates.Refresh),
         new("relay-logs", "keep the relay logs", () => TimeSpan.FromSeconds(0.2), () => services.ProxyAnswers.Evidence.Keep(always: false)),

@@ -15,7 +15,7 @@ using MySqlHa.Transport;
 namespace MySqlHa.Runtime;
 
 /// <summary>Where the loop keeps what a restart needs.</summary>
-internal sealed record LoopStorage(RaftLogFile Log, string LocalFile, RestartNotes Notes, SyncWatch Sync);
+internal sealed record LoopStorage(RaftLogFile Log, string LocalFile, RestartNotes Notes, DiskSpeedJob Sync);
 
 /// <summary>What carries out the output of a step.</summary>
 /// <param name="Proxy">Null: this node has none.</param>
@@ -56,7 +56,7 @@ internal sealed class NodeLoop(NodeCore core, LoopPort port, LoopStorage storage
             catch (Exception e) when (e is StorageException or IOException or UnauthorizedAccessException)
             {
                 NodeLog.CannotPersist(logger, e.Message);
-                EndedByFullDisk = DiskWatch.IsFull(e);
+                EndedByFullDisk = DataDisk.IsFull(e);
                 if (core.MysqldMayBeWritable)
                 {
                     // Its lease is no longer renewed, so mysqld is killed now.
@@ -73,7 +73,7 @@ internal sealed class NodeLoop(NodeCore core, LoopPort port, LoopStorage storage
 
         NodeLog.Stopping(logger);
         Leave();
-        return core.MustReboot ? MachineWatch.RebootExitCode ?? 0 : 0;
+        return core.MustReboot ? MachineJob.RebootExitCode ?? 0 : 0;
     }
 
     private void Step(CoreInput input)

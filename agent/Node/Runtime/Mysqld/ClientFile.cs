@@ -31,12 +31,12 @@ internal static class ClientFile
             !include {authority}
 
             """;
-        CertificateKeeper.Write(path, text + (rotation is null ? "" : $"# rotation {rotation}\n"));
+        NodeCertificate.Write(path, text + (rotation is null ? "" : $"# rotation {rotation}\n"));
     }
 
     /// <summary>Readers of PEM skip the first line, and readers of option files the rest.</summary>
     /// <param name="path">That of the option file.</param>
-    public static void WriteAuthority(string path, string pem) => CertificateKeeper.Write(AuthorityBeside(path), $"[mysqlha-ca]\n{pem}");
+    public static void WriteAuthority(string path, string pem) => NodeCertificate.Write(AuthorityBeside(path), $"[mysqlha-ca]\n{pem}");
 
     private static string AuthorityBeside(string path) => Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, Authority);
 }

@@ -11,7 +11,7 @@ internal sealed class GuardChannel : IDisposable
     private readonly DeferredFile<string> _orders;
     private readonly LineFile _signs;
     private readonly Lock _gate = new();
-    private GuardLink? _link;
+    private GuardConnection? _link;
     private GuardDeadline? _sent;
     private GuardStatus? _heard;
 
@@ -55,7 +55,7 @@ internal sealed class GuardChannel : IDisposable
             }
         }
 
-        var link = GuardLink.TryConnect(_runDirectory);
+        var link = GuardConnection.TryConnect(_runDirectory);
         lock (_gate)
         {
             _link = link;

@@ -71,7 +71,7 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
                 Supervise(sign, silence, now);
             }
 
-            if (missing != GuardWatch.IsMissing(silence, timing))
+            if (missing != GuardPolicy.IsMissing(silence, timing))
             {
                 missing = !missing;
                 loop.PostOrWait(
@@ -111,7 +111,7 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
             _child = 0;
         }
 
-        switch (GuardWatch.Decide(silence, sign?.Guard.IsAlive == true, own, now - _startedAt, timing))
+        switch (GuardPolicy.Decide(silence, sign?.Guard.IsAlive == true, own, now - _startedAt, timing))
         {
             case GuardAction.Kill:
                 GuardLog.Silent(logger, sign!.Guard.Pid);

@@ -43,7 +43,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
     public FlushSwitch Flushes { get; } = new(options.MysqldDirectory, () => setup.Agent);
 
-    public LeaderLifeWatch Leading { get; } = new();
+    public LeaderLifeTracker Leading { get; } = new();
 
     public OomKills OomKills { get; } = new();
 
@@ -143,7 +143,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
             if (!File.Exists(options.ClientFile))
             {
-                ClientFile.Write(options.ClientFile, setup.Accounts.Application); // NotesUpkeep follows rotations
+                ClientFile.Write(options.ClientFile, setup.Accounts.Application); // NotesJob follows rotations
             }
 
             ClientFile.Write(options.ElectionFile, setup.Accounts.Election);

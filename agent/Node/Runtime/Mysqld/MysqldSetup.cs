@@ -16,7 +16,7 @@ namespace MySqlHa.Runtime;
 /// and the certificate.
 /// </summary>
 internal sealed class MysqldSetup(
-    AgentOptions options, NodeId self, Func<LocalRecord> local, CertificateKeeper certificate, Action<string> onNoCertificate,
+    AgentOptions options, NodeId self, Func<LocalRecord> local, NodeCertificate certificate, Action<string> onNoCertificate,
     Func<ClusterView?>? view = null)
 {
     private const string CommitDelay = "binlog_group_commit_sync_delay";

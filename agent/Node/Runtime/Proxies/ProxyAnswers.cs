@@ -10,7 +10,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Answers the questions of session proxies, from this node's server and its logs, or from a link's source. Thread-safe.</summary>
-internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, NotesUpkeep notes)
+internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, NotesJob notes)
     : IAsyncDisposable
 {
     private const long MicrosPerTick = 10_000;

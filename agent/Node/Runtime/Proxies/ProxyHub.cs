@@ -11,7 +11,7 @@ namespace MySqlHa.Runtime;
 
 /// <summary>The session proxies that are connected to this agent: tells them the route, and passes their reports to the core.</summary>
 internal sealed class ProxyHub(
-    NodeId self, ProxyAnswers answers, LeaderLifeWatch leading, CertificateKeeper certificate, Action<CoreInput> post)
+    NodeId self, ProxyAnswers answers, LeaderLifeTracker leading, NodeCertificate certificate, Action<CoreInput> post)
 {
     private const int MostNamed = 5;
     private const int LongestText = 200;

@@ -9,7 +9,7 @@ using MySqlHa.Transport;
 namespace MySqlHa.Runtime;
 
 /// <summary>Both sides of TLS for the logins that the forwarding ports check. Thread-safe.</summary>
-internal sealed class RelayTls(CertificateKeeper certificate)
+internal sealed class RelayTls(NodeCertificate certificate)
 {
     private volatile Tuple<string, SslStreamCertificateContext>? _shown;
     private volatile Tuple<string, X509Certificate2Collection>? _ofClients;

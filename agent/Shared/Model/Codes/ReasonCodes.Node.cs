@@ -19,7 +19,7 @@ public static partial class ReasonCodes
         "waiting-for-successor", "Its `mysqld` starts when the successor of the epoch that it led is known", "Wait: at most two leases");
     public static readonly ReasonCode LogUnread = MysqldGroup.Add(
         "log-unread", "The binary log of a crashed leader cannot be read. Its `mysqld` is started to find out what it has", "Wait");
-    public static readonly ReasonCode WaitsForRoom = MysqldGroup.Add(
+    public static readonly ReasonCode WaitsForDiskSpace = MysqldGroup.Add(
         "waits-for-room", "The disk has room again, and `mysqld` is restarted", "Wait");
     public static readonly ReasonCode DiskLow = MysqldGroup.Add(
         "disk-low", "Less than a twentieth of the disk is free (at most 8 GiB)", "Enlarge the disk now",

@@ -8,7 +8,7 @@ public static class MemberWords
     /// <summary>The member; null: there is none, or more than one, and then the text says why and lists them.</summary>
     public static (MemberView? Member, string Why) Find(ClusterView view, string text)
     {
-        var place = NodeLink.PlaceIn(text);
+        var place = NodeUrl.PlaceIn(text);
         var exact = view.Members.Where(m => Names(m).Contains(place, StringComparer.OrdinalIgnoreCase)).ToList();
         var meant = exact.Count > 0
             ? exact

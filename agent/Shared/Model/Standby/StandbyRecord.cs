@@ -40,12 +40,12 @@ public sealed record LostWrites(GtidSet Transactions, DateTimeOffset? First = nu
 /// <summary>A promotion that this cluster has decided, and that the backups have not confirmed yet.</summary>
 /// <param name="Resumes">The phase to return to if another cluster writes this turn first.</param>
 /// <param name="Forced">The cluster opens even if the backups are unavailable.</param>
-public sealed record Claim(Turn Turn, StandbyPhase Resumes, bool Forced);
+public sealed record Claim(PrimaryTerm Turn, StandbyPhase Resumes, bool Forced);
 
 /// <summary>This cluster's role beside its primary or its standbys, as part of the replicated state.</summary>
 /// <param name="Root">The id of the first primary, whose backups have the turns.</param>
 /// <param name="Turn">The turn on which the phase is based.</param>
-public sealed record StandbyRecord(string Root, StandbyPhase Phase, Turn Turn)
+public sealed record StandbyRecord(string Root, StandbyPhase Phase, PrimaryTerm Turn)
 {
     public long Revision { get; init; }
 
@@ -78,10 +78,10 @@ public sealed record StandbyRecord(string Root, StandbyPhase Phase, Turn Turn)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImmutableSortedDictionary<string, string>? Inherited { get; init; }
 
-    public static StandbyRecord OfFirstPrimary(string cluster) => new(cluster, StandbyPhase.Primary, Turn.First(cluster));
+    public static StandbyRecord OfFirstPrimary(string cluster) => new(cluster, StandbyPhase.Primary, PrimaryTerm.First(cluster));
 
     public static StandbyRecord OfNewStandby(string root) =>
-        new(root, StandbyPhase.Copying, Turn.First(root)) { Inherited = SettingValues.Empty };
+        new(root, StandbyPhase.Copying, PrimaryTerm.First(root)) { Inherited = SettingValues.Empty };
 
     public bool KeepsReadOnly() => Phase != StandbyPhase.Primary;
 

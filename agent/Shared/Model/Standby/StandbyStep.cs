@@ -45,7 +45,7 @@ public sealed record StandbyResult
     /// <summary>The time of the step was too short for the rest of the archived log.</summary>
     public bool IsBehind { get; init; }
 
-    public Turn? Turn { get; init; }
+    public PrimaryTerm? Turn { get; init; }
 
     /// <summary>The backups answer, but the newest turn cannot be opened. It may name another primary.</summary>
     public bool IsUnreadable { get; init; }

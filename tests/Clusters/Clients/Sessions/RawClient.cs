@@ -10,7 +10,7 @@ using MySqlHa.Transport;
 namespace MySqlHa.Tests.Clusters.Sessions;
 
 /// <summary>A client that sends exactly the given commands, and never connects again.</summary>
-internal sealed class RawClient(ServerLink link) : IDisposable
+internal sealed class RawClient(BackendConnection link) : IDisposable
 {
     public const int Port = 6450;
     public const string Closed = "closed";
@@ -160,12 +160,12 @@ internal sealed class RawClient(ServerLink link) : IDisposable
         Status = OkPacket.Read(last).Status;
     }
 
-    private static async Task<ServerLink> ConnectAsync(string host, int port, string from)
+    private static async Task<BackendConnection> ConnectAsync(string host, int port, string from)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(IPAddress.Parse(from), 0));
         await socket.ConnectAsync(host, port);
         var wire = new Wire(socket);
-        return new ServerLink(wire, new RouteTarget(default, host, host, port), Greeting.Read(await wire.ReadAsync(1024)));
+        return new BackendConnection(wire, new RouteTarget(default, host, host, port), Greeting.Read(await wire.ReadAsync(1024)));
     }
 }

@@ -78,9 +78,10 @@ internal sealed class ModelSide : ISide
     {
         var change = real.Name == SettingChange.AtStart ? real with { Name = SimMysqld.AtStart } : real;
         _settings[mysqld] = change.ForNextStart(_settings.GetValueOrDefault(mysqld, NoSettings));
-        var result = mysqld.Apply(change.Value is null
-            ? new ApplySettings(0, NoSettings, [change.Name])
-            : new ApplySettings(0, NoSettings.Add(change.Name, change.Value), []));
+        var apply = change.Value is null
+            ? new ApplySettings(NoSettings, [change.Name])
+            : new ApplySettings(NoSettings.Add(change.Name, change.Value), []);
+        var result = apply.ValueIn(mysqld.Apply(apply))!;
         return SettingChange.Answer(!result.AtStartOnly.IsEmpty, !result.NotTaken.IsEmpty);
     }
 

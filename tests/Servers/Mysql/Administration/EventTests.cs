@@ -33,7 +33,7 @@ public sealed class EventTests(MysqldTemplate template) : IClassFixture<MysqldTe
             "CREATE EVENT shop.swapped ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1",
             "CREATE PROCEDURE shop.stop() ALTER EVENT STOPPED DISABLE");
         Assert.Equal(0, (await leader.Server.SettleEventsAsync(TestNode.Within(40))).OrThrow());
-        Assert.Matches("DISABLE ON REPLICA.*: shop.from_a_follower;", Assert.Single(leader.Server.EventKeeper.TakeNotes()));
+        Assert.Matches("DISABLE ON REPLICA.*: shop.from_a_follower;", Assert.Single(leader.Server.EventReconciler.TakeNotes()));
 
         // The leader crashes before it has recorded any of this.
         await leader.ClientDoesAsync(

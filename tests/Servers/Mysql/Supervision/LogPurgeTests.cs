@@ -118,11 +118,11 @@ public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<Mysql
         var (server, path) = (nodes[0].Server, nodes[0].Options.ErrorLog);
         var reopened = new List<Task<Outcome<Nothing>>>();
         void Reopen() => reopened.Add(server.ReopenErrorLogAsync(TestNode.Within(40)));
-        ErrorLogWatch.Rotate(path, new FileInfo(path).Length + 1, Reopen);
+        ErrorLogJob.Rotate(path, new FileInfo(path).Length + 1, Reopen);
         Assert.Empty(reopened);
 
         var written = await File.ReadAllTextAsync(path);
-        ErrorLogWatch.Rotate(path, written.Length, Reopen);
+        ErrorLogJob.Rotate(path, written.Length, Reopen);
         _ = (await Assert.Single(reopened)).OrThrow();
         Assert.StartsWith(written, await File.ReadAllTextAsync($"{path}.1"), StringComparison.Ordinal);
         Assert.True(File.Exists(path));

@@ -36,7 +36,7 @@ public sealed class GoneCodeTests
     [InlineData(0, 1, 1, false)]
     public void Code_may_have_passed_on_a_source_that_drops_soon_after_it_creates(int created, int removed, int seconds, bool passed)
     {
-        var source = new SourceCodeWatch();
+        var source = new SourceCodeTracker();
         var begin = new Instant(10);
 
         Assert.Null(source.Passed(new CodeStatements(5, 7), begin));

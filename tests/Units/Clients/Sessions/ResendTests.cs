@@ -68,7 +68,7 @@ public sealed class ResendTests
     [Fact]
     public void An_agent_tells_the_first_end_of_its_leader_until_that_leads_again()
     {
-        var watch = new LeaderLifeWatch();
+        var watch = new LeaderLifeTracker();
         var leading = new MysqldWork(MysqldRole.Leading, Epoch, WorksUntil: At(12), IsDiskFull: false);
         watch.Follow(leading with { Role = MysqldRole.Following });
         Assert.Null(watch.At(At(1)));
@@ -88,7 +88,7 @@ public sealed class ResendTests
     [Fact]
     public void A_restart_after_a_switchover_is_no_death_of_a_leader()
     {
-        var watch = new LeaderLifeWatch();
+        var watch = new LeaderLifeTracker();
         var demoted = new MysqldWork(MysqldRole.Demoted, Epoch, WorksUntil: At(1), IsDiskFull: false);
         watch.Follow(demoted);
         watch.Follow(demoted with { Role = MysqldRole.Leading });

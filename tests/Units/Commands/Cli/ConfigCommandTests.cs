@@ -292,7 +292,7 @@ public sealed class ConfigCommandTests
         PeerAddress[] addresses = [new(api.Address.Host, api.Address.Port)];
         var access = Credentials.Find(RunningApi.TokenFile, null, null, plain: false, addresses);
         using var client = new ClusterClient(addresses, access) { Clock = new SkippingClock() };
-        var watch = new RollingWatch(client, TextWriter.Null, TextWriter.Null) { QuorumTimeout = TimeSpan.FromMilliseconds(600) };
+        var watch = new RollingProgress(client, TextWriter.Null, TextWriter.Null) { QuorumTimeout = TimeSpan.FromMilliseconds(600) };
         var request = new RollingRequest(0, All: false, DryRun: false);
         var gone = await Assert.ThrowsAsync<ClientException>(() => watch.RunAsync(request, CancellationToken.None));
         Assert.Equal(ExitCodes.Unknown, gone.ExitCode);

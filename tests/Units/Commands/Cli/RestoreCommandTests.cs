@@ -83,7 +83,7 @@ public sealed class RestoreCommandTests : IDisposable
         await new NoteBoard().PostAsync(root.Of("bb"), new ClusterNote("aa", DateTimeOffset.UnixEpoch), CancellationToken.None);
         Assert.Contains("current primary, cluster aa", (await RunAsync("--dry-run")).Error, StringComparison.Ordinal);
 
-        _ = await TurnLog.AppendAsync(root, new Turn(1, "bb") { Generation = 1 }, CancellationToken.None);
+        _ = await PrimaryTermLog.AppendAsync(root, new PrimaryTerm(1, "bb") { Generation = 1 }, CancellationToken.None);
         var promoted = await RunAsync("--dry-run");
         Assert.Contains("current primary, cluster bb", promoted.Error, StringComparison.Ordinal);
         Assert.Contains("there is no base copy", promoted.Error, StringComparison.Ordinal);

@@ -36,7 +36,7 @@ public sealed class RetireCommandTests : IAsyncLifetime
             _ = await MadeUpBackups.CopyAsync(vault, DateTimeOffset.UtcNow.AddDays(-10), GtidSet.Empty, parts: 2);
         }
 
-        _ = await TurnLog.AppendAsync(lost, new Turn(1, Successor) { Generation = 1 }, default);
+        _ = await PrimaryTermLog.AppendAsync(lost, new PrimaryTerm(1, Successor) { Generation = 1 }, default);
         Files.ForEach(file => File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddDays(-10)));
     }
 

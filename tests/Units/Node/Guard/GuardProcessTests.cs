@@ -81,7 +81,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
         using var guard = new RunningGuard();
         var inFile = await guard.OrderAsync(Victim, RunningGuard.Now + Long);
         var order = new GuardDeadline(RunningGuard.Now, Victim, RunningGuard.Now + TimeSpan.FromSeconds(2));
-        using (var link = GuardLink.TryConnect(guard.Run)!)
+        using (var link = GuardConnection.TryConnect(guard.Run)!)
         {
             link.Send(order.Line(BootClock.BootId));
             await guard.UntilAsync("it answers", () => GuardStatus.Parse(link.ReadNewest(), BootClock.BootId)?.Covers(order) == true);

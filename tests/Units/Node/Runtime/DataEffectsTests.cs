@@ -32,7 +32,7 @@ public sealed class DataEffectsTests : IAsyncDisposable
             $"listen: 127.0.0.1\ndata: {_home.Path}\nring-key: /k\n", "agent.yaml", new Dictionary<string, IReadOnlyList<string>>());
         var local = new LocalRecord { ClusterId = Cluster, ClusterSecret = Convert.ToBase64String(new byte[32]) };
         var loop = new LoopPort(local);
-        var certificate = new CertificateKeeper(options, RingKeys.Of(RingKey.Create("test")), () => []);
+        var certificate = new NodeCertificate(options, RingKeys.Of(RingKey.Create("test")), () => []);
         _setup = new MysqldSetup(options, Self, () => local, certificate, _ => { });
         var probe = new ServerProbe(options, _setup.Options.Socket, loop, () => false);
         _host = new MysqldHost(options, _setup, probe, loop, NullLogger.Instance);
@@ -108,11 +108,12 @@ public sealed class DataEffectsTests : IAsyncDisposable
         DataDirectory.MarkComplete(_data, Cluster, Self.Hex);
         await using var server = new LocalServer(_setup.Agent);
         var donor = new MemberInfo(Self, "db1", new NodeAddress("127.0.0.1"));
+        var reseed = new ReseedServer(donor, GtidSet.Empty, new Reason("reinit", "requested"));
 
-        var result = await _effects.ReseedAsync(server, new ReseedServer(1, donor, GtidSet.Empty, new Reason("reinit", "requested")));
+        var result = await _effects.ReseedAsync(server, reseed);
 
         Assert.Contains("the donor is this node itself", result.Failure?.Text, StringComparison.Ordinal);
-        Assert.False(result.DataLost);
+        Assert.False(reseed.ValueIn(result) is { DataLost: true });
         Assert.Equal(DataDirectoryState.OurData, DataDirectory.Inspect(_data));
     }
 

@@ -60,7 +60,7 @@ public sealed class JobHostTests
         var inputs = new ConcurrentQueue<CoreInput>();
         var free = new ConcurrentQueue<long>([100 * MiB, -1, 20 * MiB, -1, 40 * MiB]);
         var jobs = new JobHost(_ => { }, TimeProvider.System, log, ends.Token);
-        jobs.Start(new DiskWatch("/srv", _ => new DiskSpace(Free(), 1000 * MiB), new DiskReserve("/srv", log), inputs.Enqueue).Job());
+        jobs.Start(new DiskSpaceJob("/srv", _ => new DiskSpace(Free(), 1000 * MiB), new DiskReserve("/srv", log), inputs.Enqueue).Define());
         await Eventually.HoldsAsync(
             "the full disk and its recovery are reported", () => inputs.OfType<DiskNoted>().Count() == 2, seconds: 30);
         await ends.CancelAsync();

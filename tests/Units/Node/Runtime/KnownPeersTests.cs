@@ -154,6 +154,6 @@ public sealed class KnownPeersTests : IAsyncDisposable
             $"listen: 10.0.0.11\ndata: {_directory.File("data")}\nring-key: /k\n",
             "agent.yaml",
             new Dictionary<string, IReadOnlyList<string>>());
-        return new KnownPeers(new CertificateKeeper(options, RingKeys.Of(_key), () => []), () => _view, _clock);
+        return new KnownPeers(new NodeCertificate(options, RingKeys.Of(_key), () => []), () => _view, _clock);
     }
 }

@@ -30,7 +30,7 @@ public sealed class OneFlushObstacleTests
 
     [Fact]
     public void Adopted_data_is_an_obstacle() =>
-        Assert.Contains("existing data", FlushUpkeep.Obstacle(Healthy, beganWithData: true), StringComparison.Ordinal);
+        Assert.Contains("existing data", FlushJob.Obstacle(Healthy, beganWithData: true), StringComparison.Ordinal);
 
     [Fact]
     public void A_link_is_an_obstacle()
@@ -58,5 +58,5 @@ public sealed class OneFlushObstacleTests
         Assert.Equal("the node has a defect", Obstacle(view with { Self = SampleCluster.Id2 }));
     }
 
-    private static string? Obstacle(ClusterView view) => FlushUpkeep.Obstacle(view, beganWithData: false);
+    private static string? Obstacle(ClusterView view) => FlushJob.Obstacle(view, beganWithData: false);
 }

@@ -47,7 +47,7 @@ public sealed class PrimarySearchTests : IAsyncDisposable
         var root = await ArchiveAsync(First);
         var promoted = await ArchiveAsync(Second, "9.7.0");
         await new NoteBoard().PostAsync(promoted, new ClusterNote(First, DateTimeOffset.UnixEpoch), Token);
-        _ = await TurnLog.AppendAsync(root, new Turn(1, Second) { Generation = 1 }, Token);
+        _ = await PrimaryTermLog.AppendAsync(root, new PrimaryTerm(1, Second) { Generation = 1 }, Token);
 
         Assert.Equal(First, await PrimarySearch.RootAsync(_settings, "auto", "9.7.0", Token));
         Assert.Equal(First, await PrimarySearch.RootAsync(_settings, Second, "9.7.0", Token));
@@ -87,7 +87,7 @@ public sealed class PrimarySearchTests : IAsyncDisposable
         BackupKeyFile.Create(_settings.Key, new BackupKeys([BackupKey.Make()]));
         await AssertRefusedAsync("give the standby the primary's backup key");
 
-        _ = await TurnLog.AppendAsync(root, new Turn(1, First), Token);
+        _ = await PrimaryTermLog.AppendAsync(root, new PrimaryTerm(1, First), Token);
         await AssertRefusedAsync("give the standby the primary's backup key");
     }
 

@@ -27,16 +27,16 @@ public sealed class RestoreOriginTests : IAsyncLifetime
         }
 
         var lost = new Promotion("a", Planned: false, At(100)) { Applied = At(49), IsExact = true };
-        Turn[] turns =
+        PrimaryTerm[] turns =
         [
             new(1, "a"),
             new(2, "b") { Generation = 1, Promotion = lost },
-            new(3, "b") { Generation = 1, Promotion = lost, Stage = TurnStage.Released },
+            new(3, "b") { Generation = 1, Promotion = lost, Stage = PrimaryTermStage.Released },
             new(4, "a") { Generation = 2, Promotion = new Promotion("b", Planned: true, At(200)) },
         ];
         foreach (var turn in turns)
         {
-            _ = await TurnLog.AppendAsync(_a, turn, default);
+            _ = await PrimaryTermLog.AppendAsync(_a, turn, default);
         }
 
         await new NoteBoard().PostAsync(_a.Of("b"), new ClusterNote("a", DateTimeOffset.UtcNow), default);

@@ -14,7 +14,7 @@ public sealed class StandbySampleTests
     public void A_stored_turn_keeps_its_name_and_content()
     {
         Assert.Equal("turn/0000000007", ObjectNames.Turn(7));
-        AssertSurvives(StandbySamples.Turn, BackupJson.Default.Turn);
+        AssertSurvives(StandbySamples.Turn, BackupJson.Default.PrimaryTerm);
     }
 
     [Fact]
