@@ -18,7 +18,7 @@ public sealed class MakeSamplesOfFormat4
 
     internal static IReadOnlyList<Format> Formats { get; } =
     [
-        InBackups("turn", BackupJson.Default.Turn),
+        InBackups("turn", BackupJson.Default.PrimaryTerm),
         InBackups("cluster-note", BackupJson.Default.ClusterNote),
         InBackups("log-head", BackupJson.Default.LogHead),
         InBackups("base-copy", BackupJson.Default.BaseCopy),

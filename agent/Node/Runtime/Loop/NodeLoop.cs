@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
@@ -9,7 +8,6 @@ using MySqlHa.Forwarding;
 using MySqlHa.Gossip;
 using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Notifications;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;

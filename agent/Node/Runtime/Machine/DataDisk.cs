@@ -1,7 +1,5 @@
-using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
 using MySqlHa.Failover;
-using MySqlHa.Linux;
 using static MySqlHa.Failover.DiskSpace;
 
 namespace MySqlHa.Runtime;

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using MySqlHa.Core;
 using MySqlHa.Linux;
 

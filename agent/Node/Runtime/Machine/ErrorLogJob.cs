@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using MySqlHa.Connections;
 using MySqlHa.Linux;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.Extensions.Logging;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Core;

@@ -1,5 +1,4 @@
 using System.Net;
-using Microsoft.Extensions.Logging;
 using MySqlHa.Configuration;
 using MySqlHa.Linux;
 using MySqlHa.Model;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Microsoft.Extensions.Logging;
 using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Connections;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Microsoft.Extensions.Logging;
 using MySqlHa.Administration;
 using MySqlHa.Configuration;
 using MySqlHa.Connections;
