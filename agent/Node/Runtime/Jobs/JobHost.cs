@@ -21,6 +21,8 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
     private static readonly long Origin = Random.Shared.Next(1000);
 
     private readonly Lock _reporting = new();
+    private readonly Lock _pausing = new();
+    private readonly List<(long End, Task Elapses)> _timers = [];
     private readonly List<Task> _loops = [];
     private ImmutableArray<Running> _jobs = [];
 
@@ -85,7 +87,7 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
             }
 
             var pause = (why.Length > 0 ? job.AfterFailure : null) ?? job.Pause();
-            await PauseAsync(pause, job.Wake).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (job.Wake?.WaitAsync(pause, stopping) ?? PauseAsync(pause)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await (job.Stop?.Invoke() ?? Task.CompletedTask);
@@ -104,11 +106,31 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
     }
 
     /// <summary>
-    /// Pauses end at common moments, because a wake-up costs more than most rounds, and rounds that run together share one view of the
-    /// cluster.
+    /// Pauses end at common moments, each with one timer, because a wake-up costs more than most rounds. Rounds that run together also
+    /// share one view of the cluster.
     /// </summary>
-    private Task PauseAsync(TimeSpan pause, SemaphoreSlim? wake) => wake?.WaitAsync(pause, stopping)
-        ?? Task.Delay(pause == Timeout.InfiniteTimeSpan ? pause : Aligned(pause, Environment.TickCount64 - Origin), clock, stopping);
+    private Task PauseAsync(TimeSpan pause)
+    {
+        if (pause == Timeout.InfiniteTimeSpan)
+        {
+            return Task.Delay(pause, stopping);
+        }
+
+        var now = Environment.TickCount64 - Origin;
+        var aligned = Aligned(pause, now);
+        var end = now + (long)aligned.TotalMilliseconds;
+        lock (_pausing)
+        {
+            _ = _timers.RemoveAll(timer => timer.Elapses.IsCompleted);
+            if (_timers.Find(timer => timer.End == end).Elapses is not { } elapses)
+            {
+                elapses = Task.Delay(aligned, clock, stopping);
+                _timers.Add((end, elapses));
+            }
+
+            return elapses;
+        }
+    }
 
     private void Succeeded(Running running)
     {

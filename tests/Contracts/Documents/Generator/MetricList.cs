@@ -18,6 +18,7 @@ internal static partial class MetricList
             return (sample with
             {
                 Reasons = [reason],
+                Jobs = [new JobHealth("a")],
                 Standby = new StandbyView(StandbyPhase.Primary, "a", ReadOnly: false, "")
                 {
                     Standbys = [new StandbyStatus("b") { Until = DateTimeOffset.UnixEpoch, EqualAt = DateTimeOffset.UnixEpoch }],
