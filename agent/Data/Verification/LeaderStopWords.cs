@@ -41,7 +41,9 @@ internal sealed class LeaderStopWords(IVerifiedNode node, CheckLedger ledger, Nu
             _news.Clear();
         }
 
-        return role == MemberRole.Leader ? Reading(listIn: null).WaitAsync(cancellation) : Task.CompletedTask;
+        // With nothing to read, the last reading may be one that failed under an earlier mysqld.
+        var hasWork = role == MemberRole.Leader && !(_unread.IsEmpty && _reading.IsCompleted);
+        return hasWork ? Reading(listIn: null).WaitAsync(cancellation) : Task.CompletedTask;
     }
 
     public async Task<ImmutableArray<TableStopWords>> TakeNewsAsync(bool afterDdl, CancellationToken cancellation)

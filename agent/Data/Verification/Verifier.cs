@@ -79,6 +79,7 @@ public sealed class Verifier
     }
 
     /// <summary>On the leader: when this returns, the core has been told of every ALTER TABLE that has ended.</summary>
+    /// <remarks>The job that reads the same log reports a failure.</remarks>
     public Task ReadAlteredTablesAsync(CancellationToken cancellation) => FailureOfAsync(() => ReadDdlAsync(cancellation));
 
     /// <inheritdoc cref="NumberedIds.MustSetAside"/>
@@ -92,8 +93,13 @@ public sealed class Verifier
     public bool HasNumbered(GtidSet transaction) => _numberings.HasNumbered(transaction);
 
     /// <summary>After a start of mysqld: when this returns, the core has been told of the damage that mysqld reported.</summary>
-    public Task StartedAsync(bool endedByItself) =>
-        FailureOfAsync(() => _signs.ReadLogAsync(endedByItself, _node.Life));
+    public async Task StartedAsync(bool endedByItself)
+    {
+        if (await FailureOfAsync(() => _signs.ReadLogAsync(endedByItself, _node.Life)) is { Length: > 0 } why)
+        {
+            _node.ReportFailure("mysqld's log", why);
+        }
+    }
 
     /// <summary>Nothing that is known about the old data holds for the new one.</summary>
     public void DataReplaced(bool byClone)
@@ -120,6 +126,19 @@ public sealed class Verifier
         }
 
         return await _link.RepairAsync(epoch, valid => ReplaceRowsAsync(leader, [.. tables], stopWords, valid), cancellation);
+    }
+
+    /// <summary>Load and lag postpone a check, which is no failure. <see cref="CheckSchedule"/> tells when checks are overdue.</summary>
+    internal static async Task UnlessPostponedAsync(Func<CancellationToken, Task> check, TimeSpan rest, CancellationToken cancellation)
+    {
+        try
+        {
+            await check(cancellation);
+        }
+        catch (RefusedException e) when (e.Refusal.Reason is RefusalReason.NotApplied or RefusalReason.Busy or RefusalReason.ReadOnly)
+        {
+            await Task.Delay(rest, cancellation);
+        }
     }
 
     private void Defined(IEnumerable<TableName> tables)
@@ -187,14 +206,11 @@ public sealed class Verifier
             }
 
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _node.Life);
-            return await FailureOfAsync(() => check(stop.Token));
+            return await FailureOfAsync(() => UnlessPostponedAsync(check, AfterFailure, stop.Token));
         }
     }
 
-    /// <summary>
-    /// Empty: the check has not failed. MySQL's message is left out, because it may quote a row. An effect ignores the failure, which the
-    /// job of the same check reports.
-    /// </summary>
+    /// <summary>Empty: the check has not failed. MySQL's message is left out, because it may quote a row.</summary>
     private static async Task<string> FailureOfAsync(Func<Task> check)
     {
         try

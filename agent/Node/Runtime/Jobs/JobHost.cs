@@ -61,11 +61,12 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
         await Task.Delay(job.FirstDelay, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (!stopping.IsCancellationRequested)
         {
+            var begun = clock.GetTimestamp();
             var round = TryAsync(job.Round);
             while (job.HasLongRounds && !round.IsCompleted)
             {
                 await ((Task)round).WaitAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (!round.IsCompleted)
+                if (!round.IsCompleted && clock.GetElapsedTime(begun) > running.FailedAfter * 2)
                 {
                     Succeeded(running);
                 }
@@ -83,6 +84,7 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
             }
             else
             {
+                running.FailedAfter = clock.GetElapsedTime(begun);
                 Failed(running, why);
             }
 
@@ -136,6 +138,7 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
     {
         var hadProblem = running.Health.Problem.Length > 0;
         running.Failures = 0;
+        running.FailedAfter = TimeSpan.Zero;
         running.Logged = "";
         running.Health = new JobHealth(running.Job.Name, clock.GetUtcNow());
         if (hadProblem)
@@ -189,6 +192,9 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
         public int Failures { get; set; }
 
         public long FailsSince { get; set; }
+
+        /// <summary>How long the last round took, if it has failed. The next one may be about to fail at the same point.</summary>
+        public TimeSpan FailedAfter { get; set; }
 
         public string Logged { get; set; } = "";
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Microsoft.Extensions.Time.Testing;
+using MySqlHa.Connections;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Linux;
@@ -8,6 +9,7 @@ using MySqlHa.Model;
 using MySqlHa.Runtime;
 using MySqlHa.Tests.Fixtures.Transport;
 using MySqlHa.Tests.Support;
+using MySqlHa.Verification;
 using Xunit;
 
 namespace MySqlHa.Tests.Units.Runtime;
@@ -128,6 +130,29 @@ public sealed class JobHostTests
             run.Clock.Advance(JobHost.Patience);
             return run.Problems.Last().Length == 0;
         });
+    }
+
+    [Fact]
+    public async Task Long_rounds_that_always_fail_late_are_a_problem()
+    {
+        await using var run = new SteppedJob(job => job with { HasLongRounds = true });
+        await Eventually.HoldsAsync("the job is a problem", async () =>
+        {
+            run.Clock.Advance(JobHost.Patience * 1.5);
+            await run.RoundAsync("clouds");
+            return !run.Problems.IsEmpty;
+        });
+    }
+
+    [Theory]
+    [InlineData(RefusalReason.NotApplied, false)]
+    [InlineData(RefusalReason.Busy, false)]
+    [InlineData(RefusalReason.Unfit, true)]
+    public async Task A_check_that_lag_or_load_postpones_has_not_failed(RefusalReason reason, bool fails)
+    {
+        var failure = await Record.ExceptionAsync(() =>
+            Verifier.UnlessPostponedAsync(_ => throw new RefusedException(reason, "not now"), TimeSpan.Zero, CancellationToken.None));
+        Assert.Equal(fails, failure is not null);
     }
 
     [Fact]
