@@ -185,12 +185,6 @@ public sealed record FreeApplier(bool Ends) : Effect, IEffect<ApplierBlockers>;
 /// <param name="Ends">Also end the sessions that <paramref name="Grace"/> waits for.</param>
 public sealed record ProbeClients(ClientGrace Grace, bool Ends) : Effect, IEffect<ClientsFound>;
 
-/// <summary>Find out which clients may be filling the disk.</summary>
-public sealed record FindDiskConsumers : Effect, IEffect<RoomUse>;
-
-/// <summary>End statements and sessions of clients, and use the reserve. The effect does not wait for their rollbacks.</summary>
-public sealed record EndClients(RoomRemedy Remedy) : Effect;
-
 /// <summary>Commit a marker. The effect ends when W followers have acknowledged it.</summary>
 public sealed record WriteMarker(long Epoch) : Effect;
 

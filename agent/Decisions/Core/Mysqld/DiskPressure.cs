@@ -4,6 +4,12 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Core;
 
+/// <summary>Find out which clients may be filling the disk.</summary>
+public sealed record FindDiskConsumers : Effect, IEffect<RoomUse>;
+
+/// <summary>End statements and sessions of clients, and use the reserve. The effect does not wait for their rollbacks.</summary>
+public sealed record EndClients(RoomRemedy Remedy) : Effect;
+
 /// <summary>R27: ends the work of clients that fills the disk, as <see cref="RoomPolicy"/> decides, and waits for free space.</summary>
 internal sealed class DiskPressure(NodeState node) : NodePart
 {
