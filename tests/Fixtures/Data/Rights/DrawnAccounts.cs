@@ -98,8 +98,9 @@ internal sealed class DrawnAccounts
             "GRANT SELECT (id, a, gone), INSERT ON shop.t TO knowncol", "GRANT SELECT ON shop.was TO knowncol",
             "ALTER USER knowntwo IDENTIFIED BY 'new' RETAIN CURRENT PASSWORD",
             "CREATE ROLE knownrole", "GRANT SELECT ON other.* TO knownrole", "GRANT knownrole, mysqlha_uncopied TO knowntwo",
-            "SET DEFAULT ROLE ALL TO knowntwo");
+            "SET DEFAULT ROLE ALL TO knowntwo", "CREATE USER knownnodes@'127.0.0._' IDENTIFIED BY 'n'");
         known.Logins.AddRange(new("knownwide", "w"), new("knowncol", "c"), new("knowntwo", "old"), new("knowntwo", "new"));
+        known.Logins.Add(new("knownnodes", "n")); // its host matches a proxy, and no client
         return known;
     }
 
