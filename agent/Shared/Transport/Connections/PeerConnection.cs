@@ -204,6 +204,7 @@ internal sealed class PeerConnection : IAsyncDisposable
         using var write = CancellationTokenSource.CreateLinkedTokenSource(lost.Token);
         using var idle = CancellationTokenSource.CreateLinkedTokenSource(lost.Token, replaced);
         var stalled = false;
+        var stall = $"the peer accepted no data for {_context.Stall.TotalSeconds} s";
         try
         {
             while (!replaced.IsCancellationRequested)
@@ -225,19 +226,27 @@ internal sealed class PeerConnection : IAsyncDisposable
                 return await DrainAsync(stream, watch);
             }
 
-            return stalled && !lost.IsCancellationRequested
-                ? $"the peer accepted no data for {_context.Stall.TotalSeconds} s"
-                : cancellation.IsCancellationRequested ? "this node stopped, or the peer's address changed" : "the peer hung up";
+            if (cancellation.IsCancellationRequested)
+            {
+                return "this node stopped, or the peer's address changed";
+            }
+
+            return !lost.IsCancellationRequested || IsTimeout(await watch) ? stall : "the peer hung up";
         }
         catch (Exception e)
         {
-            return e.GetBaseException().Message;
+            // The kernel reports its timeout only once, to the write or to the read.
+            await lost.CancelAsync();
+            return IsTimeout(e) || IsTimeout(await watch) ? stall : e.GetBaseException().Message;
         }
         finally
         {
             await lost.CancelAsync();
-            await watch;
+            _ = await watch;
         }
+
+        // The kernel has the same limit as the writer, and either may reach it first.
+        static bool IsTimeout(Exception? e) => e?.GetBaseException() is SocketException { SocketErrorCode: SocketError.TimedOut };
     }
 
     /// <summary>
@@ -261,20 +270,23 @@ internal sealed class PeerConnection : IAsyncDisposable
 
     /// <summary>
     /// Waits for the end of the connection. After its welcome the peer writes nothing, so any result of a read means that the connection
-    /// ended.
+    /// ended. Returns the read's failure, if it had one.
     /// </summary>
-    private static async Task WatchAsync(SslStream stream, CancellationTokenSource lost)
+    private static async Task<Exception?> WatchAsync(SslStream stream, CancellationTokenSource lost)
     {
+        Exception? failure = null;
         try
         {
             _ = await stream.ReadAsync(new byte[1], lost.Token);
         }
-        catch (Exception)
+        catch (Exception e)
         {
-            // Every exception also means that the connection ended.
+            failure = e;
         }
 
-        await lost.CancelAsync();
+        // Not awaited: the writer continues in this cancellation, and waits for this result.
+        _ = lost.CancelAsync();
+        return failure;
     }
 
     private void LogLoss(IPEndPoint address, string reason)
