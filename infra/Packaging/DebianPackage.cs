@@ -38,9 +38,9 @@ public static partial class DebianPackage
         [
             .. programs,
             PackageFile.Program(Home + "fence", DebianFiles.Read("fence")),
-            PackageFile.Program(Home + "hand-over", Rendered("hand-over")),
+            PackageFile.Program(Home + "hand-over", DebianFiles.Read("hand-over")),
             PackageFile.Link("usr/bin/mysqlha", "../lib/mysqlha/mysqlha"),
-            .. Units.Select(unit => PackageFile.Text("usr/lib/systemd/system/" + unit, Rendered(unit))),
+            .. Units.Select(unit => PackageFile.Text("usr/lib/systemd/system/" + unit, DebianFiles.Read(unit))),
             PackageFile.Text(Documents + "examples/agent.yaml", DebianFiles.Read("agent.yaml")),
             PackageFile.Text(Documents + "copyright", DebianFiles.Read("copyright")),
             PackageFile.Text(Documents + "changelog.gz", Zipped(Changelog.Of(DebianFiles.Text("CHANGELOG.md"), debianVersion, Maintainer))),
@@ -88,8 +88,6 @@ public static partial class DebianPackage
             .Select(file => Path.HasExtension(file.Name)
                 ? PackageFile.Text(Home + file.Name, File.ReadAllBytes(file.Path))
                 : PackageFile.Program(Home + file.Name, File.ReadAllBytes(file.Path)));
-
-    private static byte[] Rendered(string template) => Encoding.UTF8.GetBytes(Layout.Package.Render(template));
 
     private static byte[] Zipped(string text) => Gzip.Of(Encoding.UTF8.GetBytes(text));
 

@@ -93,7 +93,7 @@ public sealed partial class AgentContractTests
     public async Task The_commands_that_the_steps_use_exist_in_the_agent()
     {
         var scripts = Directory.GetFiles(Path.Combine(Support.Repository.Root, "infra", "Cluster", "Plan", "Scripts"))
-            .Select(File.ReadAllText).Append(MySqlHa.Packaging.Layout.Package.Render("hand-over"));
+            .Select(File.ReadAllText).Append(MySqlHa.Packaging.DebianFiles.Text("hand-over"));
         var calls = scripts.SelectMany(script => StackCall().Matches(script)).ToList();
         var commands = CommandLineRun.Root.Subcommands.Single(command => command.Name == "stack").Subcommands;
         Assert.NotEmpty(calls);
