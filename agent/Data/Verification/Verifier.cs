@@ -129,17 +129,8 @@ public sealed class Verifier
     }
 
     /// <summary>Load and lag postpone a check, which is no failure. <see cref="CheckSchedule"/> tells when checks are overdue.</summary>
-    internal static async Task UnlessPostponedAsync(Func<CancellationToken, Task> check, TimeSpan rest, CancellationToken cancellation)
-    {
-        try
-        {
-            await check(cancellation);
-        }
-        catch (RefusedException e) when (e.Refusal.Reason is RefusalReason.NotApplied or RefusalReason.Busy or RefusalReason.ReadOnly)
-        {
-            await Task.Delay(rest, cancellation);
-        }
-    }
+    internal static bool Postpones(Exception e) =>
+        e is RefusedException { Refusal.Reason: RefusalReason.NotApplied or RefusalReason.Busy or RefusalReason.ReadOnly };
 
     private void Defined(IEnumerable<TableName> tables)
     {
@@ -206,12 +197,12 @@ public sealed class Verifier
             }
 
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _node.Life);
-            return await FailureOfAsync(() => UnlessPostponedAsync(check, AfterFailure, stop.Token));
+            return await FailureOfAsync(() => check(stop.Token), mayPostpone: true);
         }
     }
 
     /// <summary>Empty: the check has not failed. MySQL's message is left out, because it may quote a row.</summary>
-    private static async Task<string> FailureOfAsync(Func<Task> check)
+    private static async Task<string> FailureOfAsync(Func<Task> check, bool mayPostpone = false)
     {
         try
         {
@@ -221,6 +212,10 @@ public sealed class Verifier
         catch (OperationCanceledException)
         {
             return ""; // the server, the epoch or the agent has ended
+        }
+        catch (Exception e) when (mayPostpone && Postpones(e))
+        {
+            throw new RoundPostponedException(e);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

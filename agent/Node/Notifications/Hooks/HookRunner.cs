@@ -24,35 +24,10 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
     /// <summary>If more new events than this are waiting, the oldest are skipped, because current events matter more.</summary>
     private const int MaxBacklog = 200;
 
+    private static readonly TimeSpan LongestIdleRound = TimeSpan.FromSeconds(30);
+
     /// <summary>For each hook, why it is not run. The same problem is logged only once.</summary>
     private readonly ConcurrentDictionary<string, string> _problems = new();
-
-    /// <summary>Runs the hook of each event, if it has one, and the hook named <c>event</c> for every event. Until cancelled.</summary>
-    internal async Task FollowEventsAsync(CancellationToken stopping)
-    {
-        var last = events.After(0) is [.., var newest] ? newest.Id : 0;
-        try
-        {
-            while (true)
-            {
-                var happened = await events.WaitAsync(last, stopping);
-                last = happened[^1].Id;
-                if (happened.Count > MaxBacklog)
-                {
-                    HookLog.EventsSkipped(logger, happened.Count - MaxBacklog);
-                }
-
-                foreach (var one in happened.Skip(happened.Count - MaxBacklog))
-                {
-                    await DispatchAsync(one, stopping);
-                }
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The agent is stopping, and the running hook was killed.
-        }
-    }
 
     /// <summary>Runs the suitability hook at regular intervals, and reports each result that differs from the last one.</summary>
     public BackgroundJob SuitabilityJob(Action<Suitability> changed)
@@ -74,8 +49,34 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
         });
     }
 
-    public BackgroundJob EventsJob() =>
-        new("event-hooks", "run the hooks of events", () => TimeSpan.FromSeconds(1), FollowEventsAsync) { HasLongRounds = true };
+    /// <summary>Runs the hook of each event, if it has one, and the hook named <c>event</c>. A round waits for the next events.</summary>
+    public BackgroundJob EventsJob()
+    {
+        var last = events.After(0) is [.., var newest] ? newest.Id : 0;
+        return new("event-hooks", "run the hooks of events", () => TimeSpan.Zero, RoundAsync)
+        {
+            AfterFailure = TimeSpan.FromSeconds(1),
+            HasLongRounds = true,
+        };
+
+        async Task RoundAsync(CancellationToken stopping)
+        {
+            using var idle = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            idle.CancelAfter(LongestIdleRound);
+            await ((Task)events.WaitAsync(last, idle.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var happened = events.After(last);
+            if (happened.Count > MaxBacklog)
+            {
+                HookLog.EventsSkipped(logger, happened.Count - MaxBacklog);
+            }
+
+            foreach (var one in happened.Skip(happened.Count - MaxBacklog))
+            {
+                last = one.Id;
+                await DispatchAsync(one, stopping);
+            }
+        }
+    }
 
     /// <summary>
     /// If the hook fails, is killed or prints something invalid, the node must not lead, because its suitability is unknown.

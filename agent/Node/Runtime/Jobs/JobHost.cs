@@ -68,7 +68,7 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
                 await ((Task)round).WaitAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!round.IsCompleted && clock.GetElapsedTime(begun) > running.FailedAfter * 2)
                 {
-                    Succeeded(running);
+                    Recovered(running, running.Health.SucceededAt);
                 }
             }
 
@@ -78,28 +78,33 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
                 break;
             }
 
-            if (why.Length == 0)
+            if (why is "")
             {
-                Succeeded(running);
+                Recovered(running, clock.GetUtcNow());
             }
-            else
+            else if (why is not null)
             {
                 running.FailedAfter = clock.GetElapsedTime(begun);
                 Failed(running, why);
             }
 
-            var pause = (why.Length > 0 ? job.AfterFailure : null) ?? job.Pause();
+            var pause = (why is "" ? null : job.AfterFailure) ?? job.Pause();
             await (job.Wake?.WaitAsync(pause, stopping) ?? PauseAsync(pause)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await (job.Stop?.Invoke() ?? Task.CompletedTask);
     }
 
-    private async Task<string> TryAsync(Func<CancellationToken, Task<string>> round)
+    /// <summary>Returns what went wrong. Empty: the round has succeeded. Null: it was postponed.</summary>
+    private async Task<string?> TryAsync(Func<CancellationToken, Task<string>> round)
     {
         try
         {
             return await round(stopping);
+        }
+        catch (RoundPostponedException)
+        {
+            return null;
         }
         catch (Exception e)
         {
@@ -134,13 +139,13 @@ internal sealed class JobHost(Action<string> reportProblem, TimeProvider clock, 
         }
     }
 
-    private void Succeeded(Running running)
+    private void Recovered(Running running, DateTimeOffset? succeededAt)
     {
         var hadProblem = running.Health.Problem.Length > 0;
         running.Failures = 0;
         running.FailedAfter = TimeSpan.Zero;
         running.Logged = "";
-        running.Health = new JobHealth(running.Job.Name, clock.GetUtcNow());
+        running.Health = new JobHealth(running.Job.Name, succeededAt);
         if (hadProblem)
         {
             Report(running);

@@ -29,13 +29,13 @@ public sealed record BackgroundJob(string Name, string Purpose, Func<TimeSpan> P
 
     public TimeSpan FirstDelay { get; init; }
 
-    /// <summary>The pause after a failed round; null: the usual one.</summary>
+    /// <summary>The pause after a round that failed or was postponed; null: the usual one.</summary>
     public TimeSpan? AfterFailure { get; init; }
 
     /// <summary>Each release ends a pause early.</summary>
     public SemaphoreSlim? Wake { get; init; }
 
-    /// <summary>A round lasts for as long as there is work, so one that goes on counts as a success.</summary>
+    /// <summary>A round lasts for as long as there is work, so one that goes on ends the job's problem. Only its end is a success.</summary>
     public bool HasLongRounds { get; init; }
 
     /// <summary>Gets the problem of a job that keeps failing, and an empty text at its end. Null: it is the problem job-fails.</summary>
@@ -47,3 +47,6 @@ public sealed record BackgroundJob(string Name, string Purpose, Func<TimeSpan> P
     /// <summary>A job with one round, at the agent's start.</summary>
     public static BackgroundJob Once(string name, string purpose, Action work) => new(name, purpose, () => Timeout.InfiniteTimeSpan, work);
 }
+
+/// <summary>The round of a <see cref="BackgroundJob"/> has to wait for something else. That is neither a success nor a failure.</summary>
+public sealed class RoundPostponedException(Exception cause) : Exception(cause.Message, cause);

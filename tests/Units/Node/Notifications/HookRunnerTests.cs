@@ -42,7 +42,7 @@ public sealed class HookRunnerTests : IDisposable
     {
         Write(hook, $"echo \"$MYSQLHA_HOOK $MYSQLHA_EVENT $MYSQLHA_EPOCH $MYSQLHA_NODE_NAME $MYSQLHA_TEXT\" >> {Output}");
         Write("event", $"echo \"$MYSQLHA_HOOK $MYSQLHA_EVENT_ID\" >> {Output}");
-        var following = Runner().FollowEventsAsync(_stopping.Token);
+        var following = FollowEventsAsync();
         Raise(code, epoch: 9);
 
         var me = SampleCluster.SeenByLeader.Member(SampleCluster.SeenByLeader.Self)!;
@@ -58,7 +58,7 @@ public sealed class HookRunnerTests : IDisposable
         var view = SampleCluster.SeenByLeader;
         var (old, now) = (view.History[^2], view.History[^1]);
         Assert.NotEqual(old.Leader, now.Leader);
-        _ = Runner().FollowEventsAsync(_stopping.Token);
+        _ = FollowEventsAsync();
         Raise("epoch-established", now.Number, old.Leader); // the same node leads again: only the ackers changed
         Raise("epoch-established", now.Number, now.Leader);
 
@@ -69,7 +69,7 @@ public sealed class HookRunnerTests : IDisposable
     public async Task Hooks_run_one_after_the_other_in_the_order_of_events()
     {
         Write("event", $"echo \"begin $MYSQLHA_EVENT\" >> {Output}; sleep 0.05; echo \"end $MYSQLHA_EVENT\" >> {Output}");
-        _ = Runner().FollowEventsAsync(_stopping.Token);
+        _ = FollowEventsAsync();
         Raise("a");
         Raise("b");
         Raise("c");
@@ -81,7 +81,7 @@ public sealed class HookRunnerTests : IDisposable
     public async Task A_hook_that_times_out_is_killed_with_its_children_and_the_next_one_runs()
     {
         Write("event", $"echo $MYSQLHA_EVENT >> {Output}; [ $MYSQLHA_EVENT = b ] || sh -c 'echo $$ > {_directory}/child; sleep 600'");
-        _ = Runner().FollowEventsAsync(_stopping.Token);
+        _ = FollowEventsAsync();
         Raise("a");
         Raise("b");
 
@@ -98,7 +98,7 @@ public sealed class HookRunnerTests : IDisposable
     public async Task A_hooks_orphaned_children_are_killed_with_it(string start)
     {
         Write("event", $"{start.Replace("{0}", _directory, StringComparison.Ordinal)}; echo $MYSQLHA_EVENT >> {Output}; sleep 600");
-        _ = Runner().FollowEventsAsync(_stopping.Token);
+        _ = FollowEventsAsync();
         Raise("a");
 
         await ExpectOutputAsync("a");
@@ -135,7 +135,7 @@ public sealed class HookRunnerTests : IDisposable
     {
         Environment.SetEnvironmentVariable("MYSQLHA_TEST_SECRET", "s3cret");
         Write("event", $"cat >> {Output}; env | sort | grep -v MYSQLHA_ | cut -d= -f1 | tr '\\n' ' ' >> {Output}");
-        _ = Runner().FollowEventsAsync(_stopping.Token);
+        _ = FollowEventsAsync();
         Raise("a");
 
         await UntilAsync("the hook has run", () => Told.Contains("PATH", StringComparison.Ordinal));
@@ -148,7 +148,7 @@ public sealed class HookRunnerTests : IDisposable
     {
         Write("event", $"sleep 600 & head -c 1000000 /dev/zero | tr '\\0' x; echo; echo $! >> {_directory}/child; echo done >> {Output}");
         // A runner that waited for the pipes would never handle the second event, because the clock stands still.
-        _ = Runner().FollowEventsAsync(_stopping.Token);
+        _ = FollowEventsAsync();
         Raise("a");
         Raise("b");
 
@@ -239,6 +239,13 @@ public sealed class HookRunnerTests : IDisposable
         {
             return false;
         }
+    }
+
+    private Task FollowEventsAsync()
+    {
+        var jobs = new JobHost(_ => { }, TimeProvider.System, NullLogger.Instance, _stopping.Token);
+        jobs.Start(Runner().EventsJob());
+        return jobs.Stopped;
     }
 
     private HookRunner Runner(RecordedLog? log = null) => new(

@@ -114,7 +114,7 @@ public sealed class JobHostTests
     }
 
     [Fact]
-    public async Task A_long_round_that_goes_on_ends_the_problem()
+    public async Task A_long_round_that_goes_on_ends_the_problem_but_is_no_success()
     {
         await using var run = new SteppedJob(job => job with { HasLongRounds = true });
         await run.RoundAsync("clouds");
@@ -130,6 +130,7 @@ public sealed class JobHostTests
             run.Clock.Advance(JobHost.Patience);
             return run.Problems.Last().Length == 0;
         });
+        Assert.Null(Assert.Single(run.Jobs.Health).SucceededAt);
     }
 
     [Fact]
@@ -148,11 +149,23 @@ public sealed class JobHostTests
     [InlineData(RefusalReason.NotApplied, false)]
     [InlineData(RefusalReason.Busy, false)]
     [InlineData(RefusalReason.Unfit, true)]
-    public async Task A_check_that_lag_or_load_postpones_has_not_failed(RefusalReason reason, bool fails)
+    public void Lag_and_load_postpone_a_check(RefusalReason reason, bool fails) =>
+        Assert.Equal(!fails, Verifier.Postpones(new RefusedException(reason, "not now")));
+
+    [Fact]
+    public async Task A_postponed_round_is_neither_a_success_nor_a_failure()
     {
-        var failure = await Record.ExceptionAsync(() =>
-            Verifier.UnlessPostponedAsync(_ => throw new RefusedException(reason, "not now"), TimeSpan.Zero, CancellationToken.None));
-        Assert.Equal(fails, failure is not null);
+        await using var run = new SteppedJob(job => job with
+        {
+            Round = async Task<string> (stopping) => throw new RoundPostponedException(new IOException(await job.Round(stopping))),
+        });
+        for (var round = 0; round < 5; round++)
+        {
+            run.Clock.Advance(JobHost.Patience);
+            await run.RoundAsync("not now");
+        }
+
+        Assert.Equal(new JobHealth("sky"), Assert.Single(run.Jobs.Health));
     }
 
     [Fact]
