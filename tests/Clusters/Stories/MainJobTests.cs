@@ -38,8 +38,10 @@ public sealed class MainJobTests : IAsyncDisposable
         _ = await RunAsync(Cluster, "start", $"{lost}");
         await UntilAsync("the lost node follows", async () => (await StatusAsync()).Whole);
         await WriteRoundAsync();
+        var undoing = await BeginUndoAsync();
         await UntilAsync("the switchover is not refused", async () => (await TryAsync(Cluster, "switchover", $"{lost}")).Exit != Refused);
         await UntilAsync("the lost node leads", async () => await StatusAsync() is { Whole: true } status && status.LeaderNumber == lost);
+        Assert.StartsWith("27 changes of rows by ", await undoing, StringComparison.Ordinal);
         await WriteRoundAsync();
 
         _ = await SqlAsync(Cluster, "leader", "DELETE FROM shop.t3");
@@ -68,6 +70,20 @@ public sealed class MainJobTests : IAsyncDisposable
     {
         _ = await Task.WhenAll(RunAsync(Cluster, "down"), RunAsync(Restored, "down"));
         _folder.Dispose();
+    }
+
+    /// <summary>Returns when the first batch of an undo is committed, so that it has to go on at the next leader.</summary>
+    private async Task<Task<string>> BeginUndoAsync()
+    {
+        var since = $"{DateTimeOffset.UtcNow:O}";
+        _ = await SqlAsync(Cluster, "leader", "UPDATE shop.t2 SET total = -1");
+        string[] wrong = ["--since", since, "--table", "t2", "--column", "total"];
+        await UntilAsync("the UPDATE is found", async () =>
+            (await RunAsync(Cluster, ["backup", "find", .. wrong])).Contains("shop.t2 27 changed (total)", StringComparison.Ordinal));
+        var undoing = RunAsync(Cluster, ["undo", .. wrong, "--apply", "--batch", "6", "--yes"]);
+        await UntilAsync("a batch is committed", async () =>
+            undoing.IsCompleted || await SqlAsync(Cluster, "leader", "SELECT 1 FROM shop.t2 WHERE total >= 0 LIMIT 1") != "");
+        return undoing;
     }
 
     /// <summary>Each transaction depends on the one before, and the first one on the previous leader's last.</summary>

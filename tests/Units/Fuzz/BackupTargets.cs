@@ -123,9 +123,10 @@ internal static class BackupTargets
         using var packer = new ZstdSharp.Compressor();
         return new FuzzTarget("rows of transactions", [events, MadeUpBackups.Event(40, [2, 1, 0, 0, .. packer.Wrap(events)])], bytes =>
         {
-            var content = new TransactionContent(hasChecksums: false, 1 << 20);
+            var rows = new List<RowChange>();
+            var content = new TransactionContent(hasChecksums: false, rows.Add);
             bytes.Chunk(50).ToList().ForEach(piece => content.Add(piece));
-            foreach (var (table, before, after) in content.IsPartial ? [] : content.Rows ?? [])
+            foreach (var (table, before, after) in content.IsPartial ? [] : rows)
             {
                 _ = LoggedTable.Cells(new ByteCursor((before ?? after)!.Value), table.Columns)
                     .Zip(table.Columns, (cell, column) => cell is null ? null

@@ -1,126 +1,73 @@
 using System.CommandLine;
+using System.Data.Common;
 using System.Text.Json;
-using MySqlHa.Administration;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Binlogs;
 using MySqlHa.Model;
-using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;
 
-/// <summary><c>mysqlha backup find</c>: lists archived transactions. It needs no node.</summary>
+/// <summary><c>mysqlha backup find</c>: lists archived transactions. It needs a node only for the names of columns.</summary>
 internal static class FindCommand
 {
-    private static readonly Option<string?> Since = new("--since")
-    {
-        Description = "First moment, like '2026-03-01 14:15 UTC' or '10m ago'. "
-            + "Default: an hour before --until",
-        HelpName = "TIME",
-    };
-
-    private static readonly Option<string?> Until = new("--until")
-    {
-        Description = "Last moment. Default: now", HelpName = "TIME",
-    };
-
-    private static readonly Option<string?> Table = new("--table")
-    {
-        Description = "Only transactions that changed this table", HelpName = "[SCHEMA.]TABLE",
-    };
+    /// <summary>After a disaster no node answers, and the list must not wait for one.</summary>
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
 
     public static Command Build()
     {
         var command = Bare();
-        BackupSource.AddTo(command);
-        command.SetAction((parse, cancellation) => RunAsync(parse, null, cancellation));
-        return command;
+        UndoCommand.AddAccountAndSource(command);
+        return command.Client(RunAsync);
     }
 
-    public static Command BuildForSandbox() => Bare().Client(async (parse, client, cancellation) =>
-    {
-        var view = await client.ViewAsync(cancellation);
-        return await RunAsync(parse, view, cancellation);
-    });
+    public static Command BuildForSandbox() => Bare().Client(RunAsync);
 
-    private static Command Bare()
-    {
-        var command = new Command(
-            "find",
-            "Lists archived transactions with their tables and rows, and the GTID for 'undo'")
-        {
-            Since, Until, Table, ClientOptions.Json,
-        };
-        command.Validators.Add(result => BackupSource.Check(result, Since, WrongTime));
-        command.Validators.Add(result => BackupSource.Check(result, Until, WrongTime));
-        return command;
-    }
-
-    private static string? WrongTime(string text)
-    {
-        if (TimeOf(text) is not null)
-        {
-            return null;
-        }
-
-        var why = TypedTime.LacksOffset(text) ? "lacks its offset from UTC" : "is not a time";
-        return $"{why}; allowed: {TypedTime.Allowed}";
-    }
-
-    private static DateTimeOffset? TimeOf(string? text) =>
-        text is null ? null : TypedTime.Parse(text, DateTimeOffset.UtcNow);
-
-    private static Task<int> RunAsync(
-        ParseResult parse, ClusterView? view, CancellationToken cancellation)
-    {
-        return BackupSource.RunAsync(parse, "the list is incomplete", Work, cancellation);
-
-        Task Work() => ListAsync(parse, view, cancellation);
-    }
-
-    private static async Task ListAsync(
-        ParseResult parse, ClusterView? view, CancellationToken cancellation)
+    /// <summary>Prints the transactions of the chosen time.</summary>
+    internal static async Task ListAsync(ParseResult parse, BackupVault vault, ConnectToLeader connect, CancellationToken cancellation)
     {
         var output = parse.InvocationConfiguration.Output;
         var error = parse.InvocationConfiguration.Error;
         var isJson = parse.GetValue(ClientOptions.Json);
-        var first = TimeOf(parse.GetValue(Since));
-        var to = TimeOf(parse.GetValue(Until)) ?? DateTimeOffset.UtcNow;
-        var usualTicks = Math.Min(to.UtcTicks, TimeSpan.TicksPerHour);
-        var from = first ?? to.ToUniversalTime().AddTicks(-usualTicks);
-        if (from > to)
-        {
-            throw new ClientException(
-                ExitCodes.Usage,
-                $"--since: '{parse.GetValue(Since)}' is after {RestorePoint.TextOf(to)}; "
-                + "pass an earlier time");
-        }
-
-        await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
+        var filter = TransactionOptions.FilterOf(parse);
+        var (since, until) = TransactionOptions.TimesOf(parse);
+        var to = until ?? DateTimeOffset.UtcNow;
+        var from = since ?? to.ToUniversalTime().AddTicks(-Math.Min(to.UtcTicks, TimeSpan.TicksPerHour));
 
         // A transaction is archived within a second.
         var age = (DateTimeOffset.UtcNow - to).TotalSeconds;
         await Task.Delay(TimeSpan.FromSeconds(Math.Clamp(1.5 - age, 0, 1.5)), cancellation);
-        var archive = new ArchivedTransactions(
-            new ArchiveReader(source.Vault), note => error.WriteLine($"note: {PlainText.OneLine(note)}"));
-        var wanted = archive.BetweenAsync(from, to, cancellation)
-            .Where(t => IsWanted(t.Content, parse.GetValue(Table)));
-        var count = 0;
-        await foreach (var (one, content) in wanted)
+        var archive = new ArchivedTransactions(new ArchiveReader(vault), note => error.WriteLine($"note: {PlainText.OneLine(note)}"));
+        await using var leader = await connect(cancellation);
+        if (leader is null && !filter.Columns.IsEmpty)
         {
-            var found = FoundTransaction.Of(one, content);
-            if (isJson)
+            throw new RestoreRefusedException("--column needs the leader of this cluster for the names; pass --address, or leave it out");
+        }
+
+        var names = leader is null ? null : new ColumnNames(leader, new ArchiveReader(vault), from);
+        var count = 0;
+        await foreach (var (one, content) in archive.BetweenAsync(from, to, cancellation))
+        {
+            if (!content.Counts.Keys.Any(filter.Includes) && !content.Statements.Exists(filter.Includes))
             {
-                var json = JsonSerializer.Serialize(found, RestoreJson.Default.FoundTransaction);
-                output.Write((count == 0 ? "[" : ",\n") + json);
-            }
-            else
-            {
-                var committed = RestorePoint.TextOf(one.Committed);
-                var summary = PlainText.OneLine(found.Summary());
-                output.Write($"{committed,-27}  {one.Gtid}  {summary}\n");
+                continue;
             }
 
+            var named = new Dictionary<TableName, IReadOnlyList<string>?>();
+            foreach (var table in names is null ? [] : content.ChangedColumns.Keys.ToList())
+            {
+                named[table] = await names!.OfAsync(one, content.Tables[table], cancellation);
+            }
+
+            if (!filter.Columns.IsEmpty && !content.ChangedColumns.Keys.Any(table => MayMatch(filter, content, table, named[table])))
+            {
+                continue;
+            }
+
+            var found = FoundTransaction.Of(one, content, named.GetValueOrDefault);
+            output.Write(isJson
+                ? (count == 0 ? "[" : ",\n") + JsonSerializer.Serialize(found, RestoreJson.Default.FoundTransaction)
+                : $"{RestorePoint.TextOf(one.Committed),-27}  {one.Gtid}  {PlainText.OneLine(found.Summary())}\n");
             count++;
         }
 
@@ -130,32 +77,49 @@ internal static class FindCommand
         }
         else if (count == 0)
         {
-            output.Write(
-                $"no such transaction from {RestorePoint.TextOf(from)} to "
-                + $"{RestorePoint.TextOf(to)}\n");
+            output.Write($"no such transaction from {RestorePoint.TextOf(from)} to {RestorePoint.TextOf(to)}\n");
         }
     }
 
-    /// <summary>Without a table, the cluster's own transactions are left out.</summary>
-    private static bool IsWanted(TransactionContent content, string? table)
+    private static Command Bare()
     {
-        var touched = content.Counts.Keys.Concat(content.Statements.Select(s => s.Target)).ToList();
-        if (table is null)
+        var command = new Command("find", "Lists archived transactions with their tables, rows and columns, and the GTID for 'undo'");
+        TransactionOptions.AddTo(command);
+        command.Options.Add(ClientOptions.Json);
+        return command;
+    }
+
+    /// <summary>An update of a table that was altered since is listed, because its columns are unknown.</summary>
+    private static bool MayMatch(TransactionFilter filter, TransactionContent content, TableName table, IReadOnlyList<string>? names) =>
+        filter.Includes(table) && (names is null || content.ChangedColumns[table].Any(column => filter.IncludesColumn(names[column])));
+
+    private static Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        return BackupSource.RunAsync(parse, "the list is incomplete", WorkAsync, cancellation);
+
+        async Task WorkAsync()
         {
-            return touched.Exists(t => UserSchemas.Include(t.Schema));
+            _ = TransactionOptions.TimesOf(parse);
+            var isSandbox = !BackupSource.IsUsedBy(parse.CommandResult.Command);
+            var view = isSandbox ? await client.ViewAsync(cancellation) : null;
+            await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
+            await ListAsync(parse, source.Vault, _ => TryConnectAsync(source.Vault.Cluster), cancellation);
         }
 
-        var bare = table.Replace("`", "", StringComparison.Ordinal);
-        return touched.Exists(IsNamed) || content.Statements.Exists(s => s.Alters(MeantIn(s.Target)));
-
-        bool IsNamed(TableName one)
+        async Task<DbConnection?> TryConnectAsync(string cluster)
         {
-            string[] names = [one.Name, $"{one.Schema}.{one.Name}"];
-            return names.Intersect([table, bare], StringComparer.OrdinalIgnoreCase).Any();
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            limit.CancelAfter(NodeTimeout);
+            try
+            {
+                var view = await client.ViewAsync(limit.Token);
+                return view.ClusterId == cluster ? await UndoCommand.ConnectAsync(parse, client, view, limit.Token) : null;
+            }
+            catch (Exception e) when (e is ClientException or DbException or OperationCanceledException)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                return null;
+            }
         }
-
-        TableName MeantIn(TableName target) => bare.Split('.', 2) is [var schema, var name]
-            ? new TableName(schema, name)
-            : target with { Name = bare };
     }
 }

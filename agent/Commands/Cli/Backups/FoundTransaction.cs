@@ -1,5 +1,6 @@
 using MySqlHa.Backups;
 using MySqlHa.Binlogs;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 
@@ -13,13 +14,14 @@ internal sealed record FoundTransaction(
     IReadOnlyList<FoundTable> Tables,
     IReadOnlyList<string> Ddl)
 {
-    public static FoundTransaction Of(LoggedTransaction one, TransactionContent content)
+    /// <param name="namesOf">Returns the names of a table's columns; null: they are unknown.</param>
+    public static FoundTransaction Of(LoggedTransaction one, TransactionContent content, Func<TableName, IReadOnlyList<string>?> namesOf)
     {
         var targets = content.Statements.Select(s => s.Target).Where(table => table.Name.Length > 0);
         var tables = content.Counts.Keys.Union(targets).Select(table =>
         {
-            var rows = content.Counts.GetValueOrDefault(table);
-            return new FoundTable(table.Schema, table.Name, rows.Inserted, rows.Changed, rows.Deleted);
+            var columns = (content.ChangedColumns.GetValueOrDefault(table) ?? []).Select(n => namesOf(table)?[n] ?? $"#{n + 1}");
+            return FoundTable.Of(table, content.Counts.GetValueOrDefault(table), [.. columns]);
         });
         var ddl = content.Statements.Select(statement => statement.Shown(1000));
         return new(one.Gtid, one.Committed, [.. tables], [.. ddl]);
@@ -29,16 +31,19 @@ internal sealed record FoundTransaction(
         .Concat(Ddl.Select(text => $"DDL: {(text.Length > 100 ? $"{text[..100]}…" : text)}")));
 }
 
-internal sealed record FoundTable(
-    string Schema, string Table, long Inserted, long Changed, long Deleted)
+/// <param name="Columns">The columns that its updates changed. One whose name is unknown has its position, like #3.</param>
+internal sealed record FoundTable(string Schema, string Table, long Inserted, long Changed, long Deleted, IReadOnlyList<string> Columns)
 {
+    public static FoundTable Of(TableName name, RowCounts rows, IReadOnlyList<string> columns) =>
+        new(name.Schema, name.Name, rows.Inserted, rows.Changed, rows.Deleted, columns);
+
     public string Summary()
     {
-        (long Rows, string What)[] counts =
-            [(Inserted, "inserted"), (Changed, "changed"), (Deleted, "deleted")];
+        var changed = Columns.Count == 0 ? "changed" : $"changed ({string.Join(", ", Columns)})";
+        (long Rows, string What)[] counts = [(Inserted, "inserted"), (Changed, changed), (Deleted, "deleted")];
         var parts = counts
             .Where(count => count.Rows > 0)
             .Select(count => FormattableString.Invariant($" {count.Rows:N0} {count.What}"));
-        return $"{new Model.TableName(Schema, Table)}{string.Join(',', parts)}";
+        return $"{new TableName(Schema, Table)}{string.Join(',', parts)}";
     }
 }

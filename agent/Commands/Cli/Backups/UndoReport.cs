@@ -12,11 +12,20 @@ internal sealed class UndoReport
 
     public string Message { get; set; } = "";
 
-    /// <summary>Null: it was not found, or cannot be reversed.</summary>
+    /// <summary>The oldest chosen transaction. Null: none was found, or it cannot be reversed.</summary>
     public FoundTransaction? Transaction { get; set; }
 
+    /// <summary>The number of transactions with a change that is reversed.</summary>
+    public long Transactions { get; set; }
+
+    /// <summary>The changes that the plan reverses.</summary>
+    public List<FoundTable> Tables { get; } = [];
+
+    /// <summary>What the plan leaves as it is.</summary>
+    public List<string> Notes { get; } = [];
+
     /// <summary>The number of changes of rows that are reversed, or that could be.</summary>
-    public int Rows { get; set; }
+    public long Rows { get; set; }
 
     /// <summary>The rows that have changed since, and are left out.</summary>
     public List<string> ChangedSince { get; } = [];
@@ -29,6 +38,14 @@ internal sealed class UndoReport
 
     /// <summary>The commands that restore the data of a transaction that cannot be reversed.</summary>
     public List<string> RestoreCommands { get; } = [];
+
+    public void Describe(UndoPlan plan)
+    {
+        Transaction = FoundTransaction.Of(plan.First, plan.FirstContent, plan.ColumnsOf);
+        (Transactions, Rows) = (plan.Transactions, plan.Rows);
+        Tables.AddRange(plan.Tables.Select(table => FoundTable.Of(table.Name, table.Rows, table.Columns)));
+        Notes.AddRange(plan.Notes.Concat(UndoPlanText.Notes(plan)));
+    }
 
     public void Fail(Exception error)
     {

@@ -1,15 +1,14 @@
 using System.CommandLine;
-using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
-using MySqlHa.Connections;
 using MySqlHa.Model;
+using static System.FormattableString;
 
 namespace MySqlHa.Cli;
 
-/// <summary>Prints or applies the reversal of one transaction, and reports the result as text or JSON.</summary>
-internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken cancellation)
+/// <summary>Prints or applies the reversal of transactions, and reports the result as text or JSON.</summary>
+internal sealed class UndoRun(ParseResult parse, CancellationToken cancellation)
 {
     private readonly TextWriter _output = parse.InvocationConfiguration.Output;
     private readonly TextWriter _error = parse.InvocationConfiguration.Error;
@@ -18,11 +17,10 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
     private bool IsJson => parse.GetValue(ClientOptions.Json);
 
     /// <summary>Returns the exit code.</summary>
-    /// <param name="work">Opens the backups and the leader, and calls <see cref="ReverseAsync"/>.</param>
+    /// <param name="work">Opens the backups, and calls <see cref="ReverseAsync"/>.</param>
     public async Task<int> ReportAsync(Func<Task> work)
     {
-        var code = await BackupSource.RunAsync(
-            parse, "nothing was changed", RecordAsync, cancellation);
+        var code = await BackupSource.RunAsync(parse, "nothing was changed", RecordAsync, cancellation);
         if (IsJson)
         {
             await _output.WriteLineAsync(_report.ToJson());
@@ -45,57 +43,57 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
         }
     }
 
-    public async Task ReverseAsync(BackupVault vault, DbConnection leader)
+    public async Task ReverseAsync(BackupVault vault, ConnectToLeader connect, UndoOrder order)
     {
         try
         {
-            var undo = await Undo.PrepareAsync(vault, leader, gtid, cancellation);
-            await FinishAsync(undo);
+            await using var undo = await Undo.PrepareAsync(vault, connect, order, cancellation);
+            Show(undo.Plan);
+            await (parse.GetValue(UndoCommand.Apply) ? ApplyAsync(undo, order) : PrintScriptAsync(undo));
         }
         catch (NotReversibleException e)
         {
-            Advise(e);
+            Advise(e, order);
         }
     }
 
-    private async Task FinishAsync(Undo undo)
+    private static RestoreRefusedException TooLarge() =>
+        new("the rows exceed the 1 GiB of one transaction; pass --apply --batch 100000, which commits them in parts");
+
+    private void Show(UndoPlan plan)
     {
-        _report.Transaction = FoundTransaction.Of(undo.Transaction, undo.Content);
-        _report.Rows = undo.Rows.Count;
-        _report.ChangedSince.AddRange(undo.Changed);
-        foreach (var row in undo.Changed)
+        _report.Describe(plan);
+        string[] lines = [$"This reverses {UndoPlanText.Subject(plan)}:", .. _report.Tables.Select(table => $"  {table.Summary()}")];
+        foreach (var line in plan.Rows == 0 ? [] : lines.Concat(_report.Notes))
         {
-            await _error.WriteLineAsync($"changed since, and left out: {PlainText.OneLine(row)}");
+            _error.WriteLine(PlainText.OneLine(line));
         }
 
-        if (undo.Rows.Count == 0)
+        ListChanged(plan.Changed);
+        if (plan.Rows == 0)
         {
-            throw new RestoreRefusedException(
-                $"{undo.Transaction.Gtid} has no rows that are still as it left them; "
-                + "list what changed since with 'mysqlha backup find'");
-        }
-
-        var summary = PlainText.OneLine($"{undo.Transaction}: {_report.Transaction.Summary()}");
-        if (parse.GetValue(UndoCommand.Apply))
-        {
-            await ApplyAsync(undo, summary);
-        }
-        else
-        {
-            PrintScript(undo, summary);
+            throw new RestoreRefusedException("all of these rows have changed since; list the later changes with 'mysqlha backup find'");
         }
     }
 
-    private void PrintScript(Undo undo, string summary)
+    private void ListChanged(IEnumerable<string> rows)
     {
-        if (undo.ComputedByZone.FirstOrDefault() is { } table)
+        foreach (var row in rows.Except(_report.ChangedSince).ToList())
+        {
+            _report.ChangedSince.Add(row);
+            _error.WriteLine($"changed since, and left out: {PlainText.OneLine(row)}");
+        }
+    }
+
+    private async Task PrintScriptAsync(Undo undo)
+    {
+        if (undo.Plan.ComputedByZone is { } table)
         {
             throw new RestoreRefusedException(
-                $"printed SQL would compute the generated columns of {table} in UTC; "
-                + "use --apply, which checks their values");
+                $"printed SQL would compute the generated columns of {table} in UTC; use --apply, which checks their values");
         }
 
-        var script = undo.Script();
+        var script = undo.Plan.NeedsBatches ? throw TooLarge() : await undo.ScriptAsync();
         _report.Outcome = ChangeOutcome.Possible;
         _report.Message = "nothing was changed; pass --apply to run the statements";
         if (IsJson)
@@ -104,64 +102,88 @@ internal sealed class UndoRun(ParseResult parse, GtidSet gtid, CancellationToken
             return;
         }
 
-        _output.WriteLine($"-- Reverses {summary}");
+        _output.WriteLine($"-- Reverses {UndoPlanText.Subject(undo.Plan)}");
         foreach (var sql in script)
         {
             _output.WriteLine($"{sql};");
         }
     }
 
-    private async Task ApplyAsync(Undo undo, string summary)
+    private async Task ApplyAsync(Undo undo, UndoOrder order)
     {
-        if (undo.Changed.Count > 0 && !parse.GetValue(UndoCommand.SkipChanged))
+        var plan = undo.Plan;
+        if (plan.Changed.Count > 0 && !order.SkipsChanged)
         {
-            throw new RestoreRefusedException(
-                $"{undo.Changed.Count} rows have changed since; "
-                + "pass --skip-changed to reverse the others");
+            throw new RestoreRefusedException($"{plan.Changed.Count} rows have changed since; pass --skip-changed to reverse the others");
         }
 
-        var number = $"{undo.Transaction.Number}";
-        var isConfirmed = Confirmation.IsGiven(
-            parse, "the undo", [$"This reverses {summary}"], "the transaction's number", number);
-        if (!isConfirmed)
+        if (plan.NeedsBatches && order.Batch is null)
+        {
+            throw TooLarge();
+        }
+
+        var (whose, number) = plan.First == plan.Last
+            ? ("the transaction's number", plan.First.Number)
+            : ("the number of transactions", plan.Transactions);
+        if (!Confirmation.IsGiven(parse, "the undo", [], whose, $"{number}"))
         {
             _report.Outcome = ChangeOutcome.Refused;
             _report.Message = "the undo was not confirmed; pass --yes";
             return;
         }
 
-        await undo.ApplyAsync(cancellation);
+        undo.AfterBatch = () => _error.WriteLine(Invariant($"{undo.Reversed:N0} of {plan.Rows:N0} changes are reversed"));
+        try
+        {
+            await undo.ApplyAsync(cancellation);
+        }
+        catch (Exception e) when (undo.Reversed > 0)
+        {
+            throw Unfinished(e, undo, order);
+        }
+        finally
+        {
+            _report.Rows = undo.Reversed;
+            ListChanged(undo.Changed);
+        }
+
         _report.Outcome = ChangeOutcome.Done;
-        _report.Message = FormattableString.Invariant(
-            $"{undo.Rows.Count:N0} changes of rows by {undo.Transaction.Gtid} are reversed");
+        var by = plan.First == plan.Last ? plan.First.Gtid : Invariant($"{plan.Transactions:N0} transactions");
+        _report.Message = Invariant($"{undo.Reversed:N0} changes of rows by {by} are reversed");
         if (!IsJson)
         {
             await _output.WriteLineAsync(_report.Message);
         }
     }
 
-    private void Advise(NotReversibleException refusal)
+    /// <summary>A time like '10m ago' would choose other transactions in the next run.</summary>
+    private static RestoreFailedException Unfinished(Exception e, Undo undo, UndoOrder order)
+    {
+        var why = e is OperationCanceledException ? "interrupted" : e.Message;
+        var times = order.Transactions is null
+            ? $" with --since {RestorePoint.TextOf(order.Since)} --until {RestorePoint.TextOf(order.Until)}"
+            : "";
+        var done = Invariant($"{undo.Reversed:N0} of {undo.Plan.Rows:N0} changes are reversed");
+        return new($"{why}. {done}; to continue, run the command again{times}", e) { LeftSomething = true };
+    }
+
+    private void Advise(NotReversibleException refusal, UndoOrder order)
     {
         _report.Outcome = ChangeOutcome.Refused;
-        _report.Message = $"{gtid} cannot be reversed exactly: {refusal.Message}";
+        _report.Message = $"the rows cannot be reversed exactly: {refusal.Message}";
         _error.WriteLine(PlainText.OneLine($"mysqlha: {_report.Message}. Nothing was changed"));
 
         var isSandbox = !BackupSource.IsUsedBy(parse.CommandResult.Command);
         var program = isSandbox ? "./sandbox" : "mysqlha";
         string[] where = isSandbox
             ? ["--base-ip", parse.GetRequiredValue<string>("--base-ip")]
-            : ["--temp", "/var/tmp/mysqlha-restore", .. BackupSource.Given(parse)];
-        var schemas = refusal.Tables
-            .Where(table => table.Schema.Length > 0 && UserSchemas.Include(table.Schema))
-            .GroupBy(table => table.Schema);
-        foreach (var schema in schemas)
+            : ["--temp", "/var/tmp/mysqlha-restore", .. UndoCommand.SharedOptions(parse)];
+        string[] moment = refusal.Before is { } gtid ? ["--to", gtid, "--before"] : ["--to", RestorePoint.TextOf(order.Since)];
+        var schemas = refusal.Tables.Where(table => table.Schema.Length > 0 && UserSchemas.Include(table.Schema));
+        foreach (var schema in schemas.GroupBy(table => table.Schema, table => table.Name))
         {
-            var tables = schema
-                .Where(table => table.Name.Length > 0)
-                .SelectMany(table => new[] { "--table", table.Name });
-            string[] moment = ["--to", $"{gtid}", "--before"];
-            var command = ShellWords.Of(
-                [program, "restore-schema", schema.Key, .. tables, .. moment, .. where]);
+            var tables = schema.Contains("") ? [] : schema.SelectMany(name => new[] { "--table", name });
+            var command = ShellWords.Of([program, "restore-schema", schema.Key, .. tables, .. moment, .. where]);
             _report.RestoreCommands.Add(command);
             _error.WriteLine("Restore the data from before it into a new schema:");
             _error.WriteLine("  " + PlainText.OneLine(command));

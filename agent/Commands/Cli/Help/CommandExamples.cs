@@ -56,7 +56,7 @@ internal static class CommandExamples
         ["backup retire"] = ["--cluster 3f2a9c1e5b7d4a60b8c1d2e3f4a5b6c7 --dry-run"],
         ["backup key new"] = ["--out backup.key"],
         ["backup key check"] = ["backup.key"],
-        ["undo"] = [Gtid, $"{Gtid} --apply"],
+        ["undo"] = [Gtid, $"{Gtid} --apply", "--since '30m ago' --until '10m ago' --table customers --column plan --apply"],
         ["restore-schema"] = ["shop --table orders --to '30m ago' --temp /var/tmp/restore"],
         ["restore"] = [$"{Bucket} --dry-run", $"{Bucket} --to '30m ago' --data /srv/mysqlha/mysql"],
         ["explain"] = [""],

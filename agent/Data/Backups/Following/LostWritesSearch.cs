@@ -60,7 +60,7 @@ public static class LostWritesSearch
             return false;
         }
 
-        var content = new TransactionContent(hasChecksums, rowBytes: 0);
+        var content = new TransactionContent(hasChecksums);
         try
         {
             content.Add(events);

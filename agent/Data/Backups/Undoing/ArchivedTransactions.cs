@@ -54,7 +54,7 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
             warn($"The archived log is complete up to {RestorePoint.TextOf(ends)}");
         }
 
-        await foreach (var found in ReadAsync(objects, wanted, 0, cancellation))
+        await foreach (var found in ReadAsync(objects, wanted, null, cancellation))
         {
             if (found.Transaction.Committed >= from && found.Transaction.Committed <= to)
             {
@@ -63,23 +63,47 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
         }
     }
 
-    /// <summary>Returns one transaction with its rows, and the transactions before it; null: the archive lacks it.</summary>
-    public async Task<(LoggedTransaction Transaction, TransactionContent Content, GtidSet Known)?> OneAsync(
-        GtidSet gtid, long rowBytes, CancellationToken cancellation)
+    /// <summary>Returns the transactions before the object with the oldest of these; null: the archive has none of them.</summary>
+    internal async Task<GtidSet?> BeforeAsync(GtidSet gtids, CancellationToken cancellation)
     {
-        ArchivedObject? RunWithIt(ImmutableArray<ArchivedObject> log) => new LogSets(log).Needed(gtid)
-            .FirstOrDefault(one => one.Unread is not null && !one.Head.Holds.IsEmpty);
+        var archive = await reader.SplitAsync(First, cancellation);
+        return First(archive.Log)?.Head.Before;
 
-        _ = await reader.SplitAsync(RunWithIt, cancellation);
-        var (_, _, objects) = await NeededAsync(_ => gtid, cancellation);
-        await foreach (var (one, content) in ReadAsync(objects, gtid, rowBytes, cancellation))
+        ArchivedObject? First(ImmutableArray<ArchivedObject> log) => log.FirstOrDefault(one => !one.Head.Holds.Common(gtids).IsEmpty);
+    }
+
+    /// <summary>Returns transactions that were committed before this time: all but those in the object that reaches it.</summary>
+    internal async Task<GtidSet> BeforeAsync(DateTimeOffset time, CancellationToken cancellation)
+    {
+        var log = (await reader.SplitAsync(all => all.FirstOrDefault(Reaches), cancellation)).Log;
+        var earlier = log.TakeWhile(one => !Reaches(one)).Count();
+        if (earlier > 0)
         {
-            var inside = await reader.TransactionsAsync(objects[^1].Name, cancellation);
-            var earlier = inside.TakeWhile(transaction => transaction != one);
-            return (one, content, new LogSets([objects[^1]]).Within(0, [.. earlier, one]));
+            return new LogSets(log).After(earlier - 1);
         }
 
-        return null;
+        var head = log[0].Head;
+        if (!head.Before.IsEmpty && (head.First ?? head.Until) > time)
+        {
+            warn($"The archived log begins at {RestorePoint.TextOf(head.First ?? head.Until)}, so earlier transactions stay.");
+        }
+
+        return head.Before;
+
+        bool Reaches(ArchivedObject one) => one.Latest >= time || one.Head.Until >= time;
+    }
+
+    /// <summary>Returns these transactions in the order of the log.</summary>
+    /// <param name="begin">It is called when a transaction begins, and returns the receiver of its rows.</param>
+    internal async IAsyncEnumerable<(LoggedTransaction Transaction, TransactionContent Content)> AmongAsync(
+        GtidSet wanted, Func<Action<RowChange>> begin, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var (archive, _, objects) = await NeededAsync(_ => wanted, cancellation);
+        WarnOfLacking(archive, wanted);
+        await foreach (var found in ReadAsync(objects, wanted, begin, cancellation))
+        {
+            yield return found;
+        }
     }
 
     /// <summary>Returns the DDL among these transactions. Runs of objects that have none are not fetched.</summary>
@@ -106,14 +130,9 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
 
             var wanted = SetOf(doubts.Select(d => d.Object)).Common(among);
             var (archive, _, objects) = await NeededAsync(_ => wanted, cancellation);
-            var lacking = among.Minus(new LogSets(archive.Log).Stored);
-            if (!lacking.IsEmpty)
-            {
-                warn($"The log lacks {RestorePlanner.Shortened(lacking)}");
-            }
-
+            WarnOfLacking(archive, among);
             var statements =
-                from found in ReadAsync(objects, wanted, 0, cancellation)
+                from found in ReadAsync(objects, wanted, null, cancellation)
                 from statement in found.Content.Statements
                 select (found.Transaction, statement);
             return await statements.ToListAsync(cancellation);
@@ -146,6 +165,14 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
         }
     }
 
+    private void WarnOfLacking(Archive archive, GtidSet wanted)
+    {
+        if (wanted.Minus(new LogSets(archive.Log).Stored) is { IsEmpty: false } lacking)
+        {
+            warn($"The log lacks {RestorePlanner.Shortened(lacking)}");
+        }
+    }
+
     private async Task<(Archive Archive, GtidSet Wanted, ImmutableArray<ArchivedObject> Objects)> NeededAsync(
         Func<ImmutableArray<ArchivedObject>, GtidSet> wanted, CancellationToken cancellation)
     {
@@ -163,7 +190,7 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
     private async IAsyncEnumerable<(LoggedTransaction Transaction, TransactionContent Content)> ReadAsync(
         ImmutableArray<ArchivedObject> objects,
         GtidSet wanted,
-        long rowBytes,
+        Func<Action<RowChange>>? begin,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         TransactionContent? large = null;
@@ -183,7 +210,7 @@ public sealed class ArchivedTransactions(ArchiveReader reader, Action<string> wa
             var start = LogEvents.HeadLength(name, log);
             var ended = LogEvents.TransactionsOf(name, log);
             TransactionContent Begin() =>
-                new(PreviousGtids.HasChecksums(log.Events.AsSpan(0, start)), rowBytes);
+                new(PreviousGtids.HasChecksums(log.Events.AsSpan(0, start)), begin?.Invoke());
 
             if (head.Part is null || !wanted.Contains(GtidSet.Parse(head.Part)))
             {

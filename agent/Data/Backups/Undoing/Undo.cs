@@ -1,318 +1,302 @@
 using System.Data.Common;
-using System.Text;
-using MySqlHa.Administration;
-using MySqlHa.Binlogs;
+using System.Diagnostics;
 using MySqlHa.Connections;
-using MySqlHa.Linux;
 using MySqlHa.Model;
-using MySqlHa.Replication;
-using MySqlHa.SqlText;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
-/// <summary>Reverses the rows of one archived transaction on the leader, last row first.</summary>
-public sealed class Undo
+/// <summary>Returns an open connection to the current leader; null: there is none now.</summary>
+public delegate Task<DbConnection?> ConnectToLeader(CancellationToken cancellation);
+
+/// <summary>Reverses the rows of archived transactions on the leader, the newest change first.</summary>
+public sealed class Undo : IAsyncDisposable
 {
     /// <summary>The statements need these settings.</summary>
-    private const string Settings = "SET NAMES utf8mb4, SESSION time_zone = '+00:00',"
-        + $" SESSION sql_mode = '{TableReader.SqlMode}'";
+    private const string Settings = $"SET NAMES utf8mb4, SESSION time_zone = '+00:00', SESSION sql_mode = '{TableReader.SqlMode}'";
 
-    /// <summary>For how many half seconds the archive may lack the leader's transactions.</summary>
-    private const int Patience = 40;
+    /// <summary>How often one transaction is tried if it meets a deadlock, or waits too long for a lock.</summary>
+    private const int Attempts = 5;
 
     private const int SchemaDenied = 1044;
     private const int ReadOnly = 1290;
 
-    private readonly BackupVault _vault;
-    private readonly DbConnection _leader;
-    private readonly Dictionary<TableName, UndoTable> _tables = [];
-    private readonly UndoRecord _record;
-    private GtidSet _checked;
+    /// <summary>For how long batches wait for a leader.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    private Undo(
-        BackupVault vault,
-        DbConnection leader,
-        UndoRecord record,
-        (LoggedTransaction, TransactionContent, GtidSet) found)
-    {
-        _vault = vault;
-        _leader = leader;
-        _record = record;
-        (Transaction, Content, _checked) = found;
-    }
+    private readonly UndoOrder _order;
+    private readonly ConnectToLeader _connect;
+    private readonly UndoScan _scan;
+    private DbConnection? _leader;
+    private long _packetLimit;
+    private bool _isCommitUnknown;
 
-    public LoggedTransaction Transaction { get; }
+    private Undo(BackupVault vault, ConnectToLeader connect, UndoOrder order) =>
+        (_order, _connect, _scan) = (order, connect, new UndoScan(vault, order));
 
-    public TransactionContent Content { get; }
+    public UndoPlan Plan { get; private set; } = null!;
 
-    /// <summary>The rows that have changed since, and are left out.</summary>
-    public List<string> Changed { get; private set; } = [];
+    /// <summary>The rows that are left out. <see cref="ApplyAsync"/> may find more than the plan has.</summary>
+    public IReadOnlyList<string> Changed { get; private set; } = [];
 
-    /// <summary>The changes that are reversed.</summary>
-    public List<RowChange> Rows { get; private set; } = [];
+    /// <summary>The number of changes whose reversal is committed.</summary>
+    public long Reversed { get; private set; }
 
-    /// <summary>Tables whose generated columns may get other values. Only <see cref="ApplyAsync"/> checks them.</summary>
-    public IEnumerable<TableName> ComputedByZone =>
-        _tables.Values.Where(t => t.Shown.StoresByZone).Select(t => t.Name);
+    /// <summary>It is called after each batch but the last.</summary>
+    public Action? AfterBatch { get; set; }
 
-    private bool MayHaveCascaded =>
-        Content.MayHaveCascaded && Content.Counts.Values.Any(rows => rows.Deleted + rows.Changed > 0);
+    private DbConnection Leader => _leader!;
 
     /// <summary>Writes nothing. Throws <see cref="NotReversibleException"/> and <see cref="RestoreRefusedException"/>.</summary>
-    public static async Task<Undo> PrepareAsync(
-        BackupVault vault, DbConnection leader, GtidSet gtid, CancellationToken cancellation)
+    public static async Task<Undo> PrepareAsync(BackupVault vault, ConnectToLeader connect, UndoOrder order, CancellationToken cancellation)
     {
+        var undo = new Undo(vault, connect, order);
         try
         {
-            return await FindRowsAsync(vault, leader, gtid, cancellation);
+            if (!await undo.ConnectAsync(cancellation))
+            {
+                throw new RestoreFailedException("the cluster has no leader; check 'mysqlha status', and run the command again");
+            }
+
+            await undo.ExplainedAsync(() => undo.PlanAsync(cancellation));
+            return undo;
         }
-        catch (DbException e) when (HasLostLeader(e))
+        catch
         {
-            throw LostLeader(e);
+            await undo.DisposeAsync();
+            throw;
         }
     }
 
-    /// <summary>Runs the statements as one transaction. After an exception the caller closes the connection, which rolls it back.</summary>
-    public async Task ApplyAsync(CancellationToken cancellation)
+    /// <summary>After an exception the open transaction is rolled back, and the batches that <see cref="Reversed"/> counts stay.</summary>
+    public Task ApplyAsync(CancellationToken cancellation) => ExplainedAsync(async () =>
     {
-        try
+        for (var (failures, losses) = (0, 0); ;)
         {
-            await WriteAsync(cancellation);
-            await CommitAsync();
+            try
+            {
+                await PassAsync(committed: () => (failures, losses) = (0, 0), cancellation);
+                return;
+            }
+            catch (DbException e) when (MysqlDriver.ErrorNumber(e) is LockErrors.Deadlock or LockErrors.Timeout)
+            {
+                if (++failures == Attempts)
+                {
+                    throw new RestoreFailedException(
+                        $"other sessions held its rows in {Attempts} attempts ({e.Message}); end them, or pass a smaller --batch", e);
+                }
+
+                await Leader.ExecuteAsync("ROLLBACK");
+            }
+            catch (DbException e) when (HasLostLeader(e) && _order.Batch is not null)
+            {
+                // A batch that has lost two leaders may be the cause.
+                if (++losses == 2 || !await ReconnectAsync(cancellation))
+                {
+                    throw;
+                }
+            }
         }
-        catch (DbException e) when (HasLostLeader(e))
+    });
+
+    /// <summary>The SQL for another client. Its transaction begins with the record, which fails if the script has run before.</summary>
+    public async Task<IEnumerable<string>> ScriptAsync()
+    {
+        IEnumerable<string> script = [];
+        await ExplainedAsync(async () =>
         {
-            throw LostLeader(e);
-        }
+            // No line is printed of a script that cannot be completed.
+            _ = Script(await UndoRecord.ReadAsync(Leader, _scan.Read)).Count();
+            script = Script(await UndoRecord.ReadAsync(Leader, _scan.Read));
+        });
+        return script;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _scan.Dispose();
+        await CloseAsync();
     }
 
     private static bool IsReadOnly(DbException e) => MysqlDriver.ErrorNumber(e) == ReadOnly;
 
     /// <summary>A server that stops leading refuses writes, and ends its clients' sessions.</summary>
     private static bool HasLostLeader(DbException e) =>
-        IsReadOnly(e)
-        || (!MysqlSession.IsServersAnswer(e) && MysqlDriver.ErrorNumber(e) != SchemaDenied);
+        IsReadOnly(e) || (!MysqlSession.IsServersAnswer(e) && MysqlDriver.ErrorNumber(e) != SchemaDenied);
 
-    private static RestoreFailedException LostLeader(DbException e)
+    private IEnumerable<string> Script(UndoRecord record)
     {
-        var what = IsReadOnly(e) ? "the server is read-only" : "the connection to the leader ended";
-        var why = $"{what}, as after a change of leader ({Quoted.Of(e.Message)});"
-            + " check 'mysqlha status', and run the command again";
-        return new RestoreFailedException(why, e);
-    }
-
-    private static async Task<Undo> FindRowsAsync(
-        BackupVault vault, DbConnection leader, GtidSet gtid, CancellationToken cancellation)
-    {
-        await leader.ExecuteAsync(
-            $"{TableReader.Settings}, transaction_isolation = 'REPEATABLE-READ'; {Settings}");
-        var (reader, executed) = await CatchUpAsync(vault, leader, cancellation);
-        if (!executed.Contains(gtid))
-        {
-            throw NotFound(gtid, "cluster");
-        }
-
-        var rowBytes = Math.Min(1L << 30, MachineMemory.Available() / 4 ?? long.MaxValue);
-        var archived = new ArchivedTransactions(reader, _ => { });
-        var found = await archived.OneAsync(gtid, rowBytes, cancellation)
-            ?? throw NotFound(gtid, "archived log");
-        UndoObstacles.Check(found.Content);
-        var record = await UndoRecord.ReadAsync(leader, $"{gtid}");
-        var remaining = record.Remaining(found.Content.Rows!);
-        if (remaining.Count == 0 && found.Content.Rows!.Count > 0)
-        {
-            throw new RestoreRefusedException($"{gtid} is undone already; list what changed since with 'mysqlha backup find'");
-        }
-
-        var undo = new Undo(vault, leader, record, found);
-        await undo.RequireUnalteredAsync(reader, executed, cancellation);
-        var loggedTables = undo.Content.Rows!.Select(row => row.Table).DistinctBy(one => one.Name);
-        foreach (var logged in loggedTables)
-        {
-            var table = await UndoTable.ReadAsync(leader, logged) ?? throw undo.Refusal(
-                $"{logged.Name} has other columns now, or this account cannot see them");
-            undo._tables[logged.Name] = table;
-            await UndoObstacles.CheckAsync(leader, table, undo.Content);
-        }
-
-        try
-        {
-            (undo.Changed, undo.Rows) = await ChangedRows.FindAsync(leader, undo._tables, remaining);
-            var limit = (await leader.RowAsync("SELECT @@max_allowed_packet AS n")).Number("n");
-            if (undo.Statements().Any(statement => Encoding.UTF8.GetByteCount(statement.Sql) >= limit))
-            {
-                throw undo.Refusal("the statement for one of its rows is longer than max_allowed_packet");
-            }
-
-            return undo;
-        }
-        catch (InvalidDataException e)
-        {
-            throw undo.Refusal(e.Message);
-        }
-    }
-
-    private static RestoreRefusedException NotFound(GtidSet gtid, string place) => new(
-        $"the transaction {gtid} is not in the {place};"
-        + " list the transactions with 'mysqlha backup find'");
-
-    /// <summary>The SQL for another client. Its transaction begins with the record, which fails if the script has run before.</summary>
-    public IEnumerable<string> Script() =>
-        _record.Creation.Prepend(Settings).Append("START TRANSACTION")
-            .Concat(_record.Adding(Content.Rows!, Rows))
-            .Concat(Statements().Select(statement => statement.Sql))
+        return record.Creation.Prepend(Settings).Append("START TRANSACTION")
+            .Concat(new UndoPass(_scan, record).Windows().SelectMany(Statements))
             .Append("COMMIT");
 
-    /// <summary>Returns the statements, and how many rows each has to meet. None of them overwrites a row that has changed.</summary>
-    private IEnumerable<(string Sql, int Rows)> Statements()
-    {
-        var writer = new RowWriter();
-        for (var at = Rows.Count - 1; at >= 0; at--)
+        IEnumerable<string> Statements(List<RowStep> window)
         {
-            var (logged, before, after) = Rows[at];
-            var table = _tables[logged.Name];
-            if (before is { } old && after is { } updated)
-            {
-                writer.Change(cells => table.Update(old, updated, cells));
-            }
-            else if (after is { } inserted)
-            {
-                writer.Change(_ => table.Delete(inserted));
-            }
-            else
-            {
-                writer.Insert(table.Insert, table.Values(before!.Value));
-            }
-
-            if (at == 0)
-            {
-                writer.Flush();
-            }
-
-            while (writer.Ready.TryDequeue(out var statement))
-            {
-                yield return statement;
-            }
+            var entries = record.Adding(window);
+            record.Added(window);
+            var oneByOne = window.Select(step => new StepGroup([step]));
+            return UndoWriter.StatementsOf(oneByOne, _packetLimit).Select(statement => statement.Sql).Prepend(entries);
         }
     }
 
-    private async Task WriteAsync(CancellationToken cancellation)
-    {
-        await _record.WriteAsync(_leader, _record.Creation);
-
-        // From here on no table can be altered.
-        var locks = _tables.Keys.Select(table => $"; SELECT 1 FROM {Sql.Name(table)} LIMIT 0");
-        await _leader.ExecuteAsync(string.Concat(locks.Prepend("START TRANSACTION")));
-        var (reader, executed) = await CatchUpAsync(_vault, _leader, cancellation);
-        await RequireUnalteredAsync(reader, executed, cancellation);
-        foreach (var table in _tables.Values)
-        {
-            await UndoObstacles.CheckAsync(_leader, table, Content);
-        }
-
-        await _record.WriteAsync(_leader, _record.Adding(Content.Rows!, Rows));
-        foreach (var batch in Batches.Of(Statements(), s => s.Sql.Length, 500))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            var sql = string.Join(";\n", batch.Select(statement => statement.Sql));
-            var met = await _leader.CountAsync(sql);
-            if (met != batch.Sum(statement => statement.Rows))
-            {
-                throw new RestoreRefusedException(
-                    "a row changed while the undo ran, or newer rows refer to it by a cascade;"
-                    + " run the command again to see which");
-            }
-        }
-
-        var reversed = Enumerable.Reverse(Rows)
-            .Select(row => new RowChange(row.Table, row.After, row.Before))
-            .ToList();
-        var (wrong, _) = await ChangedRows.FindAsync(_leader, _tables, reversed, withGenerated: true);
-        if (wrong.Count > 0)
-        {
-            throw Refusal($"{wrong[0]} would get other values than it had,"
-                + " as when a generated column depends on the time zone");
-        }
-    }
-
-    private async Task CommitAsync()
+    /// <summary>Gives failures the words and the tables that the user needs.</summary>
+    private async Task ExplainedAsync(Func<Task> work)
     {
         try
         {
-            await _leader.ExecuteAsync("COMMIT");
+            await work();
         }
-        catch (DbException e) when (!IsReadOnly(e))
+        catch (NotReversibleException e) when (e.Before is null)
+        {
+            throw await _scan.RefusalAsync(Leader, e);
+        }
+        catch (DbException e) when (_isCommitUnknown)
         {
             var why = $"the outcome of the commit is unknown, as after a change of leader ({e.Message});"
                 + " run the command again, which undoes nothing twice";
             throw new RestoreFailedException(why, e) { LeftSomething = true };
         }
-    }
-
-    /// <summary>Waits until the archive has all that the leader has executed now.</summary>
-    private static async Task<(ArchiveReader, GtidSet)> CatchUpAsync(
-        BackupVault vault, DbConnection leader, CancellationToken cancellation)
-    {
-        var row = await leader.RowAsync("SELECT @@global.gtid_executed AS executed");
-        var executed = row.Gtids("executed");
-        for (var attempt = 1; ; attempt++)
+        catch (DbException e) when (HasLostLeader(e))
         {
-            var reader = new ArchiveReader(vault);
-            var archive = await reader.KnownAsync(cancellation);
-            if (archive.Log is [.., var last] && last.Head.After.Contains(executed))
-            {
-                return (reader, executed);
-            }
-
-            if (attempt >= Patience || archive.Log.IsEmpty)
-            {
-                var faults = new ArchiveFaults(archive).Unusable(ObjectNames.Logs);
-                throw new RestoreRefusedException(
-                    $"the archive in {vault.Place} lacks the cluster's newest transactions;"
-                    + $" check 'mysqlha status'{faults}");
-            }
-
-            await Task.Delay(500, cancellation);
+            var what = IsReadOnly(e) ? "the server is read-only" : "the connection to the leader ended";
+            throw new RestoreFailedException(
+                $"{what}, as after a change of leader ({Quoted.Of(e.Message)}); check 'mysqlha status', and run the command again", e);
         }
     }
 
-    private NotReversibleException Refusal(string why) => new(why, Content.Counts.Keys);
-
-    private async Task RequireUnalteredAsync(
-        ArchiveReader reader, GtidSet executed, CancellationToken cancellation)
+    private async Task PlanAsync(CancellationToken cancellation)
     {
-        var later = new ArchivedTransactions(
-            reader, gap => throw Refusal($"it is unknown whether its tables were altered since. {gap}"));
-        var created = new HashSet<TableName>();
-        var statements = await later.DdlAsync(executed.Minus(_checked), cancellation);
-        foreach (var (by, statement) in statements)
+        await _scan.ContinueAsync(Leader, stays: null, cancellation);
+        if (_scan.First is null)
         {
-            if (Content.Counts.Keys.FirstOrDefault(table => statement.Alters(table)) is { } altered)
-            {
-                var shown = Quoted.Of(statement.Shown(100));
-                throw Refusal($"{altered} was altered since, by {by.Gtid}: {shown}");
-            }
-
-            var dropsConstraint = statement.Ddl is { DropsConstraint: true };
-            var dropsTable = statement.DropsSchema || statement.Ddl is { Verb: "DROP TABLE" };
-            var mayDropCascade = dropsConstraint || dropsTable;
-            var isNew = statement.Ddl is { } ddl && ddl.Tables.All(created.Contains);
-            if (mayDropCascade && !isNew && MayHaveCascaded)
-            {
-                var what = dropsConstraint ? "has lost a constraint" : "was dropped";
-                throw Refusal($"{statement.Target} {what} since, by {by.Gtid},"
-                    + " so a cascade to its rows cannot be ruled out");
-            }
-
-            if (statement.Ddl is { Verb: "CREATE TABLE" } && !statement.Tokens.Has("EXISTS"))
-            {
-                _ = created.Add(statement.Target);
-            }
-
-            created.ExceptWith(statement.Ddl?.NewNames ?? []);
+            throw new RestoreRefusedException(
+                "no such transaction changed rows of your tables; list the transactions with 'mysqlha backup find'");
         }
 
-        _checked = executed;
+        var record = await UndoRecord.ReadAsync(Leader, _scan.Read);
+        Plan = new UndoPlan(_scan, new UndoPass(_scan, record));
+        Changed = Plan.Changed;
+        if (Plan.Rows + Plan.Changed.Count == 0)
+        {
+            var what = Plan.First == Plan.Last ? Plan.First.Gtid : "each of these transactions";
+            throw new RestoreRefusedException($"{what} is undone already; list what changed since with 'mysqlha backup find'");
+        }
+
+        await CheckTablesAsync();
+        await (_order.SkipsChanged ? Task.CompletedTask : UndoObstacles.RequireNoNewChildrenAsync(Leader, _scan, record));
+    }
+
+    /// <summary>Reverses all that the record lacks, so after a failure the next pass continues.</summary>
+    private async Task PassAsync(Action committed, CancellationToken cancellation)
+    {
+        foreach (var statement in (await UndoRecord.ReadAsync(Leader, GtidSet.Empty)).Creation)
+        {
+            await UndoRecord.WriteAsync(Leader, statement);
+        }
+
+        var record = await UndoRecord.ReadAsync(Leader, _scan.Read);
+        await BeginAsync(stays: null, cancellation);
+        var pass = new UndoPass(_scan, record);
+        var writer = new UndoWriter(Leader, pass, _packetLimit, _order.SkipsChanged);
+        var (steps, bytes) = (0L, 0L);
+        foreach (var window in pass.Windows(_order.Batch))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (steps > 0 && (steps % _order.Batch == 0 || (_order.Batch is not null && bytes >= UndoPlan.MaxBytes)))
+            {
+                await CommitAsync(pass, writer);
+                committed();
+                AfterBatch?.Invoke();
+                await BeginAsync(pass.Keep, cancellation);
+                bytes = 0;
+            }
+
+            await writer.WriteAsync(window);
+            steps += window.Count;
+            bytes += window.Sum(UndoPlan.SizeOf);
+        }
+
+        await CommitAsync(pass, writer);
+    }
+
+    private async Task BeginAsync(Action<LoggedRow>? stays, CancellationToken cancellation)
+    {
+        // From here on no table can be altered.
+        var locks = _scan.Tables.Keys.Select(table => $"; SELECT 1 FROM {Sql.Name(table)} LIMIT 0");
+        await Leader.ExecuteAsync(string.Concat(locks.Prepend("START TRANSACTION")));
+        await _scan.ContinueAsync(Leader, stays, cancellation);
+        await CheckTablesAsync();
+    }
+
+    private async Task CommitAsync(UndoPass pass, UndoWriter writer)
+    {
+        Changed = pass.Conflicts.Rows;
+        if (Changed is [var row, ..] && !_order.SkipsChanged)
+        {
+            throw new RestoreRefusedException($"{row} has changed since; pass --skip-changed to reverse the others");
+        }
+
+        try
+        {
+            await Leader.ExecuteAsync("COMMIT");
+        }
+        catch (DbException e) when (!IsReadOnly(e))
+        {
+            _isCommitUnknown = true;
+            throw;
+        }
+
+        // The record also counts a batch whose answer was lost.
+        Reversed = Math.Max(0, pass.Undone - Plan.Undone) + writer.Reversed;
+        _isCommitUnknown = false;
+    }
+
+    private async Task CheckTablesAsync()
+    {
+        foreach (var table in _scan.Tables.Values)
+        {
+            await UndoObstacles.CheckAsync(Leader, table);
+        }
+    }
+
+    private async Task<bool> ConnectAsync(CancellationToken cancellation)
+    {
+        await CloseAsync();
+        _leader = await _connect(cancellation);
+        if (_leader is not null)
+        {
+            await Leader.ExecuteAsync($"{TableReader.Settings}, transaction_isolation = 'REPEATABLE-READ'; {Settings}");
+            _packetLimit = (await Leader.RowAsync("SELECT @@max_allowed_packet AS n")).Number("n");
+        }
+
+        return _leader is not null;
+    }
+
+    /// <summary>False: no server has become writable in time.</summary>
+    private async Task<bool> ReconnectAsync(CancellationToken cancellation)
+    {
+        for (var since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since) < Patience;)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
+            try
+            {
+                if (await ConnectAsync(cancellation) && !(await Leader.RowAsync("SELECT @@read_only AS closed")).Flag("closed"))
+                {
+                    return true;
+                }
+            }
+            catch (DbException)
+            {
+                // The former leader is gone, or the next one lets no client in yet.
+            }
+        }
+
+        return false;
+    }
+
+    private async Task CloseAsync()
+    {
+        await (_leader?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _leader = null;
     }
 }

@@ -3,63 +3,50 @@ using MySqlHa.Administration;
 using MySqlHa.Binlogs;
 using MySqlHa.Connections;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
-/// <summary>The transaction cannot be reversed exactly. The message says why.</summary>
-public sealed class NotReversibleException(string why, IEnumerable<TableName> tables)
-    : Exception(why)
+/// <summary>The transactions cannot be reversed exactly. The message says why.</summary>
+public sealed class NotReversibleException(string why, IEnumerable<TableName> tables) : Exception(why)
 {
     /// <summary>The tables to restore instead. An empty name stands for the whole schema.</summary>
     public IReadOnlyList<TableName> Tables { get; } = [.. tables.Distinct()];
+
+    /// <summary>The GTID of the oldest chosen transaction; null: none was found.</summary>
+    public string? Before { get; init; }
 }
 
-/// <summary>Finds what keeps the reversed rows of a transaction from restoring exactly what was there before it.</summary>
+/// <summary>Finds what keeps reversed rows from restoring exactly what was there before.</summary>
 internal static class UndoObstacles
 {
-    /// <summary>Throws <see cref="NotReversibleException"/> for what the log itself shows.</summary>
-    public static void Check(TransactionContent content)
+    /// <summary>Returns what the log itself shows of a chosen transaction; null: no obstacle.</summary>
+    /// <param name="statements">Its chosen DDL.</param>
+    public static NotReversibleException? InLog(LoggedTransaction one, TransactionContent content, List<LoggedStatement> statements)
     {
-        if (content.Statements is [var statement, ..])
+        if (statements is [var statement, ..])
         {
-            var dropsSeveral = statement.Ddl is { Verb: "DROP TABLE", Tables.Length: > 1 };
-            var target = dropsSeveral ? statement.Target with { Name = "" } : statement.Target;
-            throw new NotReversibleException(
-                $"it is DDL, whose rows are in no log: {Quoted.Of(statement.Shown(100))}", [target]);
+            // If it is unsure which of the names existed before it, the whole schema is restored.
+            var isUnsure = statement.Ddl is { Tables.Length: > 1 } ddl && (statement.Tokens.Has("EXISTS") || ddl.NewNames.Length > 1);
+            var tables = statement.Ddl?.Tables ?? [statement.Target];
+            return new(
+                $"{one.Gtid} is DDL, whose rows are in no log: {Quoted.Of(statement.Shown(100))}",
+                isUnsure ? tables.Select(table => table with { Name = "" }) : tables.Except(statement.Ddl?.NewNames ?? []));
         }
 
-        if (content.IsXa)
-        {
-            throw Refusal("it is a part of an XA transaction");
-        }
-
-        if (content.IsPartial)
-        {
-            throw Refusal("the log has only partial images of its rows"
-                + " (binlog_row_image, binlog_row_value_options)");
-        }
-
-        if (content.Rows is null)
-        {
-            throw Refusal("its rows are too large for the memory of this command");
-        }
-
-        var tables = content.Counts.Keys;
-        if (tables.FirstOrDefault(table => !UserSchemas.Include(table.Schema)) is { } own)
-        {
-            throw Refusal($"it changed the system's table {own}");
-        }
-
-        NotReversibleException Refusal(string why) => new(why, content.Counts.Keys);
+        const string Settings = "binlog_row_image, binlog_row_value_options";
+        return content.IsXa ? new($"{one.Gtid} is a part of an XA transaction", [])
+            : content.IsPartial ? new($"the log has only partial images of the rows of {one.Gtid} ({Settings})", [])
+            : null;
     }
 
-    /// <summary>Throws <see cref="NotReversibleException"/> for triggers and cascades, of the transaction or of its reversal.</summary>
-    public static async Task CheckAsync(
-        DbConnection leader, UndoTable table, TransactionContent content)
+    /// <summary>Throws <see cref="NotReversibleException"/> for triggers and cascades, of the changes or of their reversal.</summary>
+    public static async Task CheckAsync(DbConnection leader, UndoTable table)
     {
         var schema = Sql.Quoted(table.Name.Schema);
         var name = Sql.Quoted(table.Name.Name);
-        var counts = content.Counts[table.Name];
+        var chosen = table.Chosen;
         var answers = await leader.QueryAllAsync(
             $"""
             SELECT TRIGGER_NAME, EVENT_MANIPULATION FROM information_schema.TRIGGERS
@@ -71,14 +58,18 @@ internal static class UndoObstacles
             """);
         if (answers[0].FirstOrDefault(Fires) is { } trigger)
         {
-            var why = $"{table.Name} has the trigger {Quoted.Of(trigger.Text("TRIGGER_NAME"))}";
-            throw new NotReversibleException(why, content.Counts.Keys);
+            throw new NotReversibleException($"{table.Name} has the trigger {Quoted.Of(trigger.Text("TRIGGER_NAME"))}", []);
         }
 
-        if (table.Shown.IndexesByZone)
+        if (table.IndexesByZone)
         {
-            var why = $"an index of {table.Name} depends on the time zone of its writers";
-            throw new NotReversibleException(why, content.Counts.Keys);
+            throw new NotReversibleException($"an index of {table.Name} depends on the time zone of its writers", []);
+        }
+
+        if (answers[1].Where(HasCascaded).Select(UserSchemas.TableOf).ToList() is [var child, ..] children)
+        {
+            throw new NotReversibleException(
+                $"a foreign key cascades from {table.Name} to {child}, and the log lacks those rows", children);
         }
 
         table.Cascades =
@@ -86,58 +77,61 @@ internal static class UndoObstacles
             .. from row in answers[1]
                where Acts(row["DELETE_RULE"])
                group row by (Child: UserSchemas.TableOf(row), Name: row["CONSTRAINT_NAME"]) into key
-               let columns = key.ToDictionary(
-                   r => table.IndexOf(r.Text("REFERENCED_COLUMN_NAME")), r => r.Text("COLUMN_NAME"))
+               let columns = key.ToDictionary(r => table.IndexOf(r.Text("REFERENCED_COLUMN_NAME")), r => r.Text("COLUMN_NAME"))
                select new UndoTable.Cascade(key.Key.Child, columns),
         ];
-        await RequireNoNewChildrenAsync(leader, table, content);
-        var children = answers[1].Where(HasCascaded)
-            .Select(r => new TableName(r.Text("TABLE_SCHEMA"), r.Text("TABLE_NAME"))).ToList();
-        if (children.Count > 0)
-        {
-            throw new NotReversibleException(
-                $"a foreign key cascades from {table.Name} to {children[0]},"
-                + " and the log lacks those rows",
-                content.Counts.Keys.Concat(children));
-        }
 
-        static bool Acts(string? rule) => rule is "CASCADE" or "SET NULL";
+        bool Fires(Row trigger) => trigger["EVENT_MANIPULATION"] == "UPDATE" ? chosen.Changed > 0 : chosen.Inserted + chosen.Deleted > 0;
 
-        bool Fires(Row trigger) => trigger["EVENT_MANIPULATION"] == "UPDATE"
-            ? counts.Changed > 0
-            : counts.Inserted + counts.Deleted > 0;
+        bool HasCascaded(Row key) => (chosen.Deleted > 0 && Acts(key["DELETE_RULE"]))
+            || (Acts(key["UPDATE_RULE"]) && MayChange(table.IndexOf(key.Text("REFERENCED_COLUMN_NAME"))));
 
-        bool HasCascaded(Row key) => (counts.Deleted > 0 && Acts(key["DELETE_RULE"]))
-            || (Acts(key["UPDATE_RULE"]) && Changes(key.Text("REFERENCED_COLUMN_NAME")));
-
-        bool Changes(string column) => content.Rows!.Exists(row => row.Table.Name == table.Name
-            && row is { Before: { } before, After: { } after }
-            && table.Changed(before, after).Contains(table.IndexOf(column)));
+        bool MayChange(int column) => table.Written.Contains(column) ? chosen.Columns.Contains(column) : chosen.Changed > 0;
     }
 
-    /// <summary>The rows that the transaction itself gave to its new parents are reversed before these.</summary>
-    private static async Task RequireNoNewChildrenAsync(
-        DbConnection leader, UndoTable table, TransactionContent content)
+    /// <summary>The rows that the chosen transactions gave to their new parents are reversed before these.</summary>
+    public static async Task RequireNoNewChildrenAsync(DbConnection leader, UndoScan scan, UndoRecord record)
     {
-        var inserted = content.Rows!.Where(r => r.Table.Name == table.Name && r.Before is null);
-        foreach (var key in table.Cascades)
+        foreach (var (table, key) in scan.Tables.Values.Where(t => t.Chosen.Inserted > 0).SelectMany(t => t.Cascades, (t, key) => (t, key)))
         {
             var children = 0L;
-            var conditions = inserted.Select(row => $"({table.ChildrenOf(row.After!.Value, key)})");
-            foreach (var chunk in conditions.Chunk(500))
+            var inserted = new UndoPass(scan, record).Steps().Where(step => step.Table == table && step.Right is null);
+            foreach (var conditions in inserted.Select(step => $"({table.ChildrenOf(step.Wrong!, key)})").Chunk(500))
             {
-                var any = string.Join(" OR ", chunk);
-                var query = $"SELECT COUNT(*) AS n FROM {Sql.Name(key.Child)} WHERE {any}";
-                children += (await leader.RowAsync(query)).Number("n");
+                var query = $"SELECT COUNT(*) AS n FROM {Sql.Name(key.Child)} WHERE {string.Join(" OR ", conditions)}";
+                children += (await leader.RowAsync(HiddenValues.In(query))).Number("n");
             }
 
-            var own = content.Counts.GetValueOrDefault(key.Child);
-            if (children > own.Inserted + own.Changed)
+            var own = scan.Tables.GetValueOrDefault(key.Child)?.Chosen;
+            if (children > (own?.Inserted + own?.Changed ?? 0))
             {
                 throw new NotReversibleException(
-                    $"a foreign key cascades from {table.Name} to {key.Child}, which has newer rows",
-                    [.. content.Counts.Keys, key.Child]);
+                    $"a foreign key cascades from {table.Name} to {key.Child}, which has newer rows; --skip-changed keeps their parents",
+                    [key.Child]);
             }
         }
     }
+
+    /// <summary>Returns the tables that a change of these can reach by foreign keys, also through other tables.</summary>
+    public static async Task<HashSet<TableName>> DescendantsAsync(DbConnection leader, IReadOnlyCollection<TableName> parents)
+    {
+        const string Keys = "SELECT CONSTRAINT_SCHEMA AS TABLE_SCHEMA, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME,"
+            + " UPDATE_RULE, DELETE_RULE FROM information_schema.REFERENTIAL_CONSTRAINTS";
+        var children = (parents.Count == 0 ? [] : await leader.QueryAsync(Keys))
+            .Where(key => Acts(key["UPDATE_RULE"]) || Acts(key["DELETE_RULE"]))
+            .ToLookup(key => new TableName(key.Text("UNIQUE_CONSTRAINT_SCHEMA"), key.Text("REFERENCED_TABLE_NAME")), UserSchemas.TableOf);
+        var found = new HashSet<TableName>();
+        var next = new Queue<TableName>(parents);
+        while (next.TryDequeue(out var parent))
+        {
+            foreach (var child in children[parent].Where(found.Add))
+            {
+                next.Enqueue(child);
+            }
+        }
+
+        return found;
+    }
+
+    private static bool Acts(string? rule) => rule is "CASCADE" or "SET NULL";
 }

@@ -1,15 +1,16 @@
 using System.Data.Common;
+using System.Globalization;
 using MySqlHa.Connections;
+using MySqlHa.Model;
 
 namespace MySqlHa.Backups;
 
 /// <summary>
-/// Which changes of rows of one transaction are undone. Each undo adds its entries in the transaction that reverses the rows, so they are
-/// wherever those rows are: after a failover, in a backup, and no longer once the undo itself is undone. New entries continue the numbers
-/// of those that were read, so of two undos that read the same record, the primary key lets only one commit.
+/// Which changes of rows are undone. Each undo adds its entries in the transaction that reverses the rows, so they are wherever those rows
+/// are: after a failover, in a backup, and no longer once the undo itself is undone. New entries continue the numbers of those that were
+/// read, so of two undos that read the same record, the primary key lets only one commit.
 /// </summary>
-/// <param name="entries">The changes are numbered from 1, in the order of the log.</param>
-internal sealed class UndoRecord(string gtid, bool hasTable, List<(long Entry, long First, long Last)> entries)
+internal sealed class UndoRecord
 {
     /// <summary>An ordinary schema, because the application's account may not write in the cluster's own.</summary>
     public const string Schema = "mysqlha_undo";
@@ -18,47 +19,58 @@ internal sealed class UndoRecord(string gtid, bool hasTable, List<(long Entry, l
 
     private const int SchemaDenied = 1044, UnknownSchema = 1049, Duplicate = 1062, TableDenied = 1142, UnknownTable = 1146;
 
+    /// <summary>For each transaction and choice of columns, ranges of changes in ascending order. No columns: the whole change.</summary>
+    private readonly Dictionary<string, List<(int[] Columns, List<(long First, long Last)> Ranges)>> _undone = [];
+    private readonly Dictionary<string, long> _lastEntry = [];
+    private bool _hasTable = true;
+
+    public static TableName Name { get; } = new(Schema, "undone");
+
     /// <summary>They commit, so they run before the transaction.</summary>
-    public IReadOnlyList<string> Creation => hasTable
+    public IReadOnlyList<string> Creation => _hasTable
         ? []
         :
         [
             $"CREATE SCHEMA IF NOT EXISTS {Schema}",
             $"CREATE TABLE IF NOT EXISTS {Table} (gtid VARCHAR(100) CHARACTER SET ascii NOT NULL, entry BIGINT NOT NULL,"
-                + " first_change BIGINT NOT NULL, last_change BIGINT NOT NULL, undone_at DATETIME(6) NOT NULL, PRIMARY KEY (gtid, entry))"
-                + " ENGINE = InnoDB",
+                + " first_change BIGINT NOT NULL, last_change BIGINT NOT NULL, only_columns TEXT CHARACTER SET ascii NOT NULL,"
+                + " undone_at DATETIME(6) NOT NULL, PRIMARY KEY (gtid, entry)) ENGINE = InnoDB",
         ];
 
-    public static async Task<UndoRecord> ReadAsync(DbConnection leader, string gtid)
+    public static async Task<UndoRecord> ReadAsync(DbConnection leader, GtidSet transactions)
     {
+        var record = new UndoRecord();
         try
         {
-            var rows = await leader.QueryAsync($"SELECT entry, first_change, last_change FROM {Table} WHERE gtid = {Sql.Quoted(gtid)}");
-            return new(gtid, hasTable: true, [.. rows.Select(r => (r.Number("entry"), r.Number("first_change"), r.Number("last_change")))]);
+            var query = $"SELECT gtid, entry, first_change, last_change, only_columns FROM {Table}"
+                + $" WHERE GTID_SUBSET(gtid, {Sql.Quoted($"{transactions}")}) ORDER BY first_change";
+            await foreach (var row in leader.StreamAsync(query))
+            {
+                record.Note(row);
+            }
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) is UnknownSchema or UnknownTable)
         {
-            return new(gtid, hasTable: false, []);
+            record._hasTable = false;
         }
         catch (DbException e) when (IsDenied(e))
         {
             throw Denied();
         }
+
+        return record;
     }
 
     /// <summary>Runs statements of <see cref="Creation"/> or <see cref="Adding"/>.</summary>
-    public async Task WriteAsync(DbConnection leader, IEnumerable<string> statements)
+    public static async Task WriteAsync(DbConnection leader, string statements)
     {
         try
         {
-            foreach (var statement in statements)
-            {
-                await leader.ExecuteAsync(statement);
-            }
+            await leader.ExecuteAsync(statements);
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == Duplicate)
         {
-            throw new RestoreRefusedException($"another command has undone {gtid} meanwhile; run this one again to see what is left");
+            throw new RestoreRefusedException("another command has undone these rows meanwhile; run this one again to see what is left");
         }
         catch (DbException e) when (IsDenied(e))
         {
@@ -66,30 +78,28 @@ internal sealed class UndoRecord(string gtid, bool hasTable, List<(long Entry, l
         }
     }
 
-    /// <summary>The changes that are not undone.</summary>
-    /// <param name="all">All changes of the transaction.</param>
-    public List<T> Remaining<T>(List<T> all)
+    /// <summary>Returns what is left of a change; null: nothing.</summary>
+    public RowStep? Remaining(LoggedRow row, UndoTable table)
     {
-        var isUndone = new bool[all.Count];
-        foreach (var (_, first, last) in entries.Where(entry => entry.First >= 1 && entry.First <= Math.Min(entry.Last, all.Count)))
-        {
-            isUndone.AsSpan((int)(first - 1)..(int)Math.Min(last, all.Count)).Fill(true);
-        }
-
-        return [.. all.Where((_, index) => !isUndone[index])];
+        var entries = _undone.GetValueOrDefault(row.Gtid)?.FindAll(entry => Contains(entry.Ranges, row.Number)) ?? [];
+        return entries.Exists(entry => entry.Columns.Length == 0)
+            || new RowStep(row, table, entries.SelectMany(entry => entry.Columns)) is not { IsEmpty: false } step
+            ? null
+            : step;
     }
 
-    /// <summary>The statements that record some changes as undone.</summary>
-    /// <param name="all">All changes of the transaction.</param>
-    /// <param name="undone">A part of them, in the same order.</param>
-    public IEnumerable<string> Adding<T>(List<T> all, List<T> undone)
-        where T : IEquatable<T>
+    /// <summary>The statement that records these steps. Call <see cref="Added"/> when it is sure to be part of the transaction.</summary>
+    /// <param name="steps">Newest first.</param>
+    public string Adding(IEnumerable<RowStep> steps) =>
+        $"INSERT INTO {Table} (gtid, entry, first_change, last_change, only_columns, undone_at) VALUES "
+        + string.Join(", ", Entries(steps).Select(entry => entry.Values));
+
+    public void Added(IEnumerable<RowStep> steps) => Entries(steps).ForEach(entry => _lastEntry[entry.Gtid] = entry.Number);
+
+    private static bool Contains(List<(long First, long Last)> ranges, long number)
     {
-        var next = entries.Select(entry => entry.Entry).DefaultIfEmpty().Max() + 1;
-        var rows = Ranges(all, undone).Select(
-            (range, n) => FormattableString.Invariant($"({Sql.Quoted(gtid)}, {next + n}, {range.First}, {range.Last}, UTC_TIMESTAMP(6))"));
-        return rows.Chunk(1000).Select(
-            some => $"INSERT INTO {Table} (gtid, entry, first_change, last_change, undone_at) VALUES {string.Join(", ", some)}");
+        var before = ~ranges.BinarySearch((number, long.MaxValue)) - 1;
+        return before >= 0 && ranges[before].Last >= number;
     }
 
     private static bool IsDenied(DbException e) => MysqlDriver.ErrorNumber(e) is SchemaDenied or TableDenied;
@@ -97,28 +107,48 @@ internal sealed class UndoRecord(string gtid, bool hasTable, List<(long Entry, l
     private static RestoreRefusedException Denied() => new(
         $"this account may not use the record of what is undone; run GRANT SELECT, INSERT, CREATE ON {Schema}.* for it");
 
-    private static List<(int First, int Last)> Ranges<T>(List<T> all, List<T> some)
-        where T : IEquatable<T>
+    private void Note(Row row)
     {
-        var ranges = new List<(int First, int Last)>();
-        for (int number = 1, found = 0; found < some.Count; number++)
+        var gtid = row.Text("gtid");
+        int[] columns =
+        [
+            .. row.Text("only_columns").Split(',', StringSplitOptions.RemoveEmptyEntries)
+                .Select(column => int.Parse(column, CultureInfo.InvariantCulture)),
+        ];
+        _ = _undone.TryAdd(gtid, []);
+        var known = _undone[gtid];
+        if (known.Find(entry => entry.Columns.SequenceEqual(columns)).Ranges is not { } ranges)
         {
-            if (!all[number - 1].Equals(some[found]))
-            {
-                continue;
-            }
+            known.Add((columns, ranges = []));
+        }
 
-            found++;
-            if (ranges is [.., var open] && open.Last == number - 1)
+        ranges.Add((row.Number("first_change"), row.Number("last_change")));
+        _lastEntry[gtid] = Math.Max(_lastEntry.GetValueOrDefault(gtid), row.Number("entry"));
+    }
+
+    private List<Entry> Entries(IEnumerable<RowStep> steps)
+    {
+        var entries = new List<Entry>();
+        foreach (var step in steps)
+        {
+            var (gtid, change, columns) = (step.Row.Gtid, step.Row.Number, step.Table.Filtered);
+            var last = entries is [.., var open] && open.Gtid == gtid ? open : null;
+            if (last?.First == change + 1 && last.Columns == columns)
             {
-                ranges[^1] = (open.First, number);
+                entries[^1] = last with { First = change };
             }
             else
             {
-                ranges.Add((number, number));
+                entries.Add(new Entry(gtid, (last?.Number ?? _lastEntry.GetValueOrDefault(gtid)) + 1, change, change, columns));
             }
         }
 
-        return ranges;
+        return entries;
+    }
+
+    private sealed record Entry(string Gtid, long Number, long First, long Last, List<int>? Columns)
+    {
+        public string Values => FormattableString.Invariant(
+            $"({Sql.Quoted(Gtid)}, {Number}, {First}, {Last}, '{string.Join(',', Columns ?? [])}', UTC_TIMESTAMP(6))");
     }
 }

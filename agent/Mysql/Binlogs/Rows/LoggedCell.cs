@@ -39,6 +39,10 @@ public static class LoggedCell
         long Micros(long stored) => stored * fraction switch { 1 => 10_000, 2 => 100, _ => 1 };
     }
 
+    /// <summary>Null stands for NULL.</summary>
+    public static bool AreEqual(ReadOnlyMemory<byte>? one, ReadOnlyMemory<byte>? other) =>
+        one.HasValue && other.HasValue ? one.Value.Span.SequenceEqual(other.Value.Span) : one.HasValue == other.HasValue;
+
     public static string Integer(ReadOnlyMemory<byte> cell, bool isUnsigned)
     {
         var value = new ByteCursor(cell).Little(cell.Length);

@@ -10,37 +10,38 @@ public readonly record struct RowChange(LoggedTable Table, ReadOnlyMemory<byte>?
 public readonly record struct RowCounts(long Inserted, long Changed, long Deleted);
 
 /// <summary>
-/// What one transaction did. It is given the transaction's events in pieces of any size, and keeps one event at a time unless it collects
-/// rows. Throws <see cref="InvalidDataException"/>, which names the event by its offset in what was given.
+/// What one transaction did. It is given the transaction's events in pieces of any size, and keeps one event at a time.
+/// Throws <see cref="InvalidDataException"/>, which names the event by its offset in what was given.
 /// </summary>
-/// <param name="rowBytes">The rows are collected up to this size.</param>
-public sealed class TransactionContent(bool hasChecksums, long rowBytes)
+/// <param name="receiver">Gets each change of a row.</param>
+public sealed class TransactionContent(bool hasChecksums, Action<RowChange>? receiver = null)
 {
     private const long ReferredTable = 2L << 48;
     private const int LongestEvent = 1 << 30;
 
-    /// <summary>The memory that a collected row takes beside its values.</summary>
-    private const int RowOverhead = 200;
-
     private readonly Dictionary<long, LoggedTable> _tables = [];
     private readonly Unread _events = new(isCompressed: false);
-    private long _collected;
+    private readonly HashSet<TableName> _referred = [];
+    private bool _wasApplied;
 
     public Dictionary<TableName, RowCounts> Counts { get; } = [];
 
     /// <summary>The statements that are logged as text.</summary>
     public List<LoggedStatement> Statements { get; } = [];
 
-    /// <summary>Null: they exceed the limit.</summary>
-    public List<RowChange>? Rows { get; private set; } = [];
+    /// <summary>The tables of <see cref="Counts"/>.</summary>
+    public Dictionary<TableName, LoggedTable> Tables { get; } = [];
+
+    /// <summary>For each updated table, the columns that may have got other values, numbered from 0.</summary>
+    public Dictionary<TableName, SortedSet<int>> ChangedColumns { get; } = [];
 
     /// <summary>Some rows lack columns, or have only the changed parts of a JSON document.</summary>
     public bool IsPartial { get; private set; }
 
     public bool IsXa { get; private set; }
 
-    /// <summary>False: no foreign key referred to any of its tables at that time.</summary>
-    public bool MayHaveCascaded { get; private set; }
+    /// <summary>False: no foreign key referred to the table at that time.</summary>
+    public bool MayBeReferredTo(TableName table) => _wasApplied || _referred.Contains(table);
 
     public void Add(ReadOnlySpan<byte> events) => Split(_events, events);
 
@@ -102,12 +103,12 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
             case BinlogEvent.Gtid or BinlogEvent.TaggedGtid:
                 // An applier does not log the flag of a referred table.
                 var isOriginal = type == BinlogEvent.Gtid && BinlogGtids.IsFirstHand(body.Rest.Span);
-                MayHaveCascaded |= !isOriginal;
+                _wasApplied |= !isOriginal;
                 break;
             case BinlogEvent.TableMap:
                 var idAndFlags = body.Little(8);
-                MayHaveCascaded |= (idAndFlags & ReferredTable) != 0;
-                _tables[TableId(idAndFlags)] = LoggedTable.Read(body);
+                var mapped = _tables[TableId(idAndFlags)] = LoggedTable.Read(body);
+                _referred.UnionWith((idAndFlags & ReferredTable) != 0 ? [mapped.Name] : []);
                 break;
             case BinlogEvent.WriteRows or BinlogEvent.UpdateRows or BinlogEvent.DeleteRows or BinlogEvent.PartialUpdateRows:
                 var id = TableId(body.Little(8));
@@ -167,24 +168,30 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
         do
         {
             var left = body.Rest.Length;
-            var old = Image(before);
+            var (old, oldCells) = Image(before);
             if (type == BinlogEvent.PartialUpdateRows)
             {
                 ReadPartialColumns(table, body);
             }
 
-            var change = new RowChange(table, old, Image(after));
+            var (now, cells) = Image(after);
             var length = left - body.Rest.Length;
             if (length == 0 && left > 0)
             {
                 throw new InvalidDataException($"a row of {table.Name} has no columns, but {left} bytes follow");
             }
 
-            Collect(change, length);
+            if (before is not null && after is not null)
+            {
+                NoteChanged(table, before.Numbers, oldCells, after.Numbers, cells);
+            }
+
+            receiver?.Invoke(new RowChange(table, old, now));
             count++;
         }
         while (!body.Rest.IsEmpty);
 
+        Tables[table.Name] = table;
         var known = Counts.GetValueOrDefault(table.Name);
         Counts[table.Name] = type switch
         {
@@ -193,19 +200,32 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
             _ => known with { Changed = known.Changed + count },
         };
 
-        List<LoggedColumn> Present()
+        PresentColumns Present()
         {
             var map = body.Bitmap(width);
-            var present = table.Columns.Where((_, index) => index < width && ByteCursor.Bit(map, index)).ToList();
-            IsPartial |= present.Count < table.Columns.Length;
-            return present;
+            int[] numbers = [.. Enumerable.Range(0, table.Columns.Length).Where(index => index < width && ByteCursor.Bit(map, index))];
+            IsPartial |= numbers.Length < table.Columns.Length;
+            return new(numbers, [.. numbers.Select(number => table.Columns[number])]);
         }
 
-        ReadOnlyMemory<byte>? Image(List<LoggedColumn>? present)
+        (ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?[]) Image(PresentColumns? present)
         {
             var start = body.Rest;
-            _ = LoggedTable.Cells(body, present ?? []);
-            return present is null ? default(ReadOnlyMemory<byte>?) : start[..^body.Rest.Length];
+            var cells = LoggedTable.Cells(body, present?.Columns ?? []);
+            return (present is null ? default(ReadOnlyMemory<byte>?) : start[..^body.Rest.Length], cells);
+        }
+    }
+
+    private void NoteChanged(LoggedTable table, int[] oldNumbers, ReadOnlyMemory<byte>?[] old, int[] numbers, ReadOnlyMemory<byte>?[] cells)
+    {
+        var changed = ChangedColumns.GetValueOrDefault(table.Name) ?? (ChangedColumns[table.Name] = []);
+        for (var at = 0; at < numbers.Length; at++)
+        {
+            var before = Array.BinarySearch(oldNumbers, numbers[at]);
+            if (before < 0 || !LoggedCell.AreEqual(old[before], cells[at]))
+            {
+                _ = changed.Add(numbers[at]);
+            }
         }
     }
 
@@ -219,16 +239,7 @@ public sealed class TransactionContent(bool hasChecksums, long rowBytes)
         }
     }
 
-    private void Collect(RowChange change, int length)
-    {
-        _collected += length + RowOverhead;
-        if (_collected > rowBytes)
-        {
-            Rows = null;
-        }
-
-        Rows?.Add(change);
-    }
+    private sealed record PresentColumns(int[] Numbers, LoggedColumn[] Columns);
 
     /// <summary>The beginning of an event whose rest has not been given yet.</summary>
     private sealed class Unread(bool isCompressed)

@@ -29,12 +29,12 @@ public sealed class RowWriter(bool namesZone = false)
         _rows++;
     }
 
-    /// <summary>Adds a statement that changes one row.</summary>
-    public void Change(Func<CellWriter, string> write)
+    /// <summary>Adds a statement that changes rows.</summary>
+    public void Change(Func<CellWriter, string> write, int rows = 1)
     {
         var statement = write(_cells);
         Flush();
-        Ready.Enqueue((statement, 1));
+        Ready.Enqueue((statement, rows));
     }
 
     /// <summary>Completes the open insert. Only then may its variables get the next row's values.</summary>

@@ -12,5 +12,8 @@ public static class HiddenValues
     /// <summary>SHOW FULL PROCESSLIST has no such limit, but ends at a zero byte.</summary>
     private static readonly string Comment = "/* mysqlha reads or copies rows, and hides their values\0".PadRight(LongestShown) + "*/ ";
 
+    /// <summary>The number of bytes that it adds to a statement.</summary>
+    public static int Length => Comment.Length;
+
     public static string In(string statement) => Comment + statement;
 }

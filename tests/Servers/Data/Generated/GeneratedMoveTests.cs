@@ -8,6 +8,7 @@ using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Backups.Restoring;
+using MySqlHa.Tests.Servers.Backups.Undoing;
 using MySqlHa.Tests.Servers.Linking;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -216,10 +217,9 @@ public sealed class GeneratedMoveTests(MysqldTemplate template, ITestOutputHelpe
 
     private async Task<bool> TryUndoAsync(GtidSet gtid)
     {
-        await using var client = await _leader.Node.ClientAsync();
         try
         {
-            await _leader.WhileArchivingAsync((await Undo.PrepareAsync(_leader.Vault(), client, gtid, default)).ApplyAsync(default));
+            _ = await _leader.UndoAsync(new(gtid) { SkipsChanged = true });
             return true;
         }
         catch (NotReversibleException)

@@ -63,7 +63,7 @@ public sealed class LongArchiveTests
     }
 
     [Fact]
-    public async Task Find_and_undo_read_only_around_their_transactions()
+    public async Task Find_reads_only_around_its_transactions_and_the_later_DDL()
     {
         await using var archive = await LongArchive.MakeAsync(7);
         var found = await CountedAsync(archive, async reader => await new ArchivedTransactions(reader, Assert.Fail)

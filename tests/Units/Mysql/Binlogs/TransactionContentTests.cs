@@ -72,7 +72,7 @@ public sealed class TransactionContentTests
     /// <summary>Gives the events in small pieces, so that the offset has to count across calls.</summary>
     private static string ErrorOf(byte[] events)
     {
-        var content = new TransactionContent(hasChecksums: false, rowBytes: 0);
+        var content = new TransactionContent(hasChecksums: false);
         var pieces = Sound.Concat(events).Chunk(5).ToList();
         return Assert.Throws<InvalidDataException>(() => pieces.ForEach(piece => content.Add(piece))).Message;
     }

@@ -3,6 +3,7 @@ using MySqlHa.Backups;
 using MySqlHa.Connections;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Fixtures.ServerHarness;
+using MySqlHa.Tests.Servers.Backups.Undoing;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -12,6 +13,8 @@ namespace MySqlHa.Tests.Servers.Backups.Restoring;
 [Trait(Tier.Name, Tier.Script)]
 public sealed class RestoreCostBenchmark(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
+    private const string Sum = "CONCAT(COUNT(*), ' ', SUM(CRC32(CONCAT(id, n, t)))) AS v FROM s.t";
+
     [Theory]
     [InlineData(7)]
     [InlineData(30)]
@@ -49,9 +52,8 @@ public sealed class RestoreCostBenchmark(MysqldTemplate template) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_replay_beside_a_follower_and_an_undo()
+    public async Task A_replay_beside_a_follower()
     {
-        const string Sum = "CONCAT(COUNT(*), ' ', SUM(CRC32(CONCAT(id, n, t)))) AS v FROM s.t";
         await using var server = await ArchivedServer.StartAsync(template, 89);
         await using var follower = await TestNode.StartAsync(template, 90);
         _ = await server.DoAsync(
@@ -70,16 +72,37 @@ public sealed class RestoreCostBenchmark(MysqldTemplate template) : IClassFixtur
         var (directory, _) = await server.RestoreAsync(await server.PlanAsync("latest"), batchLength: LogReplay.BatchBytes);
         Print("a whole restore with the same log", time);
         Assert.Equal(rows, (await server.QueryAsync(directory, $"SELECT {Sum}"))[0]["v"]);
+    }
 
+    [Theory]
+    [InlineData(100_000)]
+    [InlineData(1_000_000)]
+    public async Task An_undo_beside_the_statement_that_it_reverses(int count)
+    {
+        await using var server = await ArchivedServer.StartAsync(template, 89);
+        _ = await server.DoAsync(
+            "CREATE DATABASE s", "CREATE TABLE s.t (id INT PRIMARY KEY, n INT, t VARCHAR(200), KEY (n))",
+            $"SET cte_max_recursion_depth = {count}",
+            $"INSERT s.t WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {count})"
+            + " SELECT i, i, SHA2(i, 512) FROM n");
+        var rows = await server.Node.ClientReadsAsync(Sum);
         foreach (var wrong in (string[])["DELETE FROM s.t", "UPDATE s.t SET n = 0"])
         {
-            var before = await server.ArchiveAsync();
-            var gtid = (await server.DoAsync(wrong)).Minus(before);
-            await using var client = await server.Node.ClientAsync();
+            var (before, time) = (await server.ArchiveAsync(), Stopwatch.StartNew());
+            await server.Node.ClientDoesAsync(wrong);
+            Print($"{wrong} of {count} rows", time);
+            var gtid = (await server.ArchiveAsync()).Minus(before);
             time.Restart();
-            await server.WhileArchivingAsync((await Undo.PrepareAsync(server.Vault(), client, gtid, default)).ApplyAsync(default));
-            Print($"undo of {wrong}", time);
+            await using var undo = await server.PrepareAsync(new(gtid));
+            Print("the plan of its undo", time);
+            await server.WhileArchivingAsync(ApplyAsync());
             Assert.Equal(rows, await server.Node.ClientReadsAsync(Sum));
+
+            async Task ApplyAsync()
+            {
+                await undo.ApplyAsync(default);
+                Print("applying that plan", time);
+            }
         }
     }
 

@@ -3,15 +3,15 @@ using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Binlogs;
-using MySqlHa.Cli;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.ServerHarness;
+using MySqlHa.Tests.Servers.Backups.Restoring;
 using MySqlHa.Tests.Support;
 using Xunit;
 
-namespace MySqlHa.Tests.Servers.Backups.Restoring;
+namespace MySqlHa.Tests.Servers.Backups.Undoing;
 
 /// <summary>Transactions of a real server are found in the archive and reversed. The server's own checksums judge the rows.</summary>
 public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
@@ -92,13 +92,14 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
             "INSERT s.t VALUES (1, 'a', 1), (2, 'b', 2), (3, 'c', 3), (4, 'd', 4)");
         var update = await CommitAsync(server, "UPDATE s.t SET n = 0");
         _ = await server.DoAsync("UPDATE s.t SET mail = 'A' WHERE id = 1", "DELETE FROM s.t WHERE id = 2", "CREATE TABLE s.other (t INT)");
-        Assert.Equal(["s.t id = 1", "s.t id = 2"], (await UndoAsync(server, update)).Changed);
-        Assert.Equal("1A0,3c3,4d4", await RowsAsync());
+        _ = await server.DoAsync("UPDATE s.t SET n = 7 WHERE id = 3");
+        Assert.Equal(["s.t id = 2", "s.t id = 3"], (await SkippingAsync(server, update)).Changed);
+        Assert.Equal("1A1,3c7,4d4", await RowsAsync());
 
         var delete = await CommitAsync(server, "DELETE FROM s.t");
         _ = await server.DoAsync("INSERT s.t VALUES (1, 'x', 9), (7, 'C', 9)");
-        Assert.Equal(["s.t id = 1", "s.t id = 3"], (await UndoAsync(server, delete)).Changed);
-        Assert.Empty((await UndoAsync(server, delete)).Rows);
+        Assert.Equal(["s.t id = 1", "s.t id = 3"], (await SkippingAsync(server, delete)).Changed.Order());
+        Assert.Equal(0, (await SkippingAsync(server, delete)).Reversed);
         Assert.Equal("1x9,4d4,7C9", await RowsAsync());
 
         // The same between the check and the run.
@@ -137,8 +138,8 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         const string Child = "CREATE TABLE s.c (t INT, CONSTRAINT k FOREIGN KEY (t) REFERENCES s.t (id) ON ", Delete = "DELETE FROM s.t";
         (string Before, string Wrong, string Later, string Why)[] cases =
         [
-            ("DO 0", "TRUNCATE s.t", "DO 0", "it is DDL"),
-            ("DO 0", "DROP TABLE s.t", "DO 0", "it is DDL"),
+            ("DO 0", "TRUNCATE s.t", "DO 0", "is DDL"),
+            ("DO 0", "DROP TABLE s.t", "DO 0", "is DDL"),
             (Child + "DELETE CASCADE)", Delete, "DO 0", "cascades from s.t to s.c"),
             (Child + "UPDATE SET NULL)", "UPDATE s.t SET id = 2", "DO 0", "cascades from s.t to s.c"),
             (Child + "DELETE CASCADE)", Delete, "ALTER TABLE s.c DROP FOREIGN KEY k", "s.c has lost a constraint"),
@@ -205,14 +206,14 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         Assert.Equal(3, (int)script["transaction"]!["tables"]![0]!["deleted"]!);
         var statements = string.Concat(script["statements"]!.AsArray().Select(sql => $"{sql};\n"));
         Assert.Matches("(?s)^SET .*START TRANSACTION;.INSERT .*COMMIT;", statements);
-        Assert.Equal(statements, (await PrintedAsync(ExitCodes.Ok)).Split('\n', 2)[1]);
+        Assert.Equal(statements, (await server.PrintedAsync(ExitCodes.Ok, $"{gtid}")).Split('\n', 2)[1]);
 
         var refused = await ReportAsync(ExitCodes.Refused, "refused", "--apply", "--yes");
         _ = Assert.Single(refused["changedSince"]!.AsArray());
 
-        await using (var ended = await server.Node.ClientAsync())
+        var ended = await server.Node.ClientAsync();
+        await using (var undo = await server.PrepareAsync(new(gtid), _ => Task.FromResult<DbConnection?>(ended)))
         {
-            var undo = await Undo.PrepareAsync(server.Vault(), ended, gtid, default);
             await server.Node.AgentDoesAsync($"KILL {(await ended.RowAsync("SELECT CONNECTION_ID()")).First}");
             var failure = await Assert.ThrowsAsync<RestoreFailedException>(() => undo.ApplyAsync(default));
             Assert.Matches("^the connection to the leader ended, as after a change of leader .* run the command again$", failure.Message);
@@ -235,24 +236,8 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         var advice = await ReportAsync(ExitCodes.Refused, "refused");
         Assert.Matches("^mysqlha restore-schema s --table t ", (string)advice["restoreCommands"]![0]!);
 
-        async Task<JsonNode> ReportAsync(int exit, string outcome, params string[] options)
-        {
-            var report = JsonNode.Parse(await PrintedAsync(exit, ["--json", .. options]))!;
-            Assert.Equal(outcome, (string)report["outcome"]!);
-            return report;
-        }
-
-        async Task<string> PrintedAsync(int exit, params string[] options)
-        {
-            using var output = new StringWriter();
-            var parse = UndoCommand.Build().Parse([$"{gtid}", .. options]);
-            parse.InvocationConfiguration.Output = output;
-            parse.InvocationConfiguration.Error = TextWriter.Null;
-            await using var client = await server.Node.ClientAsync();
-            var run = new UndoRun(parse, gtid, default);
-            Assert.Equal(exit, await run.ReportAsync(() => server.WhileArchivingAsync(run.ReverseAsync(server.Vault(), client))));
-            return output.ToString();
-        }
+        Task<JsonNode> ReportAsync(int exit, string outcome, params string[] options) =>
+            server.ReportAsync(exit, outcome, [$"{gtid}", .. options]);
     }
 
     private static async Task NoRowIsUndoneTwiceAsync(ArchivedServer server)
@@ -264,22 +249,22 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         _ = await server.DoAsync("INSERT s.k VALUES (7)");
 
         // Two commands at once, and a script that was printed before.
-        await using var one = await server.Node.ClientAsync();
-        await using var other = await server.Node.ClientAsync();
-        var first = await Undo.PrepareAsync(server.Vault(), one, gtid, default);
-        var second = await Undo.PrepareAsync(server.Vault(), other, gtid, default);
+        await using var first = await server.PrepareAsync(new(gtid) { SkipsChanged = true });
+        await using var second = await server.PrepareAsync(new(gtid) { SkipsChanged = true });
+        var script = (await first.ScriptAsync()).ToArray();
         var runs = Task.WhenAll(new[] { first, second }.Select(undo => Record.ExceptionAsync(() => undo.ApplyAsync(default)).AsTask()));
         await server.WhileArchivingAsync(runs);
         var lost = Assert.Single((await runs).OfType<Exception>());
         Assert.StartsWith("another command has undone", lost.Message, StringComparison.Ordinal);
-        await Task.WhenAll(one.CloseAsync(), other.CloseAsync());
-        var again = await Assert.ThrowsAnyAsync<DbException>(() => server.Node.ClientDoesAsync([.. first.Script()]));
+        await first.DisposeAsync();
+        await second.DisposeAsync();
+        var again = await Assert.ThrowsAnyAsync<DbException>(() => server.Node.ClientDoesAsync(script));
         Assert.Equal((1062, "1,1,2"), (MysqlDriver.ErrorNumber(again), await HeapAsync()));
 
         // Only the row that was left out remains, also for the next leader.
         server.Lead(2);
         var before = await server.DoAsync("DELETE FROM s.k");
-        _ = Assert.Single((await UndoAsync(server, gtid)).Rows);
+        Assert.Equal(1, (await UndoAsync(server, gtid)).Reversed);
         var ofUndo = (await server.ArchiveAsync()).Minus(before);
         var refusal = await Assert.ThrowsAsync<RestoreRefusedException>(() => UndoAsync(server, gtid));
         Assert.Contains("is undone already", refusal.Message, StringComparison.Ordinal);
@@ -299,15 +284,10 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         return (await server.ArchiveAsync()).Minus(before);
     }
 
-    private static async Task<Undo> UndoAsync(ArchivedServer server, GtidSet gtid, string meanwhile = "DO 0")
-    {
-        _ = await server.ArchiveAsync();
-        await using var client = await server.Node.ClientAsync();
-        var undo = await Undo.PrepareAsync(server.Vault(), client, gtid, default);
-        _ = await server.DoAsync(meanwhile);
-        await server.WhileArchivingAsync(undo.ApplyAsync(default));
-        return undo;
-    }
+    private static Task<Undo> UndoAsync(ArchivedServer server, GtidSet gtid, string meanwhile = "DO 0") =>
+        server.UndoAsync(new(gtid), meanwhile);
+
+    private static Task<Undo> SkippingAsync(ArchivedServer server, GtidSet gtid) => server.UndoAsync(new(gtid) { SkipsChanged = true });
 
     /// <summary>The text of a JSON document does not show all its types, so they are read too.</summary>
     private static async Task<string> ChecksumAsync(ArchivedServer server, string table)
