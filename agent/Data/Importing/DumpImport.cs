@@ -1,3 +1,4 @@
+using MySqlHa.Connections;
 using MySqlHa.Model;
 
 namespace MySqlHa.Importing;
@@ -32,8 +33,8 @@ public sealed class DumpImport(DumpSource source, string? schema, FindLeader fin
     /// <summary>The user consents to the <see cref="Plan.Differences"/>.</summary>
     public bool AcceptsDifferences { get; set; }
 
-    /// <summary>How long the next leader is waited for. It may have many rows to apply first.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(10);
+    /// <inheritdoc cref="LeaderSearch.Patience"/>
+    public TimeSpan Patience { get; init; } = LeaderSearch.Patience;
 
     /// <summary>Gets the number of the source's bytes that the current pass has read.</summary>
     public Action<long> Progress { get; set; } = _ => { };

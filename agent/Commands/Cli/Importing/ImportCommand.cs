@@ -1,7 +1,6 @@
 using System.CommandLine;
 using MySqlHa.Administration;
 using MySqlHa.ApiClient;
-using MySqlHa.Connections;
 using MySqlHa.Importing;
 
 namespace MySqlHa.Cli;
@@ -108,18 +107,14 @@ internal static class ImportCommand
         }
 
         var view = await client.ViewAsync(cancellation);
-        PrimaryOnly.Require(view, "import");
-        var leader = ViewText.RequiredLeader(view);
-        var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
-        _ = await client.AuthorityAsync(cancellation); // without one, the search for a leader would go on in vain
-        using var members = client.WithMembers(view);
+        using var leader = await ClusterLeader.OpenAsync(parse, client, view, cancellation);
         try
         {
             using var source = path == "-"
                 ? DumpSource.OfPipe("standard input", Console.OpenStandardInput())
                 : DumpSource.Open(path);
             var hasJobs = int.TryParse(parse.GetValue(Jobs), out var jobs);
-            var import = new DumpImport(source, parse.GetValue(Schema), FindAsync)
+            var import = new DumpImport(source, parse.GetValue(Schema), leader.FindAsync)
             {
                 Jobs = hasJobs ? jobs : DumpImport.DefaultJobs,
                 KeepsZeroKeys = parse.GetValue(KeepZeroKeys),
@@ -141,22 +136,6 @@ internal static class ImportCommand
         {
             var code = e.Place == LeaderSession.Leader ? ExitCodes.Error : ExitCodes.Refused;
             throw new ClientException(code, $"{e.Message}. Nothing was changed");
-        }
-
-        async Task<ServerAccess?> FindAsync(CancellationToken token)
-        {
-            try
-            {
-                var now = ViewText.Leader(await members.ViewAsync(token));
-                var login = new MysqlAccount(account.User, account.Password);
-                return now is { Address: var at }
-                    ? ServerAccess.At(at.Host, at.MysqlPort, login, await members.TrustAsync([now], token))
-                    : null;
-            }
-            catch (ClientException)
-            {
-                return null;
-            }
         }
     }
 }

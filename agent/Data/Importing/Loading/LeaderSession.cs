@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -11,9 +10,6 @@ using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;
 
-/// <summary>Returns the access to the current leader over TCP; null: there is none.</summary>
-public delegate Task<ServerAccess?> FindLeader(CancellationToken cancellation);
-
 /// <summary>
 /// A session that follows the leader. It does not use the driver, which sends only UTF-8: a dump has raw bytes.
 /// It connects at its first use and after each loss, unless it is bound to state that went with the connection. A new connection counts
@@ -23,25 +19,17 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
 {
     public static readonly Place Leader = new("the leader");
 
-    /// <summary>See <see cref="Patience"/>.</summary>
-    public static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(15);
-
     /// <summary>The id of the collation utf8mb4_0900_ai_ci.</summary>
     private const byte Utf8mb4 = 255;
 
     /// <summary>Ends a statement that always deadlocks, or that always costs its connection.</summary>
-    private const int MaxAttempts = 20;
+    private const int MaxAttempts = LeaderSearch.MaxAttempts;
 
     /// <summary>The longest pause after a deadlock grows by this with each attempt. It is random, so that the sessions part.</summary>
     private const int BackOffMilliseconds = 100;
 
-    /// <summary>How often a session that waits for an answer asks who leads. Each time is a request to an agent.</summary>
-    private static readonly TimeSpan Glance = TimeSpan.FromSeconds(3);
-
     /// <summary>Includes the 5 s for which a login waits for the end of the previous connection.</summary>
-    private static readonly TimeSpan LoginTimeout = 4 * Glance;
-
-    private static readonly TimeSpan BetweenLogins = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LoginTimeout = 4 * LeaderSearch.Glance;
 
     private readonly Guid _id = Guid.NewGuid();
     private ServerConnection? _link;
@@ -55,7 +43,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
     public int Connections { get; private set; }
 
     /// <summary>How long it waits for a leader. Raise it once one was reached: until then, the address may be wrong.</summary>
-    public TimeSpan Patience { get; set; } = ShortPatience;
+    public TimeSpan Patience { get; set; } = LeaderSearch.ShortPatience;
 
     /// <summary>A name as a string, in any character set and SQL mode of the session.</summary>
     internal static string Literal(string name) => $"_utf8mb3 x'{Convert.ToHexString(Encoding.UTF8.GetBytes(name))}'";
@@ -160,18 +148,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
         var link = _link!;
         await using var abort = cancellation.Register(link.Wire.Abort);
         var answer = onlyParse ? link.ParseAsync(sql) : link.QueryAsync(sql);
-        while (!answer.IsCompleted)
-        {
-            // A frozen or unreachable leader does not close its connections.
-            var glance = ((Task)answer).WaitAsync(Glance, CancellationToken.None);
-            await glance.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var leader = answer.IsCompleted ? null : await find(cancellation);
-            if (leader is not null && leader.Remote != (link.Target.Host, link.Target.Port))
-            {
-                link.Wire.Abort();
-            }
-        }
-
+        await find.WatchAsync((link.Target.Host, link.Target.Port), answer, link.Wire.Abort, cancellation);
         return await answer;
     }
 
@@ -185,18 +162,23 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
 
     private async Task ConnectAsync()
     {
-        var waited = Stopwatch.StartNew();
         var why = "no server accepts writes";
-        while (waited.Elapsed < Patience)
+        if (!await find.ReachAsync(Patience, IsReadyAsync, cancellation))
+        {
+            throw new ImportException(
+                Leader,
+                $"it cannot be reached: {why}; see 'mysqlha explain', and check the way to its MySQL port");
+        }
+
+        Connections++;
+
+        async Task<bool> IsReadyAsync(ServerAccess access)
         {
             try
             {
-                var access = await find(cancellation);
-                var isWritable = access is not null && await LoginAsync(access);
-                if (isWritable)
+                if (await LoginAsync(access))
                 {
-                    Connections++;
-                    return;
+                    return true;
                 }
             }
             catch (AuthenticationException) when (Connections == 0)
@@ -216,12 +198,8 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
             }
 
             Dispose();
-            await Task.Delay(BetweenLogins, cancellation);
+            return false;
         }
-
-        throw new ImportException(
-            Leader,
-            $"it cannot be reached: {why}; see 'mysqlha explain', and check the way to its MySQL port");
     }
 
     private async Task<bool> LoginAsync(ServerAccess access)
