@@ -18,7 +18,7 @@ public static class AgentOptionsFile
     {
         try
         {
-            return Read(path is null ? "" : File.ReadAllText(path), path ?? "flags", flags);
+            return Read(path is null ? "" : YamlText.Load(path), path ?? "flags", flags);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -10,13 +10,17 @@ namespace MySqlHa.Configuration;
 /// <param name="Where">File and line, or the flag; empty: the key is missing, so it has no place.</param>
 public sealed record ConfigurationProblem(string Key, string Value, string Wrong, string Allowed, string Where = "")
 {
+    private const int LongestPart = 500;
+
     public override string ToString()
     {
         var hidden = Value.Length == 0 || SecretText.IsSensitiveKey(Key) || SecretText.IsSecret(Value);
-        var value = hidden ? "" : $"'{Value.ReplaceLineEndings("\\n")}' ";
+        var value = hidden ? "" : $"'{Short(Value).ReplaceLineEndings("\\n")}' ";
         var where = Where.Length == 0 ? "" : $" ({Where})";
         // For somebody who wrote KEY=VALUE instead of KEY: VALUE; the value may be a secret.
         var key = Key.IndexOf('=', StringComparison.Ordinal) is >= 0 and var end ? $"{Key[..end]}=…" : Key;
-        return PlainText.OneLine($"{key}: {value}{Wrong}{where}; allowed: {Allowed}");
+        return PlainText.OneLine($"{Short(key)}: {value}{Short(Wrong)}{where}; allowed: {Allowed}");
     }
+
+    private static string Short(string text) => text.Length > LongestPart ? $"{text[..LongestPart]}…" : text;
 }

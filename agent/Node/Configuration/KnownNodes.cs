@@ -40,7 +40,7 @@ public static class KnownNodes
         string text;
         try
         {
-            text = File.ReadAllText(path);
+            text = YamlText.Load(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

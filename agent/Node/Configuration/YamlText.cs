@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
@@ -11,10 +12,33 @@ internal static class YamlText
     /// <summary>Nesting levels, including the document itself; twice what the deepest key needs.</summary>
     private const int MaxDepth = 12;
 
+    /// <summary>In characters; a thousand times a usual file.</summary>
+    private const int MaxLength = 1 << 20;
+
+    /// <summary>Of a longer file, reads only as much as <see cref="Read"/> needs to refuse it.</summary>
+    public static string Load(string path)
+    {
+        using var file = File.OpenText(path);
+        var text = new StringBuilder();
+        Span<char> block = stackalloc char[4096];
+        for (int count; text.Length <= MaxLength && (count = file.Read(block)) > 0;)
+        {
+            _ = text.Append(block[..count]);
+        }
+
+        return text.ToString();
+    }
+
     /// <summary>Returns the mapping in the file. If the text is not a mapping, adds a problem and returns null.</summary>
     public static RawMap? Read(string text, string path, List<ConfigurationProblem> problems)
     {
         var name = Path.GetFileName(path);
+        if (text.Length > MaxLength)
+        {
+            problems.Add(new ConfigurationProblem(path, "", "is too long", $"a file of at most {MaxLength >> 20} MiB; check its name"));
+            return null;
+        }
+
         var stream = new YamlStream();
         var scanner = new Scanner(new StringReader(text));
         try

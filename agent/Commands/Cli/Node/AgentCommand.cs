@@ -139,7 +139,7 @@ internal static class AgentCommand
             error.WriteLine(
                 $"mysqlha: the agent cannot start with this configuration ({e.Problems.Length} "
                 + "to fix):");
-            foreach (var problem in e.Problems)
+            foreach (var problem in e.Lines)
             {
                 error.WriteLine($"  {problem}");
             }

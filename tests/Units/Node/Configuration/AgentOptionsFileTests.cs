@@ -208,6 +208,21 @@ public sealed class AgentOptionsFileTests
     }
 
     [Fact]
+    public void A_huge_file_is_refused_unread_and_messages_stay_short()
+    {
+        var endless = Assert.Throws<ConfigurationException>(() => AgentOptionsFile.Load("/dev/zero", NoFlags));
+        Assert.Equal("/dev/zero: is too long; allowed: a file of at most 1 MiB; check its name", endless.Message);
+
+        var keys = string.Concat(Enumerable.Range(0, 2000).Select(n => $"\nunknown{n}: 1"));
+        var many = Assert.Throws<ConfigurationException>(() => AgentOptionsFile.Read(Minimal + keys, "agent.yaml", NoFlags));
+        Assert.Equal((51, "and 1950 more; correct these first"), (many.Lines.Count(), many.Lines.Last()));
+
+        var value = $"{Minimal}\nvoters: {string.Concat(Enumerable.Repeat("x ", 100_000))}";
+        var lengthy = Assert.Throws<ConfigurationException>(() => AgentOptionsFile.Read(value, "agent.yaml", NoFlags));
+        Assert.InRange(lengthy.Message.Length, 1, 1000);
+    }
+
+    [Fact]
     public void The_error_for_a_missing_file_names_it()
     {
         var missing = Path.Combine(Path.GetTempPath(), Guid.NewGuid().ToString("N"), "agent.yaml");
