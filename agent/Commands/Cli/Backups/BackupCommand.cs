@@ -206,7 +206,7 @@ internal static class BackupCommand
     private static string HeadlineOf(ProofView proof)
     {
         var place = $"{proof.Node} as of {TimeText.Of(proof.Moment)}";
-        if (proof is { Compared: 0, Differences: [] })
+        if (proof is { Compared: 0, Differences: [] } or { Problem.Length: > 0, Differences: [] })
         {
             var why = proof.Holds ? " restored, but there was no table to compare" : "";
             return $"NOT PROVED on {place}:{why}";
