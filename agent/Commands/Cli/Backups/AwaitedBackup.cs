@@ -45,7 +45,10 @@ internal sealed class AwaitedBackup(
             return null;
         }
 
-        return Done(ReasonCodes.BackupProved, $"the proof on {node.Name} has ended") with { Backups = now };
+        var answer = proof.Holds
+            ? Done(ReasonCodes.BackupProved, $"the proof on {node.Name} has ended")
+            : new OperatorAnswer(OperatorOutcome.Refused, new Reason(ReasonCodes.Backups, $"the proof on {node.Name} has failed"));
+        return answer with { Backups = now };
     }
 
     private string? NewFailure(BackupsView before, BackupsView now)

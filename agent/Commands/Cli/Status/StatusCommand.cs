@@ -129,6 +129,8 @@ internal static class StatusCommand
         var proved = backups.Proof switch
         {
             { Holds: false } => "the proof failed",
+            var last when backups.FailedProof is { } failed && !(last?.Begun > failed.At) =>
+                $"the last proof on {failed.Node} had no result",
             { Tables: > 0, Percent: { } share } proof =>
                 $"proved {TimeText.Of(proof.Begun)} ({share} %)",
             { Tables: > 0 } proof => $"proved {TimeText.Of(proof.Begun)}",

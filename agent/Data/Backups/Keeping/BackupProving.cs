@@ -10,6 +10,8 @@ internal sealed class BackupProving(
     OpenBackups backups, BackupLock backupLock, IBackupNode node,
     BackupConditions conditions, Action needsCopy, Func<Task> compareWithLeader, ILogger logger)
 {
+    private const string FailedPart = "proof-failed";
+
     private static readonly TimeSpan Every = BackupSchedule.ProofEvery;
     private static readonly TimeSpan Overdue = TimeSpan.FromDays(2);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromHours(1);
@@ -34,6 +36,11 @@ internal sealed class BackupProving(
     /// <summary>Makes a proof if one is due.</summary>
     public async Task CheckAsync(CancellationToken cancellation)
     {
+        if (node.View?.Backups?.Proof?.Begun > Failed?.At)
+        {
+            conditions.SetProblem(FailedPart, "");
+        }
+
         var mayBegin = await IsDueAsync(cancellation) && BackupSchedule.MayBeginProof(node.View!);
         if (!mayBegin)
         {
@@ -144,6 +151,12 @@ internal sealed class BackupProving(
             return true;
         }
 
+        // Any node's failure is reported until a proof has a result.
+        if (now - FailedSince(newest)?.At > AfterFailure)
+        {
+            return true;
+        }
+
         var provedNothing = newest is { Holds: false } or { Compared: 0 };
         return provedNothing && (isOutdated || now - newest.Ended > AfterFailure);
     }
@@ -198,6 +211,7 @@ internal sealed class BackupProving(
             var order = Order(Following, isRequested);
             var proof = await BackupProof.RunAsync(order, vault, progress, ends.Token);
             SetFailed(null);
+            conditions.SetProblem(FailedPart, "");
             ReportShortage("");
             Report(proof);
             if (!proof.Differences.IsEmpty)
@@ -209,15 +223,17 @@ internal sealed class BackupProving(
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            RecordFailure(e.Message);
+            // The daily test gets a second attempt, because a busy server or storage may fail one.
             var lacksRoom = e is ProofException { LacksSpace: true } or UnauthorizedAccessException;
+            var isRepeated = Failed is not null && !(node.View?.Backups?.Proof?.Begun > Failed.At);
+            RecordFailure(e.Message, isProblem: !lacksRoom && (isRequested || isRepeated));
             ReportShortage(lacksRoom ? e.Message : "");
         }
         catch (OperationCanceledException)
         {
             const string Usual = "this node leads now or needs a repair, or its server or agent ended;"
                 + " another node runs the comparison";
-            RecordFailure(backupLock.Obstacle ?? Usual);
+            RecordFailure(backupLock.Obstacle ?? Usual, isProblem: false);
             if (node.Standby is not null && backupLock.Obstacle is null)
             {
                 _notBefore = default; // a new role or copy needs its proof at once
@@ -277,12 +293,22 @@ internal sealed class BackupProving(
             Report(ProofText.Failure(proof));
         }
 
-        node.ReportEvent(new Reason(EventCodes.BackupProved, ProofText.Event(proof, node.Name)));
+        node.ReportEvent(ProofText.Event(proof, node.Name));
     }
 
-    private void RecordFailure(string why)
+    private void RecordFailure(string why, bool isProblem)
     {
         BackupLog.NotProved(logger, why);
+        var text = $"no restore test could be made on {node.Name}: {why}";
+        if (isProblem)
+        {
+            conditions.SetProblem(FailedPart, text);
+        }
+        else
+        {
+            node.ReportEvent(new Reason(EventCodes.Backups, text));
+        }
+
         var now = DateTimeOffset.UtcNow;
         _notBefore = now + AfterFailure;
         SetFailed(new FailedProof(node.Name, now, why));

@@ -83,6 +83,7 @@ internal sealed class BackupSurveying(
         ArchiveSurvey survey, DateTimeOffset begun, CancellationToken cancellation)
     {
         await survey.RecordAsync(cancellation);
+        conditions.Update(status => status with { Restorable = survey.StatusAt(begun) });
         var known = _faults;
         _faults = [.. survey.Faults];
         foreach (var fault in _faults.Except(known).Take(3))

@@ -23,6 +23,7 @@ internal sealed class BaseCopying(
     private static readonly TimeSpan CountInterval = TimeSpan.FromDays(1);
 
     private readonly Stopwatch _copying = new();
+    private readonly RequestedCopy _requested = new(conditions);
     private TimeSpan _lastTook;
     private long _dataBytes;
     private DateTimeOffset? _newest;
@@ -55,6 +56,7 @@ internal sealed class BaseCopying(
     /// <summary>Makes a copy if one is due.</summary>
     public async Task CheckAsync(CancellationToken cancellation)
     {
+        _requested.NoteCopy(node.View?.Backups?.Copied);
         await RemoveLeftoversAsync(cancellation);
         var isDue = await IsDueAsync(cancellation) || await IsDueAsStandInAsync(cancellation);
         var isWanted = isDue
@@ -302,6 +304,7 @@ internal sealed class BaseCopying(
             _lastTook = _copying.Elapsed;
             ClearProblems();
             conditions.Update(known => known with { Copied = copy.Begun });
+            _requested.NoteCopy(copy.Ended);
             _counted = default;
             ReplaceAfter = null; // the next survey shows whether this copy is enough
             made();
@@ -313,13 +316,14 @@ internal sealed class BaseCopying(
             _failures++;
             var lacksRoom =
                 e is CopyException { Problem: CopyProblem.NoRoom } or UnauthorizedAccessException;
-            Failed(_failures > Tolerated || lacksRoom, "copy", $"no base copy was made: {e.Message}");
+            Failed(isRequested, _failures > Tolerated || lacksRoom, $"no base copy was made: {e.Message}");
         }
         catch (OperationCanceledException)
         {
             Error = backupLock.Obstacle
                 ?? "this node leads now, or its server or agent ends; another node makes the copy";
             BackupLog.NotCopied(logger, Error);
+            Failed(isRequested, lasts: false, $"no base copy was made: {Error}");
         }
         finally
         {
@@ -342,11 +346,15 @@ internal sealed class BaseCopying(
         conditions.SetProblem("copy-late", BackupSchedule.LateCopies(settings, _dataBytes, took));
     }
 
-    private void Failed(bool lasts, string part, string why)
+    private void Failed(bool isRequested, bool lasts, string why)
     {
-        if (lasts)
+        if (isRequested)
         {
-            conditions.SetProblem(part, why);
+            _requested.NoteFailure(why);
+        }
+        else if (lasts)
+        {
+            conditions.SetProblem("copy", why);
         }
         else
         {

@@ -35,6 +35,12 @@ internal static class ProofText
             return string.Join("; ", proof.Differences.Take(3));
         }
 
+        if (proof.Damaged is not null)
+        {
+            return $"the base copy {proof.Damaged} is damaged, so the older {proof.Copy} had to be used;"
+                + " 'mysqlha backup now' makes a new one";
+        }
+
         if (proof.ComparedNothing)
         {
             var (table, why) = proof.NotCompared[0];
@@ -70,17 +76,12 @@ internal static class ProofText
     }
 
     /// <summary>The entry in the cluster's history.</summary>
-    public static string Event(ProofRecord proof, string node)
+    public static Reason Event(ProofRecord proof, string node)
     {
-        var restored = $"the newest backup was restored on {node}";
-        if (proof.Holds)
-        {
-            return $"{restored}, and matches the cluster: {Compared(proof)}";
-        }
-
-        return IsDisproved(proof)
-            ? $"{restored}, and does not match the cluster: {Why(proof)}"
-            : Failure(proof);
+        var restored = proof.Primary is null ? "the newest backup" : $"the primary's backup {proof.Copy}";
+        return proof.Holds
+            ? new Reason(EventCodes.BackupProved, $"{restored} was restored on {node}, and matches the cluster: {Compared(proof)}")
+            : new Reason(EventCodes.Backups, $"the restore test on {node} has failed: {Failure(proof)}");
     }
 
     public static string Of(ProofProgress progress)

@@ -108,7 +108,10 @@ internal sealed class BackupProof
             var wanted = await InBackupsAsync(transactions, cancellation);
             var (archive, plan) = await PlanAsync(wanted, cancellation);
             var copied = record.Primary is null ? null : plan.Copy.Copy.Transactions;
-            record = record with { Copy = plan.Copy.Id, Copied = copied };
+
+            // A standby's test is about its own rows, on which a promotion depends. The primary tests its newest copy itself.
+            var damaged = record.Primary is null ? DamagedAfter(plan.Copy, archive.Copies) : null;
+            record = record with { Copy = plan.Copy.Id, Copied = copied, Damaged = damaged };
             record = await Space.WithinAsync(
                 ending => RestoreAsync(archive, plan, record, definitions, tables, ending), null,
                 (lack, e) => new ProofException(lack, e) { LacksSpace = true }, cancellation);
@@ -129,6 +132,17 @@ internal sealed class BackupProof
         }
 
         return record with { Ended = DateTimeOffset.UtcNow };
+    }
+
+    /// <summary>A sound copy may be passed over too, because it is newer than the follower's moment.</summary>
+    private static string? DamagedAfter(StoredCopy used, CopyMap copies)
+    {
+        var latest = DateTimeOffset.UtcNow + BaseCopies.MaxClockSkew;
+        var unusable = copies.Unusable.Select(one => one.Name).ToHashSet();
+        var broken = copies.Copies.Where(copy => !copy.MissingParts.IsEmpty).Select(copy => copy.Id).ToHashSet();
+        return copies.Ids
+            .Where(id => string.CompareOrdinal(id, used.Id) > 0 && !(BaseCopies.TimeOf(id) > latest))
+            .LastOrDefault(id => broken.Contains(id) || unusable.Contains(ObjectNames.Manifest(id)));
     }
 
     private static bool SaysNothingAboutBackups(Exception e) =>

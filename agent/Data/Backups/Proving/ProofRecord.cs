@@ -51,9 +51,12 @@ internal sealed record ProofRecord
     /// <summary>Why nothing could be restored; empty: the backups were restored.</summary>
     public string Problem { get; init; } = "";
 
-    /// <summary>True: the backups restore exactly what the follower had.</summary>
+    /// <summary>The id of a newer base copy than <see cref="Copy"/> that is damaged; null: there is none.</summary>
+    public string? Damaged { get; init; }
+
+    /// <summary>True: the newest backups restore exactly what the follower had.</summary>
     [JsonIgnore]
-    public bool Holds => Problem.Length == 0 && Differences.IsEmpty && !ComparedNothing;
+    public bool Holds => Problem.Length == 0 && Differences.IsEmpty && Damaged is null && !ComparedNothing;
 
     /// <summary>There were tables, and none of them could be compared.</summary>
     [JsonIgnore]

@@ -107,6 +107,14 @@ internal sealed class ArchiveSurvey
         return [.. periods];
     }
 
+    public RestorableStatus StatusAt(DateTimeOffset time)
+    {
+        var copies = Usable.TakeLast(RestorableStatus.Most).Select(one => new RestorableCopy(one.Id, one.Copy.Ended));
+        var periods = Periods();
+        var isOpen = !periods.IsEmpty && periods[^1].Until >= Archive.Log[^1].Head.Until;
+        return new RestorableStatus(time, [.. periods.TakeLast(RestorableStatus.Most)], isOpen, [.. copies], Usable.Count);
+    }
+
     /// <summary>Marks the faults for readers that examine less, and removes the marks of objects that are sound or retired.</summary>
     public async Task RecordAsync(CancellationToken cancellation)
     {

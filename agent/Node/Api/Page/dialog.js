@@ -112,7 +112,9 @@ async function doAction() {
     return readyAction();
   }
   mine.over = true;
-  const [tone, head] = { done: ["ok", "Done"], refused: ["critical", "Refused; nothing was changed"],
+  const hasBegun = ["backup-begun", "proof-begun"].includes(said.code); // it may still fail
+  const done = hasBegun ? ["unknown", "Started; the result appears under Backups"] : ["ok", "Done"];
+  const [tone, head] = { done, refused: ["critical", "Refused; nothing was changed"],
     unknown: ["warning", "Outcome unknown: check the cluster before you retry"] }[said.outcome];
   sayAnswer(tone, head, said.text, accountLines(said));
   text("dialog-close", "Close");

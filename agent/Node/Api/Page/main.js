@@ -61,5 +61,6 @@ byId("slow-ask").addEventListener("click", () => openLoad("Slow log", "shows sta
 byId("work").addEventListener("click", openCluster);
 byId("accounts").addEventListener("click", openAccounts);
 byId("history").open = innerWidth > narrow;
+startBackups();
 startTrends();
 refresh();

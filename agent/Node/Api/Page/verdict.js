@@ -72,14 +72,14 @@ function drawCards(view) {
   byId("standby").hidden = !view.standby;
   if (view.standby) drawCard("standby", standbyCard(view));
   drawCard("connect", connectCard(view));
-  drawCard("backups", backupCard(view));
+  drawBackups(view);
   drawCard("space", spaceCard(view));
 }
 
 // A line is a text or an element; empty ones are left out.
-function drawCard(id, [tone, answer, ...lines]) {
+function drawCard(id, [tone, answer, ...lines], into = byId(id)) {
   const card = byId(id);
-  show(card, [make("h2", "", card.getAttribute("aria-label")), state(tone, answer),
+  show(into, [make("h2", "", card.getAttribute("aria-label")), state(tone, answer),
     ...lines.filter(Boolean).map(line => typeof line === "string" ? make("p", "", line) : line)]);
 }
 
@@ -152,27 +152,6 @@ function tlsRefusalLine(view) {
     "mysqlha config set require_secure_transport=OFF");
   line.className = "problem warning";
   return line;
-}
-
-function backupCard(view) {
-  const problems = problemLines(view, "backups", "backup-gap");
-  if (!view.backups && !view.backupsConfigured && problems.length === 0) {
-    return ["warning", "Not backed up", "No backups are configured, so deleted data cannot be restored.",
-      withCode("Add ", "backup:", " to ", "agent.yaml", " on every node.")];
-  }
-  if (awaitsData(view) && problems.length === 0) return ["unknown", "Nothing to back up yet", "Backups begin when the copy is complete."];
-  const { copied, archivedUntil, proof, stored } = view.backups ?? {}, verified = proof?.holds && proof.tables > 0;
-  const [tone, answer] = proof && !proof.holds ? ["critical", "The verification failed"]
-    : problems.length ? ["warning", "Backups need attention"]
-    : !copied ? ["warning", "No base copy yet"]
-    : verified ? ["ok", "Backed up and verified"] : ["unknown", "Backed up, not verified yet"];
-  const cost = stored?.monthlyCents >= 0 ? `; about $${Math.max(1, Math.round(stored.monthlyCents / 100))} a month` : "";
-  return [tone, answer, ...problems,
-    archivedUntil && `Commits are archived until ${moment(new Date(archivedUntil))}.`,
-    copied && `The newest base copy began ${agoWords(copied)}.`,
-    proof && `A test restore ran ${agoWords(proof.begun)}, in ${span(proof.seconds)}.`,
-    verified && `${plural(proof.tables, "table was", "tables were")} equal${proof.percent >= 0 ? `: ${proof.percent} % of the data` : ""}.`,
-    stored && `${size(stored.bytes + (stored.oldVersionBytes ?? 0))} stored${cost}.`];
 }
 
 function forecastWords(days) {

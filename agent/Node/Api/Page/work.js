@@ -66,17 +66,7 @@ function worksOn(view, m) {
     tells: () => [["warning", `Readers on ${m.name} lose their connections.`], ["ok", "The restart ends when the node replicates."]],
     act: seenEpoch => ask("POST", `${path}/restart`, { seenEpoch }),
   });
-  if (view.backups && m.mysqld === "running" && !isGone(m)) list.push({
-    name: "Back up now", more: "a base copy of its data", verb: "Make a base copy",
-    tells: () => [["ok", "Clients are unaffected. The request returns when the copy starts."]],
-    act: seenEpoch => ask("POST", `${path}/backup`, { seenEpoch }),
-  });
-  if (view.backups && (!leads || isAlone(view)) && m.mysqld === "running" && !isGone(m)) list.push({
-    name: "Verify the backups", more: "against its data", verb: "Verify the backups",
-    tells: () => [["ok", `The newest backup is restored beside ${called(m)}, and all tables are compared.`],
-      ["ok", "The request returns when verification starts. The result appears under Backups."]],
-    act: seenEpoch => ask("POST", `${path}/backups/verify`, { seenEpoch }),
-  });
+  list.push(...backupWorks(view, m));
   if (!isAlone(view)) list.push({
     name: "Remove the node", more: "from the cluster, permanently", verb: `Remove ${m.name}`, asks: typedName(m),
     tells: () => [["critical", `${called(m)} leaves the cluster, and its mysqld is stopped. Its data is not deleted.`],

@@ -17,7 +17,7 @@ internal static class CensusPage
     [
         "base.js", "words.js", "asking.js", "verdict.js", "standby.js", "topology.js", "history.js",
         "trends.js", "members.js", "census.js", "load.js", "events.js", "actions.js", "work.js",
-        "dialog.js", "main.js",
+        "backups.js", "dialog.js", "main.js",
     ];
 
     private static readonly string Style = string.Concat(Styles.Select(Part));

@@ -137,8 +137,7 @@ public static partial class ReasonCodes
         "backup-begun", "A base copy of the member's data is being made", "Nothing; `mysqlha backup list` shows it when it is complete");
     public static readonly ReasonCode BackupMade = BackupsGroup.Add("backup-made", "A base copy is complete", "Nothing");
     public static readonly ReasonCode BackupProved = BackupsGroup.Add(
-        "backup-proved", "The newest backup was restored and compared with the tables of a follower",
-        "If they differ, run `mysqlha backup now`, then `mysqlha backup verify`");
+        "backup-proved", "The newest backup was restored, and matches the tables of a follower", "Nothing");
     public static readonly ReasonCode KeyKept = BackupsGroup.Add(
         "key-kept", "Your copy of the backup key opens the backups", "Keep it where the loss of the cluster cannot reach it");
     public static readonly ReasonCode WrongKey = BackupsGroup.Add(

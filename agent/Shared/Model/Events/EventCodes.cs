@@ -22,7 +22,7 @@ public static class EventCodes
         "backup-gap", Node, "The archived log lacks transactions that no node has any more, or a base copy holds them now");
     public static readonly EventCode BackupMade = Add("backup-made", Node, "A base copy of this node's data is complete");
     public static readonly EventCode BackupProved = Add(
-        "backup-proved", Node, "The newest backup was restored on this node and compared with its tables. The text has the result");
+        "backup-proved", Node, "The newest backup was restored on this node and matches its tables. A failure is the event `backups`");
     public static readonly EventCode Backups = Add("backups", Node, "Something is wrong with the backups, or they are in order again");
     public static readonly EventCode ClientsAwaited = Add(
         "clients-awaited", Node, "A `restart-mysqld` or `reinit` with `--grace` waits for the sessions that the message names");

@@ -31,6 +31,10 @@ public sealed record BackupsStatus
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoredStatus? Stored { get; init; }
 
+    /// <summary>What the last survey of the storage has found.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RestorableStatus? Restorable { get; init; }
+
     /// <summary>Only about the member itself: its server is cloned for a base copy, so MySQL would refuse another clone of it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ClonesItself { get; init; }
@@ -51,9 +55,27 @@ public sealed record BackupsStatus
             Proof = all.Select(b => b.Proof).OfType<ProofStatus>().MaxBy(p => p.Begun),
             FailedProof = all.Select(b => b.FailedProof).OfType<FailedProof>().MaxBy(p => p.At),
             Stored = all.Select(b => b.Stored).OfType<StoredStatus>().MaxBy(s => s.At),
+            Restorable = all.Select(b => b.Restorable).OfType<RestorableStatus>().MaxBy(r => r.At),
         };
     }
 }
+
+/// <summary>The newest part of what can be restored. It is in each report of a member, so it is short.</summary>
+/// <param name="At">When the storage was surveyed.</param>
+/// <param name="Periods">Oldest first.</param>
+/// <param name="IsOpen">The last period reached the end of the archived log, and grows with it.</param>
+/// <param name="Copies">Usable base copies, oldest first.</param>
+/// <param name="CopyCount">The number of all usable base copies.</param>
+public sealed record RestorableStatus(
+    DateTimeOffset At, IReadOnlyList<RestorablePeriod> Periods, bool IsOpen, IReadOnlyList<RestorableCopy> Copies, int CopyCount)
+{
+    /// <summary>The most periods, and the most copies.</summary>
+    public const int Most = 5;
+}
+
+/// <param name="Id">Its name in the storage.</param>
+/// <param name="Ended">When it was complete.</param>
+public sealed record RestorableCopy(string Id, DateTimeOffset Ended);
 
 /// <summary>What a member does with all of its data, so that the others can keep out of its way.</summary>
 /// <param name="Kind">One of the constants.</param>

@@ -1,6 +1,7 @@
 using MySqlHa.Backups;
 using MySqlHa.Connections;
 using MySqlHa.Linux;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.ServerHarness;
@@ -59,7 +60,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task A_row_that_differs_is_found_in_its_table_and_range()
+    public async Task A_row_that_differs_is_found_in_its_table_and_range_and_so_is_a_damaged_newest_copy()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 77);
         _ = await leader.DoAsync(
@@ -82,8 +83,18 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
             await agent.ExecuteAsync("SET GLOBAL super_read_only = 1");
         }
 
+        await leader.CopyAsync(template.Options.DataDirectory, "second", GtidSet.Empty);
+        await leader.Vault().DeleteAsync(ObjectNames.Part("second", 0), CancellationToken.None);
+
         var proof = await ProveAsync(leader, follower, new Reports());
         Assert.False(proof.Holds);
+
+        // With equal rows, the older copy alone would fail the test.
+        var equal = proof with { Differences = [] };
+        var told = ProofText.Event(equal, "db2");
+        Assert.Equal((false, true), (equal.Holds, (equal with { Damaged = null }).Holds));
+        Assert.Equal(new Reason(EventCodes.Backups, "").Code, told.Code);
+        Assert.Contains("the base copy second is damaged, so the older first had to be used", told.Text, StringComparison.Ordinal);
         Assert.Equal(
             [
                 "shop.more differs in its rows", "shop.orders differs in the rows with id", "shop.swapped differs in its rows",

@@ -87,6 +87,9 @@ public sealed class QueuedBackupTests
 
         run.Expect(code);
         Assert.Contains(text, run.Output, StringComparison.Ordinal);
+        var json = await RunAsync("verify --json", before, Begun, before, after);
+        json.Expect(code);
+        Assert.Equal(holds, System.Text.Json.JsonElement.Parse(json.Output).GetProperty("outcome").GetString() == "done");
     }
 
     [Fact]

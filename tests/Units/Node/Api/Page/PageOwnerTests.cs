@@ -24,6 +24,7 @@ public sealed class PageOwnerTests(Chromium browser)
         await tab.ShowsAsync("#connect", "mysql://shop:PASSWORD@10.0.20.103:6450/?ssl-mode=VERIFY_IDENTITY&ssl-ca=mysqlha-ca.pem");
         await tab.ShowsAsync("#backups", "Backed up and verified");
         await tab.ShowsAsync("#backups", "100 GiB stored; about $15 a month");
+        await tab.ShowsAsync("#backups", "Every moment from");
         await tab.ShowsAsync("#space", "Full in about 120 days");
         await tab.ShowsAsync("#trends-state", "No measurements yet");
 
@@ -63,6 +64,9 @@ public sealed class PageOwnerTests(Chromium browser)
             (view with { Backups = view.Backups! with { Proof = null } }, "#backups .unknown", "not verified yet"),
             (view with { Backups = view.Backups! with { Proof = Proof with { Holds = false } } }, "#backups .critical", "failed"),
             (view.With(PageViews.Id(1), m => m with { Problems = [new Reason("backups", "no bucket")] }), "#backups .warning", "attention"),
+            (view with { Backups = view.Backups! with { FailedProof = new("db2", Now, "<b>gone") } }, "#backups .warning", "no result"),
+            (view with { Backups = view.Backups! with { FailedProof = new("db2", Now, "<b>gone") } }, "#backups", "<b>gone"),
+            (view with { Backups = view.Backups! with { FailedProof = new("db2", Now.AddDays(-1), "old") } }, "#backups .ok", "verified"),
             (Disk(100, 20), "#space .warning", "Full in about 5 days"),
             (Disk(100, 400), "#space .critical", "Full in about 6 hours"),
             (Disk(20, 0), "#space .warning", "10 % free"),
@@ -114,6 +118,34 @@ public sealed class PageOwnerTests(Chromium browser)
         PageMeasures.AssertClean(tab, door.Address);
     }
 
+    [Theory(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task The_card_of_the_backups_lists_the_copies_and_begins_work_without_calling_it_done(int nodes)
+    {
+        await using var api = await RunningApi.StartAsync(PageViews.Of(nodes, nodes) with { Backups = Healthy().Backups });
+        api.Answer = api.Answer with { Reason = new Reason(ReasonCodes.BackupBegun, "it has begun") };
+        await using var tab = await browser.OpenAsync();
+        await tab.GoAsync(api.Address);
+        _ = await tab.ValueAsync($"sessionStorage.setItem('mysqlha-token', '{RunningApi.Token}')");
+        await tab.ShowsAsync("#copies", "7 base copies");
+        await tab.ClickAsync("#copies-head");
+        await tab.ShowsAsync("#copies", "20260301T020003Z-5b1d9a0e");
+
+        foreach (var button in (string[])["#backup-now", "#backup-verify"])
+        {
+            await tab.ClickAsync(button);
+            await tab.ClickAsync("#dialog-do");
+            await tab.ShowsAsync("#dialog-answer.unknown", "Started");
+            await tab.ClickAsync("#dialog-close");
+            await tab.UntilAsync("the dialog is closed", "action === null");
+        }
+
+        Assert.Equal([new BackupRequest(7, PageViews.Id(nodes)), new VerifyBackupsRequest(7, PageViews.Id(nodes))], api.Asked);
+        PageMeasures.AssertClean(tab, api.Address);
+    }
+
     private static ClusterView Healthy()
     {
         var view = SampleCluster.WithSessions(PageViews.Of(3, 3));
@@ -128,6 +160,8 @@ public sealed class PageOwnerTests(Chromium browser)
             Backups = new BackupsStatus
             {
                 ArchivedUntil = Now, Copied = Now.AddHours(-6), Proof = Proof,
+                Restorable = new RestorableStatus(
+                    Now, [new(Now.AddDays(-7), Now.AddMinutes(-2))], IsOpen: true, [new("20260301T020003Z-5b1d9a0e", Now.AddHours(-6))], 7),
                 Stored = new StoredStatus(Now, 100 * GiB, 90_000) { MonthlyCents = 1526 },
             },
         };
