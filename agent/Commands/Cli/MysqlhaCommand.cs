@@ -20,7 +20,7 @@ public static class MysqlhaCommand
     /// Commands that manage processes on this machine, which needs Linux. All others only talk to nodes, and run on any system.
     /// </summary>
     private static readonly string[] OnLinux =
-        ["agent", "guard", "proxy", "stop", "restore", "restore-schema", SandboxCommand.Name];
+        ["agent", "guard", "proxy", "stop", "restore", "restore-schema", "staging-copy", SandboxCommand.Name];
 
     /// <param name="runAgent">Runs the node until the token is cancelled; returns the exit code.</param>
     /// <param name="runGuard">
@@ -99,6 +99,7 @@ public static class MysqlhaCommand
         ImportCommand.Build(),
         BackupCommand.Build(inSandbox),
         RestoreSchemaCommand.Build(inSandbox),
+        StagingCopyCommand.Build(inSandbox),
         inSandbox ? UndoCommand.BuildForSandbox() : UndoCommand.Build(),
     ];
 

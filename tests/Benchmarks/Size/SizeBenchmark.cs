@@ -48,6 +48,7 @@ public sealed class SizeBenchmark : IAsyncDisposable
         var sum = await Data.SumAsync(_plain.ConnectAsync());
         await AssertRowsAsync(_cluster, sum);
 
+        await CopyToStagingAsync();
         await TimeAsync("standby of one node", _second, "up", "--nodes", "1", "--timing", Region.Timing, "--standby-of", Backups);
         await AssertRowsAsync(_second, sum);
         var own = Path.Combine(Backups, (await _cluster.ViewAsync()).ClusterId);
@@ -128,6 +129,17 @@ public sealed class SizeBenchmark : IAsyncDisposable
         });
         _figures.Add("restore replays", plan.GetProperty("replayed").GetInt64() / replaying.Elapsed.TotalSeconds, "commits/s");
         Directory.Delete(_home.File("restored"), recursive: true);
+    }
+
+    private async Task CopyToStagingAsync()
+    {
+        var mask = _home.File("mask.sql");
+        await File.WriteAllTextAsync(mask, "UPDATE page SET url = CONCAT('masked', id);");
+        _ = await _second.RunAsync("up", "--nodes", "1", "--timing", Region.Timing);
+        var key = Path.Combine(SandboxCluster.Home, "backup.key");
+        await TimeAsync("staging copy, masked", _second, "staging-copy", "shop", "--run", mask, "--backups", Backups, "--key", key);
+        await _second.UntilRowAsync("SELECT COUNT(*) FROM shop.page WHERE url LIKE 'masked%'", $"{Data.Rows}");
+        _ = await _second.RunAsync("down");
     }
 
     private async Task ChangeUnderWritesAsync()

@@ -77,6 +77,13 @@ internal static class RestoreCommand
             if (isDry)
             {
                 var planning = clock.Elapsed;
+
+                // A plan may be made on a computer that will not run the restore, so only a server that was named is checked.
+                if (RestoreOptions.NamedMysqld(parse) is { } named)
+                {
+                    await RestoreRun.RequireServerAsync(planned, named, cancellation);
+                }
+
                 var restoring = await RestoreEstimate.OfAsync(origin.Vault, planned, sampled, cancellation);
                 time = planning + restoring;
             }

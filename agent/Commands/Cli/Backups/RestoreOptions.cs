@@ -56,7 +56,13 @@ internal static class RestoreOptions
     }
 
     public static RestorePoint PointOf(ParseResult parse) =>
-        RestorePoint.Parse(parse.GetValue(Moment) ?? "latest", parse.GetValue(Before), out _)!;
+        RestorePoint.Parse(MomentOf(parse), parse.GetValue(Before), out _)!;
+
+    /// <summary>The moment as it was typed.</summary>
+    public static string MomentOf(ParseResult parse) => parse.GetValue(Moment) ?? "latest";
+
+    /// <summary>Null: the operator has named none.</summary>
+    public static string? NamedMysqld(ParseResult parse) => parse.GetValue(Mysqld) is { } named ? Path.GetFullPath(named) : null;
 
     public static string? ZoneOf(ParseResult parse) => parse.GetValue(Zone);
 

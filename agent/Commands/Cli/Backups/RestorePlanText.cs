@@ -14,6 +14,7 @@ internal static class RestorePlanText
             + $"{Size(plan.CopyBytes)}");
         output.WriteLine(FormattableString.Invariant(
             $"log:      {plan.Replayed.Count:N0} transactions in {plan.LogObjects:N0} objects, {Size(plan.LogBytes)}"));
+        output.WriteLine($"needs:    MySQL {plan.NewestServer.ToString(2)} or newer");
         output.WriteLine($"up to:    {plan.Last?.ToString() ?? "the end of the base copy"}");
         var later = plan.ArchiveEnds is null ? "all after the base copy" : "nothing";
         var leftOut = plan.Next is { } next ? $"{next}, and all after it" : later;

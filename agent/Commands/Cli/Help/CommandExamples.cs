@@ -58,6 +58,7 @@ internal static class CommandExamples
         ["backup key check"] = ["backup.key"],
         ["undo"] = [Gtid, $"{Gtid} --apply"],
         ["restore-schema"] = ["shop --table orders --to '30m ago' --temp /var/tmp/restore"],
+        ["staging-copy"] = ["shop --run mask.sql --temp /data/tmp --backups s3://acme/mysql --key backup.key"],
         ["restore"] = [$"{Bucket} --dry-run", $"{Bucket} --to '30m ago' --data /srv/mysqlha/mysql"],
         ["explain"] = [""],
         ["explain-code"] = ["waiting-for-quorum"],
@@ -153,6 +154,7 @@ internal static class CommandExamples
         ["proxy"] = ["--listen 127.0.0.1:6450"],
         ["restore"] = ["--to '30m ago' --data restored"],
         ["restore-schema"] = ["shop --table orders --to '30m ago'"],
+        ["staging-copy"] = ["shop --run mask.sql --backups /tmp/backups --key backup.key"],
     };
 
     /// <summary>Whole command lines. A command without its own has the first example of each subcommand.</summary>

@@ -10,7 +10,7 @@ internal static class CommandGroups
 {
     private static readonly Heading[] OfCluster =
     [
-        new("Data and backups", ["import", "link", "backup", "undo", "restore-schema", "restore"]),
+        new("Data and backups", ["import", "link", "backup", "undo", "restore-schema", "staging-copy", "restore"]),
         new(
             "Diagnosis",
             ["explain", "explain-code", "history", "compare", "census", "services", "role", "wait"]),

@@ -13,4 +13,5 @@ namespace MySqlHa.Backups;
 [JsonSerializable(typeof(ProofRecord))]
 [JsonSerializable(typeof(Model.PrimaryTerm))]
 [JsonSerializable(typeof(ClusterNote))]
+[JsonSerializable(typeof(KeptNote))]
 internal sealed partial class BackupJson : JsonSerializerContext;

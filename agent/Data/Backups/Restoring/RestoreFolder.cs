@@ -74,17 +74,21 @@ internal sealed class RestoreFolder : IDisposable
     /// <summary>Returns the run directory of the private server that restores into this directory.</summary>
     public static string RunOf(string directory) => Path.Combine(directory, WorkName, "run");
 
+    /// <summary>Returns the file of a <see cref="KeptRestore"/>.</summary>
+    public static string NoteOf(string directory) => Path.Combine(directory, WorkName, "complete.json");
+
     /// <summary>Whether the directory has files of an unfinished restore, and nothing else.</summary>
     public static bool IsUnfinished(string directory) =>
         Directory.Exists(Path.Combine(directory, WorkName, "data")) && !HasOtherEntries(directory);
 
     /// <summary>Removes what an earlier restore left, except <see cref="Data"/>. The caller has ended its server.</summary>
-    public void Clear()
+    /// <param name="keepsNote">The data is used as it is.</param>
+    public void Clear(bool keepsNote = false)
     {
         foreach (var entry in new DirectoryInfo(Work).EnumerateFileSystemInfos())
         {
             var isData = entry is DirectoryInfo { LinkTarget: null } && entry.FullName == Data;
-            if (isData || entry.FullName == _lock.Name)
+            if (isData || entry.FullName == _lock.Name || (keepsNote && entry.FullName == NoteOf(_directory)))
             {
                 continue;
             }
@@ -97,6 +101,23 @@ internal sealed class RestoreFolder : IDisposable
             {
                 entry.Delete();
             }
+        }
+
+        // After a loss of power, a note must not return beside data that has changed.
+        DurableDirectory.Sync(Work);
+    }
+
+    /// <summary>Removes data that the plan cannot use. Throws <see cref="RestoreRefusedException"/> if the rest would not fit.</summary>
+    public void MakeRoom(RestorePlan plan)
+    {
+        var fetched = FetchedFiles.Prune(plan.Copy.Copy, Data);
+        var needed = plan.NeededBytes - fetched;
+        if (Free < needed)
+        {
+            IsKept = fetched > 0;
+            throw new RestoreRefusedException(
+                $"'{_directory}' has {Free >> 20} MiB free, and the restore needs {needed >> 20} MiB:"
+                + " free some space, or use another disk");
         }
     }
 

@@ -33,6 +33,10 @@ public sealed record RestorePlan(
 
     public GtidSet Replayed => Transactions.Minus(Copy.Copy.Transactions);
 
+    /// <summary>The newest version of MySQL that wrote the copy or the log. A restore needs its series or a later one.</summary>
+    public Version NewestServer =>
+        Log.Select(one => one.Head.Server).Append(Copy.Copy.Server).Select(MysqlVersions.Of).Max() ?? new Version(0, 0);
+
     public long CopyBytes => Copy.Copy.Files.Sum(f => f.Length);
 
     public long LogBytes => Log.Sum(p => p.Length);

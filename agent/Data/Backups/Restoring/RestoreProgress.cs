@@ -51,7 +51,7 @@ public sealed class RestoreFailedException(string sentence, Exception? inner = n
     /// <summary>Not everything was removed; the message says what is there.</summary>
     public bool LeftSomething { get; init; }
 
-    /// <summary>Its server did not answer, which says nothing about the backups.</summary>
+    /// <summary>A server did not answer, which says nothing about the backups.</summary>
     public bool IsPassing { get; init; }
 
     internal static T Of<T>(Outcome<T> outcome) => outcome switch

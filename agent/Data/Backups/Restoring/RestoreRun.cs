@@ -58,6 +58,9 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <summary>After the replay: the tables whose rows it has numbered, so that they may have other ids than in the cluster.</summary>
     public IReadOnlyList<TableName> Renumbered { get; private set; } = [];
 
+    /// <summary>For a visit; null: its data is deleted also after an interruption.</summary>
+    public KeptRestore? Kept { get; init; }
+
     /// <summary>The rate limit in MiB per second for writing the base copy; 0: no limit.</summary>
     public int Rate { get; init; }
 
@@ -76,6 +79,19 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// </summary>
     public static void EndEarlier(string directory) =>
         PrivateMysqld.KillEarlier(RestoreFolder.RunOf(directory));
+
+    /// <summary>Throws <see cref="RestoreRefusedException"/> if this server program cannot restore the plan.</summary>
+    public static async Task RequireServerAsync(RestorePlan plan, string mysqld, CancellationToken cancellation)
+    {
+        try
+        {
+            _ = RequireVersion(plan, mysqld, (await MysqldBinary.InspectAsync(mysqld, cancellation)).Version);
+        }
+        catch (SupervisionException e)
+        {
+            throw new RestoreFailedException(e.Message, e);
+        }
+    }
 
     /// <summary>Call this before anything is read. Throws <see cref="RestoreRefusedException"/> if the directory is not empty.</summary>
     public static void RequireEmpty(string directory) => RestoreFolder.RequireEmpty(directory);
@@ -126,7 +142,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     {
         var settings = SettingsOf(plan.Copy.Copy);
         var binary = await MysqldBinary.InspectAsync(mysqld, cancellation);
-        var advice = RequireVersion(plan, binary.Version);
+        var advice = RequireVersion(plan, mysqld, binary.Version);
         var restored = await RestoredSettings.ReadAsync(archive, plan, AssumedZone, cancellation);
         using var folder = RestoreFolder.Take(directory);
         var options = new MysqldOptions
@@ -140,26 +156,23 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             Settings = settings,
         };
         PrivateMysqld.KillEarlier(folder.Run);
-        folder.Clear();
-        var fetched = FetchedFiles.Prune(plan.Copy.Copy, folder.Data);
-        var needed = plan.NeededBytes - fetched;
-        if (folder.Free < needed)
+        var kept = Kept?.For(plan);
+        folder.Clear(keepsNote: kept is not null);
+        if (kept is null)
         {
-            folder.IsKept = fetched > 0;
-            throw new RestoreRefusedException(
-                $"'{directory}' has {folder.Free / MiB} MiB free, and the restore needs"
-                + $" {needed / MiB} MiB: free some space, or use another disk");
+            folder.MakeRoom(plan);
         }
 
         ImmutableArray<string> notes;
         try
         {
-            await FetchAsync(plan, folder, progress, cancellation);
+            await (kept is null ? FetchAsync(plan, folder, progress, cancellation) : Task.CompletedTask);
             notes = await ServeAsync(plan, folder, options, restored, advice, visit, progress, cancellation);
         }
         catch (Exception e)
-            when (MayPass(e) && visit is null && !cancellation.IsCancellationRequested)
+            when (cancellation.IsCancellationRequested ? Kept is not null : MayPass(e) && (visit is null || Kept is not null))
         {
+            Kept?.NoteInterruption();
             folder.IsKept = true;
             throw;
         }
@@ -234,7 +247,16 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         try
         {
             var (id, copy, _) = plan.Copy;
-            var server = await host.WithAsync(settings.OfCopy, cancellation);
+            var kept = Kept?.For(plan);
+            var server = await host.WithAsync(kept is null ? settings.OfCopy : settings.OfCopy.SetItems(plan.DataSettings), cancellation);
+            if (kept is not null)
+            {
+                await RequireAsync(server, plan.Transactions, "the data of the interrupted restore", cancellation);
+                (Renumbered, isVisited) = (kept.Renumbered, true);
+                await visit!(host.Access);
+                return kept.Remarks;
+            }
+
             await RequireAsync(server, copy.Transactions, $"the base copy {id}", cancellation);
             var numbered = await NumberedTables.BeginAsync(host.Access, plan.Replayed, cancellation);
             var logReplay = new LogReplay(archive, host, folder, progress, BatchLength)
@@ -251,6 +273,7 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
             if (visit is not null)
             {
                 isVisited = true; // a later failure is not this server's fault
+                await (Kept?.CompleteAsync(host.Access, plan, Renumbered, otherWords, cancellation) ?? Task.CompletedTask);
                 await visit(host.Access);
                 return [.. otherWords];
             }
@@ -326,10 +349,9 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     }
 
     /// <summary>Returns what to advise if the replay fails; empty: the server is of the same series.</summary>
-    private string RequireVersion(RestorePlan plan, Version server)
+    private static string RequireVersion(RestorePlan plan, string mysqld, Version server)
     {
-        var writers = plan.Log.Select(one => one.Head.Server).Append(plan.Copy.Copy.Server);
-        var newest = writers.Select(MysqlVersions.Of).Max() ?? new Version(0, 0);
+        var newest = plan.NewestServer;
         if (MysqlVersions.CompareSeries($"{newest}", $"{server}") > 0)
         {
             throw new RestoreRefusedException(

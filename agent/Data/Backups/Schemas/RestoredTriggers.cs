@@ -1,5 +1,4 @@
 using MySqlHa.Administration;
-using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.SqlText;
 using MySqlHa.Tables;
@@ -12,6 +11,7 @@ namespace MySqlHa.Backups;
 internal sealed class RestoredTriggers(SchemaOrder order)
 {
     private readonly List<Trigger> _all = [];
+    private ILookup<string, Trigger>? _byTable;
     private List<string> _reaching = [];
 
     public IEnumerable<Definition> All => _all.Select(t => t.Definition);
@@ -19,10 +19,13 @@ internal sealed class RestoredTriggers(SchemaOrder order)
     public IEnumerable<Definition> Restored =>
         _all.Where(t => t.IsRestored).Select(t => t.Definition);
 
-    public async Task FindAsync(TableReader backup)
+    public IEnumerable<Trigger> Of(string table) => (_byTable ??= _all.ToLookup(t => t.Table))[table];
+
+    /// <param name="along">Schemas that are copied under their own names, and so are no live ones.</param>
+    public async Task FindAsync(TableReader backup, IEnumerable<string> along)
     {
         var listed = await backup.RunAsync("SHOW SCHEMAS");
-        var schemas = listed.Select(row => row.Text("Database")).Where(UserSchemas.Include).ToList();
+        var schemas = listed.Select(row => row.Text("Database")).Where(UserSchemas.Include).Except(along).ToList();
         var objects = await backup.UseAsync(c => Catalog.ObjectsAsync(c, order.Schema, null));
 
         // A view that uses only its own schema is printed without that name.
@@ -36,7 +39,7 @@ internal sealed class RestoredTriggers(SchemaOrder order)
         }
 
         var found = await backup.UseAsync(c => Catalog.TriggersAsync(c, order.Schema, null));
-        var wanted = found.Where(f => order.Tables.IsEmpty || order.Tables.Contains(f.Table.Name));
+        var wanted = found.Where(f => order.Wants(f.Table.Name));
         foreach (var (trigger, table) in wanted)
         {
             var definition = (await backup.DefinitionAsync(trigger))!;
@@ -62,8 +65,7 @@ internal sealed class RestoredTriggers(SchemaOrder order)
         }
     }
 
-    /// <summary>Returns warnings, and the SQL that moves each table with triggers back. MySQL cannot move a trigger.</summary>
-    public IEnumerable<string> Notes(RestoredDefiners definers)
+    public IEnumerable<string> Warnings()
     {
         foreach (var name in order.Tables.IsEmpty ? _reaching : [])
         {
@@ -76,29 +78,9 @@ internal sealed class RestoredTriggers(SchemaOrder order)
             yield return $"warning: the trigger {Quoted.Of(trigger.Name)} was left out,"
                 + " because it could change a live schema";
         }
-
-        foreach (var table in _all.GroupBy(t => t.Table))
-        {
-            var from = Sql.Name(order.As);
-            var name = Sql.Name(table.Key);
-            var restored = table.Where(trigger => trigger.IsRestored);
-            yield return string.Join('\n', (string[])
-            [
-                $"-- Moves {Quoted.Of(table.Key)} back with its triggers,"
-                    + " after the live table was dropped:",
-                $"USE {Sql.Name(order.Schema)};",
-                .. restored.Select(t => $"DROP TRIGGER {from}.{Sql.Name(t.Name)};"),
-                $"RENAME TABLE {from}.{name} TO {name};",
-                .. table.Select(t => Creation(t.Definition, definers.For(t.Definition))),
-                "SET NAMES utf8mb4, sql_mode = DEFAULT, time_zone = DEFAULT;",
-            ]);
-        }
     }
 
-    private static string Creation(Definition trigger, CodeDefiner? definer) =>
-        $"{trigger.Session};\nDELIMITER ;;\n{trigger.WithDefiner(definer?.Account).Create}\n;;\nDELIMITER ;";
-
-    private sealed record Trigger(Definition Definition, string Table, bool IsRestored)
+    public sealed record Trigger(Definition Definition, string Table, bool IsRestored)
     {
         public string Name => Definition.What.Name;
     }

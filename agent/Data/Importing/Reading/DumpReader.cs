@@ -33,6 +33,9 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
     private bool _hasEnded;
     private bool _hasWindowsLines;
 
+    /// <summary>What messages call the file.</summary>
+    public string Kind { get; init; } = "dump";
+
     public Place Place => new(file.Name, _line);
 
     private Span<byte> Rest => _buffer.AsSpan(_start, _end - _start);
@@ -139,7 +142,7 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
                 < 0 => throw CutOff($"this statement has no '{Encoding.Latin1.GetString(_delimiter)}' at its end"),
                 0 => throw new ImportException(
                     Place,
-                    "this is not SQL, or it is damaged: it has a zero byte; pass an intact dump"),
+                    $"this is not SQL, or it is damaged: it has a zero byte; pass an intact {Kind}"),
                 '\'' or '"' or '`' => QuoteEnd(at, dialect, hasPairs),
                 '#' => Find(at, "\n"u8),
                 '-' when At(at + 1) == '-' && At(at + 2) <= ' ' => Find(at, "\n"u8),
@@ -276,7 +279,7 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
     }
 
     private ImportException CutOff(string why) =>
-        new(Place, $"the dump is cut off: {why}; copy or make it again, or complete it");
+        new(Place, $"the {Kind} is cut off: {why}; copy or make it again, or complete it");
 
     private ImportException TooLong() => new(
         Place,

@@ -27,10 +27,12 @@ public static class DefinitionWriter
         return server.RunAsync($"DROP {what.Kind} IF EXISTS {name}");
     }
 
-    public static async Task CreateAllAsync(this TableReader server, IEnumerable<Definition> all)
+    /// <param name="present">These were created by an earlier attempt, and are only read back.</param>
+    public static async Task CreateAllAsync(
+        this TableReader server, IEnumerable<Definition> all, IReadOnlySet<SchemaObject>? present = null)
     {
         var ordered = all.OrderBy(definition => Array.IndexOf(Order, definition.What.Kind)).ToList();
-        await CreateInRoundsAsync(server, ordered);
+        await CreateInRoundsAsync(server, ordered.FindAll(definition => present?.Contains(definition.What) != true));
 
         // An event may expire at once, and MySQL rewrites a view's text. Comparisons of both servers cover them.
         var checkable = ordered.Where(definition => definition.What.Kind is not ("schema" or "event" or "view"));

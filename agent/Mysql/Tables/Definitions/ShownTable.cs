@@ -88,8 +88,15 @@ public sealed class ShownTable
     }
 
     /// <summary>Removes the foreign keys to other schemas from <see cref="Tokens"/>, and returns their clauses.</summary>
-    public List<string> RemoveOutsideKeys() =>
-        Remove(_items.FindAll(item => _t[item.From + 2] == "FOREIGN" && _t[_t.Find("REFERENCES", item.From) + 2] == "."));
+    /// <param name="except">Keys to these schemas stay.</param>
+    public List<string> RemoveOutsideKeys(params IReadOnlyList<string> except) => Remove(
+    [
+        .. from item in _items
+           where _t[item.From + 2] == "FOREIGN"
+           let parent = _t.Find("REFERENCES", item.From) + 1
+           where _t[parent + 1] == "." && !except.Contains(_t.Name(parent))
+           select item,
+    ]);
 
     /// <summary>The same for the indexes that depend on the time zone.</summary>
     public List<string> RemoveIndexesByZone() => Remove(ZonedIndexes());

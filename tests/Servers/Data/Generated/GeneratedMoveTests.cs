@@ -180,8 +180,9 @@ public sealed class GeneratedMoveTests(MysqldTemplate template, ITestOutputHelpe
         {
             foreach (var name in _schemas.Select(schema => schema.Name))
             {
-                var restore = new SchemaRestore(new SchemaOrder(name, [], $"{name}_back"), Application, progress);
-                await NoteFailureAsync($"restore-schema {name}", () => restore.RunAsync(restored, within));
+                var restore = new SchemaRestore(
+                    new SchemaOrder(name, [], $"{name}_back"), _ => Task.FromResult<ServerAccess?>(Application), progress);
+                await NoteFailureAsync($"restore-schema {name}", () => restore.RunAsync(restored, "data", within));
             }
         }, progress, within);
         await JudgeAsync("restore-schema", _leader.Node, "_back");

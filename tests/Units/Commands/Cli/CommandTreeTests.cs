@@ -22,7 +22,7 @@ public sealed class CommandTreeTests
 
     /// <summary>The command drives this work itself, so it cannot return earlier.</summary>
     private static readonly string[] DoLongWork =
-        ["import", "restore", "restore-schema", "undo", "compare", "drill", "install", "promote", "backup retire"];
+        ["import", "restore", "restore-schema", "staging-copy", "undo", "compare", "drill", "install", "promote", "backup retire"];
 
     /// <summary>Commands that only read or are done at once, and groups of such commands.</summary>
     private static readonly string[] StartNoLongWork =

@@ -211,6 +211,7 @@ public sealed class StandbyCommandTests : IDisposable
     [InlineData("import -")]
     [InlineData("undo " + Server + ":5 --apply")]
     [InlineData("restore-schema shop --temp /nowhere/restore --mysqld /dev/null")]
+    [InlineData("staging-copy shop --temp /nowhere/restore --mysqld /dev/null")]
     [InlineData("drill --yes")]
     [InlineData("election install")]
     [InlineData("election reelect billing")]

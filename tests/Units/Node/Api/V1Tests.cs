@@ -17,7 +17,7 @@ public sealed class V1Tests
     private static readonly string[] CliOnly =
     [
         "install", "agent", "guard", "proxy", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
-        "restore", "restore-schema", "adopt-check", // used before an agent runs
+        "restore", "restore-schema", "staging-copy", "adopt-check", // used before an agent runs
         "stack", // several requests for each step of the cloud stack
         "import", // reads a local file, and writes through SQL
         "undo", // reads the bucket, and writes through SQL

@@ -39,6 +39,12 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         var plan = await server.PlanAsync("latest");
         _ = await server.DoAsync("DROP DATABASE `shöp`");
 
+        // A dry run makes this check too.
+        var mysqld = MysqldOnThisMachine.Mysqld;
+        await RestoreRun.RequireServerAsync(plan, mysqld, TestNode.Within(60));
+        var newer = plan with { Copy = plan.Copy with { Copy = plan.Copy.Copy with { Server = "99.1.0" } } };
+        _ = await Assert.ThrowsAsync<RestoreRefusedException>(() => RestoreRun.RequireServerAsync(newer, mysqld, TestNode.Within(60)));
+
         var notes = new List<string>();
         Assert.Equal(2, await RestoreAsync(server, plan, new SchemaOrder("shöp", [], "shöp_restored"), notes));
         _ = await server.DoAsync("DELETE FROM live.users");
@@ -64,7 +70,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
             "SELECT CONSTRAINT_SCHEMA AS v FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE UNIQUE_CONSTRAINT_SCHEMA = 'live'";
         Assert.Equal(["tied"], await ReadAsync(server, keysToLive));
         Assert.Equal(["1"], await ReadAsync(server, "SELECT id AS v FROM tied.customers"));
-        Assert.Empty(tiedNotes);
+        Assert.StartsWith("-- Moves ‹customers› back.", Assert.Single(tiedNotes), StringComparison.Ordinal);
 
         // A single restored table can be renamed back into its original schema.
         Assert.Equal(1, await RestoreAsync(server, plan, new SchemaOrder("shöp", ["or`ders"], "one")));
@@ -154,11 +160,11 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         var rights = string.Join("; ", Rights.Application("restorer"));
         await server.Node.AgentDoesAsync($"CREATE USER IF NOT EXISTS restorer IDENTIFIED BY 'r'; {rights}");
         var cluster = ServerAccess.At(server.Node.Options.Host, server.Node.Options.Port, new MysqlAccount("restorer", "r"));
-        var restore = new SchemaRestore(order, cluster, new Progress<RestoreProgress>());
-        await restore.RequireFreeAsync(within);
+        var restore = new SchemaRestore(order, _ => Task.FromResult<ServerAccess?>(cluster), new Progress<RestoreProgress>());
+        await restore.RequireFreeAsync(null, within);
         var (directory, tables) = (Path.Combine(server.Restored, "temporary"), 0);
         await new RestoreRun(new ArchiveReader(server.Vault()), MysqldOnThisMachine.Mysqld, directory).VisitAsync(
-            plan, async temporary => tables = await restore.RunAsync(temporary, within), new Progress<RestoreProgress>(), within);
+            plan, async temporary => tables = await restore.RunAsync(temporary, "data", within), new Progress<RestoreProgress>(), within);
         Assert.False(Directory.Exists(directory));
         notes?.AddRange(restore.Notes);
         return tables;
