@@ -43,7 +43,6 @@ internal static class StagingCopyCommand
     {
         var schemas = result.GetResult(Schemas)?.Tokens.Select(token => token.Value).Distinct().ToList() ?? [];
         BackupSource.Check(result, As, _ => schemas.Count > 1 ? "is one name for several schemas; leave it out, or copy one schema" : null);
-        BackupSource.Check(result, Script, path => File.Exists(path) ? null : "is no file; pass the file with the SQL");
         foreach (var error in schemas.SelectMany(schema => SchemaCopyRun.Against(schema, result.GetValue(As) ?? schema)))
         {
             result.AddError(error);

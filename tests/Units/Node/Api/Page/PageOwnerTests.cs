@@ -124,7 +124,8 @@ public sealed class PageOwnerTests(Chromium browser)
     [InlineData(3)]
     public async Task The_card_of_the_backups_lists_the_copies_and_begins_work_without_calling_it_done(int nodes)
     {
-        await using var api = await RunningApi.StartAsync(PageViews.Of(nodes, nodes) with { Backups = Healthy().Backups });
+        var view = PageViews.Of(nodes, nodes) with { Standalone = nodes == 1, Backups = Healthy().Backups };
+        await using var api = await RunningApi.StartAsync(view);
         api.Answer = api.Answer with { Reason = new Reason(ReasonCodes.BackupBegun, "it has begun") };
         await using var tab = await browser.OpenAsync();
         await tab.GoAsync(api.Address);
