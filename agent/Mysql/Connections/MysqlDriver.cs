@@ -34,7 +34,8 @@ public static class MysqlDriver
         return new MySqlConnection(text.ConnectionString) { RemoteCertificateValidationCallback = trust };
     }
 
-    internal static DbConnection To(ServerAccess access) => access.Remote is var (host, port)
+    /// <summary>A connection that is not yet open.</summary>
+    public static DbConnection To(ServerAccess access) => access.Remote is var (host, port)
         ? Remote(host, port, access.User, access.Password, access.Trust)
         : Local(access.Socket, access.User, access.Password);
 

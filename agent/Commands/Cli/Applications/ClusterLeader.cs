@@ -9,10 +9,16 @@ namespace MySqlHa.Cli;
 internal sealed class ClusterLeader(ClusterClient members, MysqlAccount login) : IDisposable
 {
     /// <summary>Throws <see cref="ClientException"/> if the cluster takes no writes, or no account or CA is known.</summary>
-    public static async Task<ClusterLeader> OpenAsync(
-        ParseResult parse, ClusterClient client, ClusterView view, CancellationToken cancellation)
+    public static Task<ClusterLeader> OpenAsync(ParseResult parse, ClusterClient client, ClusterView view, CancellationToken cancellation)
     {
         PrimaryOnly.Require(view, parse.CommandResult.Command.Name);
+        return ForReadingAsync(parse, client, view, cancellation);
+    }
+
+    /// <summary>The same, also for a standby.</summary>
+    public static async Task<ClusterLeader> ForReadingAsync(
+        ParseResult parse, ClusterClient client, ClusterView view, CancellationToken cancellation)
+    {
         var account = ElectionAccount.Of(parse, ViewText.RequiredLeader(view), ElectionAccount.Application);
         _ = await client.AuthorityAsync(cancellation); // without one, the search for a leader would go on in vain
         return new ClusterLeader(client.WithMembers(view), new MysqlAccount(account.User, account.Password));

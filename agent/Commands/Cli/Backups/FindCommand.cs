@@ -4,6 +4,7 @@ using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Binlogs;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
@@ -24,7 +25,8 @@ internal static class FindCommand
     public static Command BuildForSandbox() => Bare().Client(RunAsync);
 
     /// <summary>Prints the transactions of the chosen time.</summary>
-    internal static async Task ListAsync(ParseResult parse, BackupVault vault, ConnectToLeader connect, CancellationToken cancellation)
+    /// <param name="leader">It has the names of the columns; null: it cannot be reached.</param>
+    internal static async Task ListAsync(ParseResult parse, BackupVault vault, DbConnection? leader, CancellationToken cancellation)
     {
         var output = parse.InvocationConfiguration.Output;
         var error = parse.InvocationConfiguration.Error;
@@ -38,7 +40,6 @@ internal static class FindCommand
         var age = (DateTimeOffset.UtcNow - to).TotalSeconds;
         await Task.Delay(TimeSpan.FromSeconds(Math.Clamp(1.5 - age, 0, 1.5)), cancellation);
         var archive = new ArchivedTransactions(new ArchiveReader(vault), note => error.WriteLine($"note: {PlainText.OneLine(note)}"));
-        await using var leader = await connect(cancellation);
         if (leader is null && !filter.Columns.IsEmpty)
         {
             throw new RestoreRefusedException("--column needs the leader of this cluster for the names; pass --address, or leave it out");
@@ -103,7 +104,8 @@ internal static class FindCommand
             var isSandbox = !BackupSource.IsUsedBy(parse.CommandResult.Command);
             var view = isSandbox ? await client.ViewAsync(cancellation) : null;
             await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
-            await ListAsync(parse, source.Vault, _ => TryConnectAsync(source.Vault.Cluster), cancellation);
+            await using var leader = await TryConnectAsync(source.Vault.Cluster);
+            await ListAsync(parse, source.Vault, leader, cancellation);
         }
 
         async Task<DbConnection?> TryConnectAsync(string cluster)
@@ -113,7 +115,10 @@ internal static class FindCommand
             try
             {
                 var view = await client.ViewAsync(limit.Token);
-                return view.ClusterId == cluster ? await UndoCommand.ConnectAsync(parse, client, view, limit.Token) : null;
+                using var leader = view.ClusterId == cluster ? await ClusterLeader.ForReadingAsync(parse, client, view, limit.Token) : null;
+                var connection = leader is not null && await leader.FindAsync(limit.Token) is { } access ? MysqlDriver.To(access) : null;
+                await (connection?.OpenAsync(limit.Token) ?? Task.CompletedTask);
+                return connection;
             }
             catch (Exception e) when (e is ClientException or DbException or OperationCanceledException)
             {

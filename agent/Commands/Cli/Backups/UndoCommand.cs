@@ -1,9 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Data.Common;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
-using MySqlHa.Connections;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
@@ -73,18 +71,6 @@ internal static class UndoCommand
         from word in (string[])[given.Option.Name, token.Value]
         select word;
 
-    /// <summary>Opens a connection to the leader of this view. Throws <see cref="ClientException"/> if it has none.</summary>
-    public static async Task<DbConnection> ConnectAsync(
-        ParseResult parse, ClusterClient client, ClusterView view, CancellationToken cancellation)
-    {
-        var leader = ViewText.RequiredLeader(view);
-        var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
-        var connection = MysqlDriver.Remote(
-            leader.Address.Host, leader.Address.MysqlPort, account.User, account.Password, await client.TrustAsync([leader], cancellation));
-        await MysqlDriver.OpenAsync(connection);
-        return connection;
-    }
-
     private static Command Bare()
     {
         var command = new Command("undo", "Prints the SQL that reverses the rows of transactions, or runs it") { Gtids };
@@ -146,23 +132,8 @@ internal static class UndoCommand
             PrimaryOnly.Require(view, "undo --apply");
         }
 
-        _ = ViewText.RequiredLeader(view);
         await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
-        var isFirst = true;
-        await run.ReverseAsync(source.Vault, ConnectAgainAsync, order);
-
-        async Task<DbConnection?> ConnectAgainAsync(CancellationToken token)
-        {
-            var mayFail = !isFirst;
-            isFirst = false;
-            try
-            {
-                return await ConnectAsync(parse, client, mayFail ? await client.ViewAsync(token) : view, token);
-            }
-            catch (ClientException) when (mayFail)
-            {
-                return null;
-            }
-        }
+        using var leader = await ClusterLeader.ForReadingAsync(parse, client, view, cancellation);
+        await run.ReverseAsync(source.Vault, leader.FindAsync, order);
     }
 }

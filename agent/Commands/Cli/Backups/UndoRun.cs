@@ -2,6 +2,7 @@ using System.CommandLine;
 using MySqlHa.Administration;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
+using MySqlHa.Connections;
 using MySqlHa.Model;
 using static System.FormattableString;
 
@@ -43,11 +44,11 @@ internal sealed class UndoRun(ParseResult parse, CancellationToken cancellation)
         }
     }
 
-    public async Task ReverseAsync(BackupVault vault, ConnectToLeader connect, UndoOrder order)
+    public async Task ReverseAsync(BackupVault vault, FindLeader find, UndoOrder order)
     {
         try
         {
-            await using var undo = await Undo.PrepareAsync(vault, connect, order, cancellation);
+            await using var undo = await Undo.PrepareAsync(vault, find, order, cancellation);
             Show(undo.Plan);
             await (parse.GetValue(UndoCommand.Apply) ? ApplyAsync(undo, order) : PrintScriptAsync(undo));
         }

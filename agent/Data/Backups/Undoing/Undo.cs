@@ -1,13 +1,9 @@
 using System.Data.Common;
-using System.Diagnostics;
 using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
-
-/// <summary>Returns an open connection to the current leader; null: there is none now.</summary>
-public delegate Task<DbConnection?> ConnectToLeader(CancellationToken cancellation);
 
 /// <summary>Reverses the rows of archived transactions on the leader, the newest change first.</summary>
 public sealed class Undo : IAsyncDisposable
@@ -21,18 +17,15 @@ public sealed class Undo : IAsyncDisposable
     private const int SchemaDenied = 1044;
     private const int ReadOnly = 1290;
 
-    /// <summary>For how long batches wait for a leader.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-
     private readonly UndoOrder _order;
-    private readonly ConnectToLeader _connect;
+    private readonly FindLeader _find;
     private readonly UndoScan _scan;
     private DbConnection? _leader;
     private long _packetLimit;
     private bool _isCommitUnknown;
 
-    private Undo(BackupVault vault, ConnectToLeader connect, UndoOrder order) =>
-        (_order, _connect, _scan) = (order, connect, new UndoScan(vault, order));
+    private Undo(BackupVault vault, FindLeader find, UndoOrder order) =>
+        (_order, _find, _scan) = (order, find, new UndoScan(vault, order));
 
     public UndoPlan Plan { get; private set; } = null!;
 
@@ -48,16 +41,13 @@ public sealed class Undo : IAsyncDisposable
     private DbConnection Leader => _leader!;
 
     /// <summary>Writes nothing. Throws <see cref="NotReversibleException"/> and <see cref="RestoreRefusedException"/>.</summary>
-    public static async Task<Undo> PrepareAsync(BackupVault vault, ConnectToLeader connect, UndoOrder order, CancellationToken cancellation)
+    public static async Task<Undo> PrepareAsync(BackupVault vault, FindLeader find, UndoOrder order, CancellationToken cancellation)
     {
-        var undo = new Undo(vault, connect, order);
+        var undo = new Undo(vault, find, order);
         try
         {
-            if (!await undo.ConnectAsync(cancellation))
-            {
-                throw new RestoreFailedException("the cluster has no leader; check 'mysqlha status', and run the command again");
-            }
-
+            await undo.ConnectAsync(await find(cancellation)
+                ?? throw new RestoreFailedException("the cluster has no leader; check 'mysqlha status', and run the command again"));
             await undo.ExplainedAsync(() => undo.PlanAsync(cancellation));
             return undo;
         }
@@ -91,7 +81,7 @@ public sealed class Undo : IAsyncDisposable
             catch (DbException e) when (HasLostLeader(e) && _order.Batch is not null)
             {
                 // A batch that has lost two leaders may be the cause.
-                if (++losses == 2 || !await ReconnectAsync(cancellation))
+                if (++losses == 2 || !await _find.ReachAsync(LeaderSearch.Patience, IsWritableAsync, cancellation))
                 {
                     throw;
                 }
@@ -259,39 +249,27 @@ public sealed class Undo : IAsyncDisposable
         }
     }
 
-    private async Task<bool> ConnectAsync(CancellationToken cancellation)
+    private async Task ConnectAsync(ServerAccess access)
     {
         await CloseAsync();
-        _leader = await _connect(cancellation);
-        if (_leader is not null)
-        {
-            await Leader.ExecuteAsync($"{TableReader.Settings}, transaction_isolation = 'REPEATABLE-READ'; {Settings}");
-            _packetLimit = (await Leader.RowAsync("SELECT @@max_allowed_packet AS n")).Number("n");
-        }
-
-        return _leader is not null;
+        _leader = MysqlDriver.To(access);
+        await MysqlDriver.OpenAsync(Leader);
+        await Leader.ExecuteAsync($"{TableReader.Settings}, transaction_isolation = 'REPEATABLE-READ'; {Settings}");
+        _packetLimit = (await Leader.RowAsync("SELECT @@max_allowed_packet AS n")).Number("n");
     }
 
-    /// <summary>False: no server has become writable in time.</summary>
-    private async Task<bool> ReconnectAsync(CancellationToken cancellation)
+    private async Task<bool> IsWritableAsync(ServerAccess access)
     {
-        for (var since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since) < Patience;)
+        try
         {
-            await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
-            try
-            {
-                if (await ConnectAsync(cancellation) && !(await Leader.RowAsync("SELECT @@read_only AS closed")).Flag("closed"))
-                {
-                    return true;
-                }
-            }
-            catch (DbException)
-            {
-                // The former leader is gone, or the next one lets no client in yet.
-            }
+            await ConnectAsync(access);
+            return !(await Leader.RowAsync("SELECT @@read_only AS closed")).Flag("closed");
         }
-
-        return false;
+        catch (DbException)
+        {
+            // The former leader is gone, or the next one lets no client in yet.
+            return false;
+        }
     }
 
     private async Task CloseAsync()

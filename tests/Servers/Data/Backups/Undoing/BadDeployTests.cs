@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Text.Json.Nodes;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
@@ -126,22 +125,15 @@ public sealed class BadDeployTests(MysqldTemplate template) : IClassFixture<Mysq
         }
 
         Assert.Equal("250 250", await HeapAsync());
-        var sessions = new List<string>();
-        await using var second = await _server.PrepareAsync(order, ConnectAsync);
+        var ended = 0;
+        await using var second = await _server.PrepareAsync(order);
         Assert.Equal((750, 250), (second.Plan.Rows, second.Plan.Undone));
         await using var killer = await _server.Node.AgentAsync();
-        second.AfterBatch = () => _ = killer.QueryAll($"KILL {sessions[^1]}");
+        second.AfterBatch = () => ended += UndoCalls.EndSessions(killer);
         await _server.WhileArchivingAsync(second.ApplyAsync(default));
-        Assert.Equal(("1000 1000", 750, 3), (await HeapAsync(), second.Reversed, sessions.Count));
+        Assert.Equal(("1000 1000", 750, 2), (await HeapAsync(), second.Reversed, ended));
 
         Task<string> HeapAsync() => _server.Node.ClientReadsAsync("CONCAT(COUNT(*), ' ', COUNT(DISTINCT id)) FROM s.heap");
-
-        async Task<DbConnection?> ConnectAsync(CancellationToken cancellation)
-        {
-            var client = await _server.Node.ClientAsync();
-            sessions.Add((await client.RowAsync("SELECT CONNECTION_ID()")).First);
-            return client;
-        }
     }
 
     private async Task ValuesAreHiddenAsync()

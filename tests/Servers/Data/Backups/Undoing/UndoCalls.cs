@@ -3,7 +3,9 @@ using System.Data.Common;
 using System.Text.Json.Nodes;
 using MySqlHa.Backups;
 using MySqlHa.Cli;
+using MySqlHa.Connections;
 using MySqlHa.Model;
+using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Servers.Backups.Restoring;
 using Xunit;
 
@@ -12,9 +14,9 @@ namespace MySqlHa.Tests.Servers.Backups.Undoing;
 /// <summary>Runs 'undo' and 'backup find' on a server that archives its log meanwhile.</summary>
 internal static class UndoCalls
 {
-    public static async Task<Undo> PrepareAsync(this ArchivedServer server, UndoOrder order, ConnectToLeader? connect = null)
+    public static async Task<Undo> PrepareAsync(this ArchivedServer server, UndoOrder order)
     {
-        var preparing = Undo.PrepareAsync(server.Vault(), connect ?? server.ConnectAsync, order, default);
+        var preparing = Undo.PrepareAsync(server.Vault(), server.Finder(), order, default);
         await server.WhileArchivingAsync(preparing);
         return await preparing;
     }
@@ -41,7 +43,7 @@ internal static class UndoCalls
         var parse = Parse(UndoCommand.Build(), words);
         var run = new UndoRun(parse, default);
         var code = await run.ReportAsync(() =>
-            server.WhileArchivingAsync(run.ReverseAsync(server.Vault(), server.ConnectAsync, UndoCommand.OrderOf(parse))));
+            server.WhileArchivingAsync(run.ReverseAsync(server.Vault(), server.Finder(), UndoCommand.OrderOf(parse))));
         Assert.True(exit == code, $"exit code {code}: {parse.InvocationConfiguration.Error}");
         return $"{parse.InvocationConfiguration.Output}";
     }
@@ -57,13 +59,21 @@ internal static class UndoCalls
     public static async Task<string[]> FindAsync(this ArchivedServer server, bool hasLeader, params string[] words)
     {
         var parse = Parse(FindCommand.Build(), words);
-        ConnectToLeader connect = hasLeader ? server.ConnectAsync : _ => Task.FromResult<DbConnection?>(null);
-        await FindCommand.ListAsync(parse, server.Vault(), connect, default);
+        await using var leader = hasLeader ? await server.Node.ClientAsync() : null;
+        await FindCommand.ListAsync(parse, server.Vault(), leader, default);
         return [.. $"{parse.InvocationConfiguration.Output}".TrimEnd().Split('\n').Select(line => line.Split("  ")[^1])];
     }
 
-    private static async Task<DbConnection?> ConnectAsync(this ArchivedServer server, CancellationToken cancellation) =>
-        await server.Node.ClientAsync().WaitAsync(cancellation);
+    /// <summary>Ends the sessions of the application's account, as a change of leader does. Returns how many there were.</summary>
+    public static int EndSessions(DbConnection agent)
+    {
+        var user = Sql.Quoted(MysqldTemplate.Accounts.Application!.User);
+        var sessions = agent.QueryAll($"SELECT ID FROM information_schema.PROCESSLIST WHERE USER = {user}")[0];
+        return sessions.Count(session => agent.QueryAll($"KILL {session.First}").Length > 0);
+    }
+
+    private static FindLeader Finder(this ArchivedServer server) => _ => Task.FromResult<ServerAccess?>(
+        ServerAccess.At(server.Node.Options.Host, server.Node.Options.Port, MysqldTemplate.Accounts.Application!));
 
     private static ParseResult Parse(Command command, string[] words)
     {

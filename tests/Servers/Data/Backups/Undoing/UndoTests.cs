@@ -211,10 +211,10 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         var refused = await ReportAsync(ExitCodes.Refused, "refused", "--apply", "--yes");
         _ = Assert.Single(refused["changedSince"]!.AsArray());
 
-        var ended = await server.Node.ClientAsync();
-        await using (var undo = await server.PrepareAsync(new(gtid), _ => Task.FromResult<DbConnection?>(ended)))
+        await using (var undo = await server.PrepareAsync(new(gtid)))
         {
-            await server.Node.AgentDoesAsync($"KILL {(await ended.RowAsync("SELECT CONNECTION_ID()")).First}");
+            await using var agent = await server.Node.AgentAsync();
+            _ = UndoCalls.EndSessions(agent);
             var failure = await Assert.ThrowsAsync<RestoreFailedException>(() => undo.ApplyAsync(default));
             Assert.Matches("^the connection to the leader ended, as after a change of leader .* run the command again$", failure.Message);
         }
