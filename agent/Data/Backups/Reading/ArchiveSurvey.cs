@@ -112,6 +112,12 @@ internal sealed class ArchiveSurvey
         var copies = Usable.TakeLast(RestorableStatus.Most).Select(one => new RestorableCopy(one.Id, one.Copy.Ended));
         var periods = Periods();
         var isOpen = !periods.IsEmpty && periods[^1].Until >= Archive.Log[^1].Head.Until;
+        if (!isOpen && !NeedsCopy && Usable is [.., { Copy.Ended: var ended }])
+        {
+            // A survey follows each copy at once, before the log has reached the copy's end.
+            (periods, isOpen) = (periods.Add(new RestorablePeriod(ended, ended)), true);
+        }
+
         return new RestorableStatus(time, [.. periods.TakeLast(RestorableStatus.Most)], isOpen, [.. copies], Usable.Count);
     }
 

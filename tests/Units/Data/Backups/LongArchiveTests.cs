@@ -1,4 +1,5 @@
 using MySqlHa.Backups;
+using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Backups;
 using Xunit;
 
@@ -85,6 +86,9 @@ public sealed class LongArchiveTests
 
         Assert.Equal([LongArchive.At(4999).Committed, LongArchive.At(7 * Day).Committed], listed.Periods().Select(p => p.Until));
         Assert.Equal((false, false), (listed.IsComplete, listed.NeedsCopy));
+        var shown = listed.StatusAt(DateTimeOffset.UnixEpoch);
+        Assert.Equal(listed.Periods(), shown.Periods);
+        Assert.Equal((true, RestorableStatus.Most, listed.Usable[^1].Id), (shown.IsOpen, shown.Copies.Count, shown.Copies[^1].Id));
     }
 
     [Fact]
