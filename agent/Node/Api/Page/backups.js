@@ -35,7 +35,8 @@ function periodLines(view) {
   return periods.map(({ from, until }, index) => {
     const end = Math.max(Date.parse(until), grows && index === periods.length - 1 ? Date.parse(archivedUntil) : 0);
     const start = Math.min(end, Math.ceil(Date.parse(from) / 1000) * 1000);
-    return `Every moment from ${moment(new Date(start))} to ${moment(new Date(end))} can be restored.`;
+    const [first, last] = [new Date(start), new Date(end)], today = isToday(last) && !isToday(first) ? " today" : "";
+    return `Every moment from ${moment(first)} to ${moment(last)}${today} can be restored.`;
   }).reverse();
 }
 
