@@ -35,7 +35,7 @@ public sealed record BackgroundJob(string Name, string Purpose, Func<TimeSpan> P
     /// <summary>Each release ends a pause early.</summary>
     public SemaphoreSlim? Wake { get; init; }
 
-    /// <summary>A round lasts for as long as there is work, so one that goes on ends the job's problem. Only its end is a success.</summary>
+    /// <summary>A round lasts as long as there is work, so one that goes on ends the job's problem. Only its end is a success.</summary>
     public bool HasLongRounds { get; init; }
 
     /// <summary>Gets the problem of a job that keeps failing, and an empty text at its end. Null: it is the problem job-fails.</summary>
