@@ -70,6 +70,7 @@ public sealed partial class MySqlClusterArgs
         (StackKeys.BackupRegion, BackupRegion),
         (StackKeys.RestoreFrom, RestoreFrom),
         (StackKeys.RestoreTo, RestoreTo),
+        (StackKeys.RestoreAsStoredAt, RestoreAsStoredAt),
         (StackKeys.RestoreKey, RestoreKey),
         (StackKeys.RestorePreparedXa, RestorePreparedXa),
         (StackKeys.LinkFrom, LinkFrom),

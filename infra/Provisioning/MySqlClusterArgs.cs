@@ -231,11 +231,15 @@ public sealed partial class MySqlClusterArgs : ResourceArgs
     public Input<string>? RestoreFrom { get; set; }
 
     /// <summary>
-    /// The moment that is restored: <c>latest</c>, a time like <c>2026-03-08T14:20:00Z</c>, a transaction or a base copy. Default:
+    /// The moment that is restored: <c>latest</c>, a time like <c>2026-03-08T14:20:00Z</c>, a transaction or a base copy's id. Default:
     /// <c>latest</c>.
     /// </summary>
     [Input("restoreTo")]
     public Input<string>? RestoreTo { get; set; }
+
+    /// <summary>A time like <c>2026-03-08T14:20:00Z</c>. Default: the bucket as it is.</summary>
+    [Input("restoreAsStoredAt")]
+    public Input<string>? RestoreAsStoredAt { get; set; }
 
     /// <summary>Secret. Needed with <c>restoreFrom</c>: the text of the other cluster's backup key.</summary>
     [Input("restoreKey")]

@@ -12,9 +12,6 @@ namespace MySqlHa.Infra.Components;
 /// </summary>
 internal sealed class OwnBackups : ComponentResource
 {
-    /// <summary>Days for which a deleted object can be recovered.</summary>
-    private const int Recoverable = 14;
-
     private readonly ClusterPlan _plan;
     private readonly string _name;
     private readonly Aws.S3.Bucket _bucket;
@@ -155,7 +152,7 @@ internal sealed class OwnBackups : ComponentResource
             Region = Region,
             Policy = _bucket.Arn.Apply(arn => BackupRights.OfBucket(arn, _plan.Settings.Existing.InstanceRole)),
         }, Retained(after: closed));
-        yield return new Aws.S3.BucketLifecycleConfiguration(Name("cleaning"), new Aws.S3.BucketLifecycleConfigurationArgs
+        var cleaning = new Aws.S3.BucketLifecycleConfiguration(Name("cleaning"), new Aws.S3.BucketLifecycleConfigurationArgs
         {
             Bucket = _bucket.Id,
             Region = Region,
@@ -169,13 +166,39 @@ internal sealed class OwnBackups : ComponentResource
                     Filter = new Aws.S3.Inputs.BucketLifecycleConfigurationRuleFilterArgs { Prefix = "" },
                     Expiration = new Aws.S3.Inputs.BucketLifecycleConfigurationRuleExpirationArgs { ExpiredObjectDeleteMarker = true },
                     NoncurrentVersionExpiration =
-                        new Aws.S3.Inputs.BucketLifecycleConfigurationRuleNoncurrentVersionExpirationArgs { NoncurrentDays = Recoverable },
+                        new Aws.S3.Inputs.BucketLifecycleConfigurationRuleNoncurrentVersionExpirationArgs
+                        {
+                            NoncurrentDays = Backup.RecoverableDays,
+                        },
                     AbortIncompleteMultipartUpload =
                         new Aws.S3.Inputs.BucketLifecycleConfigurationRuleAbortIncompleteMultipartUploadArgs { DaysAfterInitiation = 7 },
                 },
             },
         }, Retained(after: versions));
+        yield return cleaning;
+        if (_plan.Settings.Backup?.LockDays is { } days)
+        {
+            yield return Lock(Name("lock"), days, cleaning);
+        }
     }
+
+    /// <summary>
+    /// A resource of its own, because the bucket's argument for locks would replace the bucket. It is not retained: its deletion ends the
+    /// locking of new objects, and existing locks stay.
+    /// </summary>
+    private Aws.S3.BucketObjectLockConfiguration Lock(string name, int days, Resource after) => new(
+        name,
+        new Aws.S3.BucketObjectLockConfigurationArgs
+        {
+            Bucket = _bucket.Id,
+            Region = Region,
+            Rule = new Aws.S3.Inputs.BucketObjectLockConfigurationRuleArgs
+            {
+                DefaultRetention =
+                    new Aws.S3.Inputs.BucketObjectLockConfigurationRuleDefaultRetentionArgs { Mode = "COMPLIANCE", Days = days },
+            },
+        },
+        new CustomResourceOptions { Parent = this, DependsOn = { after } });
 
     private IEnumerable<Resource> Rights()
     {

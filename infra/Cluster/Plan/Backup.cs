@@ -9,6 +9,12 @@ internal sealed record Backup(string Line, string? To, IReadOnlyDictionary<strin
     /// <summary>Placeholder for the stack's own bucket, whose name is known only after it is created.</summary>
     public const string OwnBucket = "s3://{bucket of this stack}";
 
+    /// <summary>Days for which the stack's bucket keeps an object that was deleted or overwritten.</summary>
+    public const int RecoverableDays = 14;
+
+    /// <summary>For how many days nobody can delete a new object; null: the bucket locks nothing.</summary>
+    public int? LockDays { get; init; }
+
     /// <summary>GiB of each node's volume for base copies and proofs; null: they are made on the data volume.</summary>
     public int? ScratchGb { get; init; }
 

@@ -15,12 +15,14 @@ internal static partial class BackupReader
     private const string Places = "new (a bucket that the stack creates), none, or an existing bucket, like s3://my-backups/mysql";
     private const string Scratch = "scratchGb";
     private const string Speed = "scratchSpeed";
+    private const string Lock = "lock";
     private const int LeastScratchGb = 10;
     private const string Allowed =
-        "use a mapping with the keys to, every, keep, keep-weekly, keep-monthly, rate, scratchGb, scratchSpeed, region, endpoint"
+        "use a mapping with the keys to, every, keep, keep-weekly, keep-monthly, lock, rate, scratchGb, scratchSpeed, region, endpoint"
         + " or credentials";
 
-    private static readonly string[] Known = ["to", "every", "keep", "keep-weekly", "keep-monthly", "rate", Scratch, Speed, .. OfBucket];
+    private static readonly string[] Known =
+        ["to", "every", "keep", "keep-weekly", "keep-monthly", Lock, "rate", Scratch, Speed, .. OfBucket];
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Keys that apply only to an existing bucket.</summary>
@@ -38,6 +40,7 @@ internal static partial class BackupReader
         }
 
         var scratch = ScratchOf(read, values);
+        var lockDays = LockDaysOf(read, values, settings);
         var bucketKeys = OfBucket.Where(values.ContainsKey).ToList();
         AddRegion(read, values);
         if (settings.Standby is { } standby)
@@ -66,7 +69,7 @@ internal static partial class BackupReader
                         "set backup.to to that bucket's address, or remove this key");
                 }
 
-                return settings with { Backup = Of(settings.Region, values, null, scratch) };
+                return settings with { Backup = Of(settings.Region, values, null, scratch) with { LockDays = lockDays } };
             case var to:
                 Check(read, to, values, settings.Existing.InstanceProfile);
                 return settings with { Backup = Of(settings.Region, values, to, scratch) };
@@ -86,6 +89,44 @@ internal static partial class BackupReader
         }
 
         values["region"] = region;
+    }
+
+    /// <summary>
+    /// The oldest copy that the retention needs is as old as both times together. Its lock then lasts as long as an old version would.
+    /// </summary>
+    private static int? LockDaysOf(ValueReader read, SortedDictionary<string, string> values, Settings settings)
+    {
+        const string Key = $"backup.{Lock}";
+        if (!values.Remove(Lock, out var text) || text == "false")
+        {
+            return null;
+        }
+
+        if (text != "true")
+        {
+            read.Refuse(Key, $"'{text}'", "use true or false");
+        }
+        else if (settings.Standby is not null || values.GetValueOrDefault("to", New) is not (New or None))
+        {
+            read.Refuse(Key, "applies only to the stack's own bucket", "remove it, and switch on Object Lock where the bucket is managed");
+        }
+
+        return DaysOf("keep", "7d", most: 400) + DaysOf("every", "1d", most: 30) + Backup.RecoverableDays;
+
+        // The agent checks these too, but only after the bucket has got a lock that nobody can shorten.
+        int DaysOf(string key, string standard, int most)
+        {
+            var given = values.GetValueOrDefault(key, standard);
+            var match = DurationPattern().Match(given);
+            var perDay = match.Groups["unit"].Value == "h" ? 24 : 1;
+            var days = match.Success ? (int.Parse(match.Groups["count"].Value, CultureInfo.InvariantCulture) + perDay - 1) / perDay : 0;
+            if (days < 1 || days > most)
+            {
+                read.Refuse($"{StackKeys.Backup}.{key}", $"'{given}'", $"with {Key}, use whole hours or days up to {most}d");
+            }
+
+            return days;
+        }
     }
 
     private static int? ScratchOf(ValueReader read, SortedDictionary<string, string> values)
@@ -146,6 +187,7 @@ internal static partial class BackupReader
             {
                 JsonValueKind.String => property.Value.GetString()!,
                 JsonValueKind.Number => property.Value.GetRawText(),
+                JsonValueKind.True or JsonValueKind.False when property.Name == Lock => property.Value.GetRawText(),
                 _ => null,
             };
             if (!Known.Contains(property.Name))
@@ -189,6 +231,9 @@ internal static partial class BackupReader
         all["to"] = to;
         return $"backup: {YamlLine.Of(JsonSerializer.Serialize(all, Plain))}";
     }
+
+    [GeneratedRegex(@"\A(?<count>[0-9]{1,6})(?<unit>[hd])\z")]
+    private static partial Regex DurationPattern();
 
     [GeneratedRegex(@"\As3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9._/-]*)?\z")]
     internal static partial Regex BucketPattern();

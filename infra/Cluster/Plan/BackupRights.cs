@@ -26,7 +26,7 @@ internal static class BackupRights
             {
                 ["Sid"] = "Restore",
                 ["Effect"] = "Allow",
-                ["Action"] = new JsonArray("s3:ListBucket", "s3:GetObject"),
+                ["Action"] = new JsonArray("s3:ListBucket", "s3:ListBucketVersions", "s3:GetObject", "s3:GetObjectVersion"),
                 ["Resource"] = new JsonArray(other, $"{other}/*"),
             },
         ];
@@ -86,8 +86,19 @@ internal static class BackupRights
         {
             ["Sid"] = "Use",
             ["Effect"] = "Allow",
-            ["Action"] = new JsonArray("s3:GetObject", "s3:PutObject", "s3:DeleteObject"),
+            ["Action"] = new JsonArray("s3:GetObject", "s3:GetObjectVersion", "s3:PutObject", "s3:DeleteObject"),
             ["Resource"] = $"{folder ?? bucket}/*",
+        },
+        new()
+        {
+            // Whatever else the role may do, a stolen machine cannot end old versions, change the bucket's rules, or choose a lock.
+            ["Sid"] = "KeepVersions",
+            ["Effect"] = "Deny",
+            ["Action"] = new JsonArray(
+                "s3:DeleteObjectVersion", "s3:PutBucket*", "s3:DeleteBucket*", "s3:PutLifecycleConfiguration",
+                "s3:PutEncryptionConfiguration", "s3:PutReplicationConfiguration", "s3:Replicate*",
+                "s3:PutObjectRetention", "s3:PutObjectLegalHold", "s3:BypassGovernanceRetention"),
+            ["Resource"] = new JsonArray(bucket, $"{bucket}/*"),
         },
     ];
 

@@ -9,10 +9,13 @@ namespace MySqlHa.Infra.Plan;
 internal sealed partial record Restore(string From, string To, string Key)
 {
     private static readonly string[] OwnKeys =
-        [StackKeys.RestoreFrom, StackKeys.RestoreTo, StackKeys.RestoreKey, StackKeys.RestorePreparedXa];
+        [StackKeys.RestoreFrom, StackKeys.RestoreTo, StackKeys.RestoreAsStoredAt, StackKeys.RestoreKey, StackKeys.RestorePreparedXa];
 
     /// <summary>As in 'mysqlha restore --prepared-xa'; null: the restore stops at such a transaction.</summary>
     public string? PreparedXa { get; init; }
+
+    /// <summary>As in 'mysqlha restore --as-stored-at'; null: the bucket is read as it is.</summary>
+    public string? AsStoredAt { get; init; }
 
     /// <summary>The bucket's name.</summary>
     public string Bucket => From["s3://".Length..].Split('/')[0];
@@ -25,6 +28,7 @@ internal sealed partial record Restore(string From, string To, string Key)
         var xa = read.Optional(
             StackKeys.RestorePreparedXa, XaPattern(),
             "commit or rollback, or a list like commit:6F31,rollback:6F32 with global ids in hex");
+        var storedAt = read.Optional(StackKeys.RestoreAsStoredAt, TimePattern(), "a time like 2026-03-08T14:20:00Z");
         var key = read.Raw(StackKeys.RestoreKey);
         if (key?.Contains("MYSQLHA-BACKUP-KEY-", StringComparison.Ordinal) == false)
         {
@@ -56,8 +60,11 @@ internal sealed partial record Restore(string From, string To, string Key)
                 StackKeys.RestoreFrom, $"'{from}'", "without backups of its own the cluster cannot read this bucket: set instanceProfile");
         }
 
-        return from.Length > 0 && key is not null ? new Restore(from, to, key) { PreparedXa = xa } : null;
+        return from.Length > 0 && key is not null ? new Restore(from, to, key) { PreparedXa = xa, AsStoredAt = storedAt } : null;
     }
+
+    [GeneratedRegex(@"\A\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?Z\z")]
+    private static partial Regex TimePattern();
 
     [GeneratedRegex(@"\A((commit|rollback)(:([0-9a-fA-F]{2})*)?(,(?!\z)|\z))+\z")]
     private static partial Regex XaPattern();

@@ -234,7 +234,7 @@ internal static class StackKeys
         + " stack creates a bucket), `none`, or an existing bucket like `s3://my-backups/mysql`, which needs an `instanceProfile` with"
         + " access. `scratchGb` gives each node a volume for base copies and restore tests, which otherwise need half of the data"
         + " volume; 0: none. `scratchSpeed: data` gives those volumes the `iops` and `throughput` of the data volumes, and `base` takes"
-        + " them back.")
+        + " them back. `lock: true` [locks](../aws/backups.md#lock-the-backups) the objects of the stack's bucket.")
     { DefaultRule = "`to: new`; a new stack gets a `scratchGb` of 90 % of `dataGb` plus 5" });
 
     public static TextKey BackupRegion { get; } = Backups.Add(new TextKey(
@@ -249,7 +249,14 @@ internal static class StackKeys
         + " that has data is not changed."));
 
     public static TextKey RestoreTo { get; } = FirstData.Add(new TextKey(
-        "restoreTo", "latest", "The moment that is restored: `latest`, a time like `2026-03-08T14:20:00Z`, a transaction or a base copy."));
+        "restoreTo", "latest",
+        "The moment that is restored: `latest`, a time like `2026-03-08T14:20:00Z`, a transaction or a base copy's id."));
+
+    public static TextKey RestoreAsStoredAt { get; } = FirstData.Add(new TextKey(
+        "restoreAsStoredAt", null,
+        "A time like `2026-03-08T14:20:00Z`. The bucket is read [as it was then](../aws/backups.md#after-a-break-in), before objects"
+        + " were deleted or overwritten.")
+    { DefaultRule = "the bucket as it is" });
 
     public static TextKey RestoreKey { get; } = FirstData.Add(new TextKey(
         "restoreKey", null, "Needed with `restoreFrom`: the text of the other cluster's backup key.")

@@ -121,6 +121,7 @@ internal static class Steps
                 ("TO", restore.To),
                 ("ZONE", plan.Settings.MysqlSettings.GetValueOrDefault("system_time_zone", "")),
                 ("XA", restore.PreparedXa ?? ""),
+                ("STORED_AT", restore.AsStoredAt ?? ""),
                 ("KEY", restore.Key),
             ]);
     }

@@ -23,8 +23,9 @@ public sealed class MainJobTests : IAsyncDisposable
         _ = await RunAsync(Cluster, "down");
         _ = await RunAsync(Cluster, "up", "--timing", "balanced");
         _ = await RunAsync(Cluster, "up", "--backup", backups); // also a running sandbox gets backups
-        _ = await TryAsync(Cluster, "backup", "now"); // refused if the first copy has begun by itself
-        await UntilAsync("a base copy exists", async () => (await BackupsAsync())?.GetProperty("copies").GetArrayLength() > 0);
+        _ = await RunAsync(Cluster, "backup", "now", "--queue", "--name", "empty", "--keep", "1y");
+        Assert.Contains(" as empty, until ", await RunAsync(Cluster, "backup", "list"), StringComparison.Ordinal);
+        Assert.Equal(Refused, (await TryAsync(Cluster, "backup", "now", "--name", "empty")).Exit);
         _ = await SqlAsync(Cluster, "leader", "CREATE DATABASE shop CHARSET utf8mb4");
         await WriteRoundAsync();
 

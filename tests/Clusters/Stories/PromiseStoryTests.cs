@@ -164,12 +164,17 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
         _ = await WriteAndArchiveAsync($"UPDATE {Site}.wp_users SET display_name = 'after the base copy'");
         _expected[Site] = await _job.ContentsAsync(Site);
         _ = await _job.RunAsync("down");
+        _ = await RepairCluster.CommandAsync(["restore", "--backups", Backups, "--dry-run", .. BucketOptions]);
+        var intact = await DeleteBackupsAsync();
 
         await using var node = new AgentNode(_folder, 64, []) { Zone = "Asia/Seoul" };
         node.Configure(NewMysqld, [], "timing: wan", "topology: standalone", "adopt: true");
         _ = Directory.CreateDirectory(node.Data);
         _ = await RepairCluster.CommandAsync(
-            ["restore", "--backups", Backups, "--to", "latest", "--mysqld", NewMysqld, "--data", node.MysqlDirectory, .. BucketOptions]);
+        [
+            "restore", "--backups", Backups, "--as-stored-at", RestorePoint.TextOf(intact), "--to", "latest", "--mysqld", NewMysqld,
+            "--data", node.MysqlDirectory, .. BucketOptions,
+        ]);
         node.Start();
         await node.UntilAsync("the restored node serves", async () => await node.ReadAsync("SELECT @@read_only") is ["0"], within: 300);
 
@@ -182,6 +187,15 @@ public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, I
         {
             Assert.Equal(contents, await SchemaContents.ReadAsync(connection, schema));
         }
+    }
+
+    /// <summary>Returns a time at which the bucket still had everything.</summary>
+    private async Task<DateTimeOffset> DeleteBackupsAsync()
+    {
+        var intact = await MinioServer.NextSecondAsync();
+        await using var storage = BackupAddress.Parse(Backups).Open(new S3Options(bucket.Address, null, CredentialsFile));
+        await Parallel.ForEachAsync(storage.ListAsync("", "", default), async (one, ending) => await storage.DeleteAsync(one.Name, ending));
+        return intact;
     }
 
     private async Task<int> WriteAndArchiveAsync(string sql)

@@ -49,6 +49,25 @@ public sealed class GateTests
         Assert.True(commands >= 12, $"{commands} commands were sent; not {string.Join(", ", known.Except(sent))}");
     }
 
+    /// <summary>An agent of 0.6.0 knows no names, so it would retire the copy.</summary>
+    [Theory]
+    [InlineData(MemberReport.NamedCopies - 1, true)]
+    [InlineData(MemberReport.NamedCopies, false)]
+    public void A_named_copy_is_refused_while_any_member_would_not_keep_it(int level, bool isRefused)
+    {
+        var script = new Script(3, seed: 1, mutation: null, verbose: false);
+        script.World.Wire = frame => frame is ReportFrame { Report: var report } && report.Node == script[2].Id
+            ? new ReportFrame(report with { Understands = level })
+            : frame;
+        script.Found();
+        script.For(3);
+
+        script.Ask(script[0], new BackupRequest(0, script[1].Id) { Name = "release-42" });
+
+        script.Until("it is answered", () => script[0].Answers.Count > 0, seconds: 40);
+        Assert.Equal(isRefused, script[0].Answers[^1].Reason.Text.Contains("first upgrade", StringComparison.Ordinal));
+    }
+
     private static IEnumerable<OperatorRequest> Everything(NodeId about)
     {
         var others = Specimen.Every(typeof(OperatorRequest), full: true, about: about).Select(r => (OperatorRequest)r.Value)

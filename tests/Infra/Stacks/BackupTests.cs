@@ -42,6 +42,9 @@ public sealed class BackupTests : IDisposable
     [InlineData("""{"scratchGb": "100G"}""", "backup.scratchGb '100G': use a whole number")]
     [InlineData("""{"scratchSpeed": 500}""", "backup.scratchSpeed '500': use data for the iops and throughput of the data volumes")]
     [InlineData("""{"scratch": "/tmp"}""", "backup.scratch is unknown")]
+    [InlineData("""{"lock": 30}""", "backup.lock '30': use true or false")]
+    [InlineData("""{"lock": true, "keep": "4000d"}""", "backup.keep '4000d': with backup.lock, use whole hours or days up to 400d")]
+    [InlineData("""{"lock": true, "to": "s3://shop"}""", "backup.lock applies only to the stack's own bucket")]
     public void A_wrong_value_is_refused(string value, string expected)
     {
         var refused = Assert.Throws<PlanException>(() => Good.Plan(("backup", value), ("instanceProfile", "backups")));
@@ -110,13 +113,32 @@ public sealed class BackupTests : IDisposable
     {
         var run = await StackRun.OfAsync();
         var statements = JsonElement.Parse(run.Named("backups-rights").Text("policy")!).GetProperty("Statement");
-        var rights = statements.EnumerateArray().Select(s => $"{s.GetProperty("Action")} {s.GetProperty("Resource")}");
+        var rights = statements.EnumerateArray().ToLookup(
+            s => s.GetProperty("Effect").GetString(), s => $"{s.GetProperty("Action")} {s.GetProperty("Resource")}");
         Assert.Equal(
             [
                 """["s3:ListBucket","s3:ListBucketVersions"] arn:aws:s3:::backups-bucket-id""",
-                """["s3:GetObject","s3:PutObject","s3:DeleteObject"] arn:aws:s3:::backups-bucket-id/*""",
+                """["s3:GetObject","s3:GetObjectVersion","s3:PutObject","s3:DeleteObject"] arn:aws:s3:::backups-bucket-id/*""",
             ],
-            rights);
+            rights["Allow"]);
+        Assert.Matches(@"""s3:DeleteObjectVersion"".*:backups-bucket-id/\*", Assert.Single(rights["Deny"]));
+    }
+
+    [Theory]
+    [InlineData("""{"lock": true}""", 22)]
+    [InlineData("""{"lock": "true", "keep": "30d", "every": "36h"}""", 46)]
+    [InlineData("""{"lock": false}""", null)]
+    public async Task A_lock_covers_the_oldest_needed_copy_for_14_days_and_changes_neither_bucket_nor_agents(string backup, int? days)
+    {
+        var plain = await StackRun.OfAsync();
+        var run = await StackRun.OfAsync(new Dictionary<string, string> { ["backup"] = backup });
+
+        var rules = run.Of("aws:s3/bucketObjectLockConfiguration:BucketObjectLockConfiguration")
+            .Select(one => JsonSerializer.SerializeToElement(one.Inputs["rule"]).GetProperty("defaultRetention"))
+            .Select(rule => $"{rule.GetProperty("mode")} {rule.GetProperty("days")}");
+        Assert.Equal(days is null ? [] : [$"COMPLIANCE {days}"], rules);
+        Assert.Equal(plain.Named("backups-bucket").Inputs.Keys.Order(), run.Named("backups-bucket").Inputs.Keys.Order());
+        Assert.DoesNotContain("\"lock\"", run.Named("node1-stage").Text("stdin"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,6 +20,7 @@ public sealed class RestoreTests : IDisposable
     [Theory]
     [InlineData("restoreFrom", "/srv/backups", "restoreFrom '/srv/backups': use a bucket with backups")]
     [InlineData("restoreTo", "yesterday", "restoreTo 'yesterday': use latest, a time like 2026-03-08T14:20:00Z")]
+    [InlineData("restoreAsStoredAt", "14:20", "restoreAsStoredAt '14:20': use a time like")]
     [InlineData("restoreKey", "5f0c1e0d2b7a9c44", "restoreKey (not shown): use the text of the file")]
     [InlineData("restorePreparedXa", "commit,", "restorePreparedXa 'commit,': use commit or rollback")]
     [InlineData("restoreKey", null, "restoreFrom 's3://shop-backups/mysql': the backup key is missing")]
@@ -74,8 +75,9 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(1, code);
         Assert.Contains(
             "no such bucket\nnode1 (10.20.0.11): nothing was restored from s3://shop-backups/mysql", output, StringComparison.Ordinal);
-        (_, output) = await RunAsync(founded: 3, ("restorePreparedXa", "commit:6F31,rollback"));
-        Assert.Contains(" --prepared-xa commit:6F31,rollback ", output, StringComparison.Ordinal);
+        (_, output) = await RunAsync(
+            founded: 3, ("restorePreparedXa", "commit:6F31,rollback"), ("restoreAsStoredAt", "2026-03-08T14:20Z"));
+        Assert.Contains(" --prepared-xa commit:6F31,rollback --as-stored-at 2026-03-08T14:20Z ", output, StringComparison.Ordinal);
         (code, output) = await RunAsync();
         Assert.True(code == 0, output);
         Assert.Contains("restore --backups s3://shop-backups/mysql --region eu-central-1 --key ", output, StringComparison.Ordinal);

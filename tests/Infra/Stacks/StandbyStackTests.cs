@@ -128,9 +128,12 @@ public sealed class StandbyStackTests
         string[] expected =
         [
             $"s3:ListBucket s3:ListBucketVersions on arn:aws:s3:::{bucket}",
-            $"s3:GetObject s3:PutObject s3:DeleteObject on arn:aws:s3:::{objects}",
+            $"s3:GetObject s3:GetObjectVersion s3:PutObject s3:DeleteObject on arn:aws:s3:::{objects}",
         ];
-        var granted = rights.Select(right => $"{string.Join(' ', right!["Action"]!.AsArray().GetValues<string>())} on {right["Resource"]}");
+        var denied = Assert.Single(rights, right => (string?)right!["Effect"] == "Deny");
+        Assert.Contains("s3:DeleteObjectVersion", denied!["Action"]!.AsArray().GetValues<string>());
+        var granted = rights.Except([denied])
+            .Select(right => $"{string.Join(' ', right!["Action"]!.AsArray().GetValues<string>())} on {right["Resource"]}");
         Assert.Equal(expected, granted);
         Assert.All(rights, right => Assert.Null(right!["Condition"]));
     }

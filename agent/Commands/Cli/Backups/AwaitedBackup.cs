@@ -19,17 +19,17 @@ internal sealed class AwaitedBackup(
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);
 
     /// <summary>The answer's backups list only the new copy.</summary>
-    public Task<OperatorAnswer> CopyAsync() =>
-        RunAsync(new BackupRequest(0, node.Id), "base copy", NewCopy, (_, now) => now.CopyError);
+    public Task<OperatorAnswer> CopyAsync(BackupRequest request) =>
+        RunAsync(request, "base copy", (before, now) => NewCopy(before, now, request.Name), (_, now) => now.CopyError);
 
     /// <summary>The answer's backups have the new proof, which may have failed.</summary>
     public Task<OperatorAnswer> ProveAsync() =>
         RunAsync(new VerifyBackupsRequest(0, node.Id), "proof", NewProof, NewFailure);
 
-    private OperatorAnswer? NewCopy(BackupsView before, BackupsView now)
+    private OperatorAnswer? NewCopy(BackupsView before, BackupsView now, string? name)
     {
         var added = now.Copies.ExceptBy(before.Copies.Select(c => c.Id), c => c.Id);
-        if (added.FirstOrDefault(c => c.Node == node.Name) is not { } copy)
+        if (added.FirstOrDefault(c => c.Node == node.Name && c.Name == name) is not { } copy)
         {
             return null;
         }

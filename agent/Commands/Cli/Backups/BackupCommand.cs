@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Invocation;
 using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
@@ -27,21 +28,19 @@ internal static class BackupCommand
 
     public static Command Build(bool inSandbox)
     {
-        var list = new Command(
-            "list", "Lists the base copies, and the moments that can be restored")
-        {
-            ClientOptions.Json,
-        };
         var now = OnMember("now", "Makes a base copy now");
+        CopyNaming.AddTo(now);
         var verify = OnMember(
             "verify", "Restores the newest backup beside a follower and compares all tables");
         return new Command(
             "backup", "Makes, lists and verifies backups, and finds a transaction to undo")
         {
-            list.Client(ListAsync),
+            List(inSandbox),
             inSandbox ? FindCommand.BuildForSandbox() : FindCommand.Build(),
             ForCopy.AddTo(now).Client(CopyAsync),
             ForProof.AddTo(verify).Client(VerifyAsync),
+            InventoryCommands.Delete(),
+            InventoryCommands.AcceptLoss(),
             RetireCommand.Build(),
             Key(),
         };
@@ -50,12 +49,40 @@ internal static class BackupCommand
     private static Command OnMember(string name, string description) =>
         new(name, description) { Node, Queue, ClientOptions.Json };
 
+    /// <summary>A node answers, unless an option says which backups to read. Then no node is needed.</summary>
+    private static Command List(bool inSandbox)
+    {
+        var list = new Command("list", "Lists the base copies, and the moments that can be restored") { ClientOptions.Json };
+        var asksNode = (AsynchronousCommandLineAction)list.Client(ListAsync).Action!;
+        if (!inSandbox)
+        {
+            BackupSource.AddTo(list);
+            list.SetAction((parse, cancellation) => BackupSource.IsGiven(parse)
+                ? BackupSource.RunAsync(parse, "nothing was listed", () => ListStoredAsync(parse, cancellation), cancellation)
+                : asksNode.InvokeAsync(parse, cancellation));
+        }
+
+        return list;
+    }
+
+    private static async Task ListStoredAsync(ParseResult parse, CancellationToken cancellation)
+    {
+        await using var source = await BackupSource.OpenAsync(parse, null, cancellation);
+        var backups = await BackupListing.ReadAsync(source.Vault, source.Configured, cancellation);
+        var summary = new Reason(ReasonCodes.Backups, $"{backups.Copies.Length} base copies in {backups.Place}");
+        _ = await PrintListAsync(parse, new OperatorAnswer(OperatorOutcome.Done, summary) { Backups = backups });
+    }
+
     private static async Task<int> ListAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
         var request = new ListBackupsRequest(0, view.Leader ?? view.Self);
-        var answer = await client.AskAsync(request, cancellation);
+        return await PrintListAsync(parse, await client.AskAsync(request, cancellation));
+    }
+
+    private static async Task<int> PrintListAsync(ParseResult parse, OperatorAnswer answer)
+    {
         if (parse.GetValue(ClientOptions.Json) || answer.Backups is not { } backups)
         {
             return await OperatorCall.PrintAsync(parse, answer);
@@ -69,7 +96,7 @@ internal static class BackupCommand
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var progress = parse.InvocationConfiguration.Error;
-        var answer = await RunOnMemberAsync(parse, client, AskAsync, cancellation);
+        var answer = await RunOnMemberAsync(parse, client, AskAsync, anyFollower: true, cancellation);
         if (answer.Backups is not { Copies: [var copy] })
         {
             return await OperatorCall.PrintAsync(parse, answer);
@@ -81,15 +108,15 @@ internal static class BackupCommand
         return ExitCodes.Ok;
 
         Task<OperatorAnswer> AskAsync(MemberView member) => ForCopy.Waits(parse)
-            ? new AwaitedBackup(client, member, progress, cancellation).CopyAsync()
-            : client.AskAsync(new BackupRequest(0, member.Id), cancellation);
+            ? new AwaitedBackup(client, member, progress, cancellation).CopyAsync(CopyNaming.RequestOf(parse, member))
+            : client.AskAsync(CopyNaming.RequestOf(parse, member), cancellation);
     }
 
     private static async Task<int> VerifyAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var progress = parse.InvocationConfiguration.Error;
-        var answer = await RunOnMemberAsync(parse, client, AskAsync, cancellation);
+        var answer = await RunOnMemberAsync(parse, client, AskAsync, anyFollower: false, cancellation);
         var code = await OperatorCall.PrintAsync(parse, answer);
         if (answer.Backups?.Proof is not { } proof)
         {
@@ -104,40 +131,57 @@ internal static class BackupCommand
             : client.AskAsync(new VerifyBackupsRequest(0, member.Id), cancellation);
     }
 
+    /// <param name="anyFollower">Another follower does the work of a busy one. For a proof it would have to wait too.</param>
     private static async Task<OperatorAnswer> RunOnMemberAsync(
         ParseResult parse,
         ClusterClient client,
         Func<MemberView, Task<OperatorAnswer>> work,
+        bool anyFollower,
         CancellationToken cancellation)
     {
-        var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
-        if (!parse.GetValue(Queue))
+        var sources = SourcesOf(await client.ViewAsync(cancellation), parse.GetValue(Node));
+        sources = anyFollower ? [.. sources.OrderBy(member => member.BackupWork is not null)] : sources[..1];
+        if (parse.GetValue(Queue))
         {
-            return await work(member);
+            return await QueuedWork.RunAsync(client, sources[0], OnFirstFreeAsync, parse.InvocationConfiguration.Error, cancellation);
         }
 
-        var progress = parse.InvocationConfiguration.Error;
-        return await QueuedWork.RunAsync(client, member, () => work(member), progress, cancellation);
+        return await OnFirstFreeAsync();
+
+        // The view does not show work that has only just begun.
+        async Task<OperatorAnswer> OnFirstFreeAsync()
+        {
+            var answer = await work(sources[0]);
+            for (var next = 1; next < sources.Count && answer.Reason.Is(ReasonCodes.BackupRuns); next++)
+            {
+                answer = await work(sources[next]);
+            }
+
+            return answer;
+        }
     }
 
     /// <summary>
-    /// Chooses the healthy follower with the highest number, because the first ones are more likely to lead next. Without a healthy
-    /// follower, chooses the leader.
+    /// Returns the healthy followers, the highest number first, because the first ones are more likely to lead next. Without a healthy
+    /// follower, returns the leader.
     /// </summary>
-    private static MemberView ChooseSource(ClusterView view, string? named)
+    private static List<MemberView> SourcesOf(ClusterView view, string? named)
     {
         if (named is not null)
         {
-            return MemberLookup.Find(view, named);
+            return [MemberLookup.Find(view, named)];
         }
 
         var others = view.Members.Where(m => m.Id != view.Leader);
-        var healthy = others.Where(m => m is { Health: MemberHealth.Ok, Role: MemberRole.Follower });
-        return healthy.MaxBy(m => m.Number)
-            ?? view.Members.FirstOrDefault(m => m.Id == view.Leader)
-            ?? throw new ClientException(
-                ExitCodes.Refused,
-                "no member is healthy enough to be copied; name one with --node");
+        var healthy = others.Where(m => m is { Health: MemberHealth.Ok, Role: MemberRole.Follower }).OrderByDescending(m => m.Number);
+        if (healthy.ToList() is [_, ..] followers)
+        {
+            return followers;
+        }
+
+        return view.Members.FirstOrDefault(m => m.Id == view.Leader) is { } leader
+            ? [leader]
+            : throw new ClientException(ExitCodes.Refused, "no member is healthy enough to be copied; name one with --node");
     }
 
     private static void Print(TextWriter output, BackupsView backups)
@@ -192,12 +236,12 @@ internal static class BackupCommand
             return;
         }
 
-        var table = new TextTable("COPY", "OF", "COMPLETE", "TOOK", "DATA");
+        var table = new TextTable("COPY", "OF", "COMPLETE", "TOOK", "DATA", "KEPT") { Spare = ["TOOK", "OF"] };
         foreach (var copy in backups.Copies)
         {
             var seconds = (copy.Ended - copy.Begun).TotalSeconds;
             var took = FormattableString.Invariant($"{seconds:0} s");
-            table.Add(copy.Id, copy.Node, TimeText.Of(copy.Ended), took, RestorePlanText.Size(copy.Bytes));
+            table.Add(copy.Id, copy.Node, TimeText.Of(copy.Ended), took, RestorePlanText.Size(copy.Bytes), CopyNaming.KeptText(copy));
         }
 
         table.WriteTo(output);

@@ -50,6 +50,14 @@ internal sealed class BackupSource : IAsyncDisposable
         HelpName = "FILE",
     };
 
+    private static readonly Option<string?> AsStoredAt = new("--as-stored-at")
+    {
+        Description = "Read the bucket as it was at this time, from its old versions: before objects were deleted or overwritten",
+        HelpName = "TIME",
+    };
+
+    private static readonly Option[] Place = [Backups, Key, Cluster, Endpoint, Region, Credentials];
+
     private readonly IBackupStorage _storage;
 
     private BackupSource(IBackupStorage storage, BackupVault vault)
@@ -67,15 +75,19 @@ internal sealed class BackupSource : IAsyncDisposable
     public BackupSettings? Configured { get; private init; }
 
     /// <summary>Adds these options to a command, with validators that refuse invalid values before it runs.</summary>
-    public static void AddTo(Command command)
+    /// <param name="writes">The command changes the backups, so it cannot use their past.</param>
+    public static void AddTo(Command command, bool writes = false)
     {
-        foreach (var option in (Option[])[Backups, Key, Cluster, Endpoint, Region, Credentials])
+        foreach (var option in writes ? Place : [.. Place, AsStoredAt])
         {
             command.Options.Add(option);
         }
 
         command.Validators.Add(Validate);
     }
+
+    /// <summary>Whether any of these options was given.</summary>
+    public static bool IsGiven(ParseResult parse) => Place.Append(AsStoredAt).Any(option => parse.GetResult(option) is not null);
 
     private static void Validate(CommandResult result)
     {
@@ -91,6 +103,7 @@ internal sealed class BackupSource : IAsyncDisposable
         Check(result, Region, text =>
             BackupSection.TryRegion(text, out _) ? null : NotAllowed(BackupSection.Regions));
         Check(result, Credentials, text => File.Exists(text) ? null : "does not exist");
+        Check(result, AsStoredAt, WrongPast);
         var isFolder = result.GetValue(Backups) is { } from && !BackupAddress.MeansBucket(from);
         if (isFolder)
         {
@@ -98,6 +111,7 @@ internal sealed class BackupSource : IAsyncDisposable
             Check(result, Endpoint, _ => Why);
             Check(result, Region, _ => Why);
             Check(result, Credentials, _ => Why);
+            Check(result, AsStoredAt, _ => Why);
         }
 
         static string NotAllowed(string allowed) => $"is not allowed; allowed: {allowed}";
@@ -124,9 +138,20 @@ internal sealed class BackupSource : IAsyncDisposable
         var s3 = new S3Options(
             parse.GetValue(Endpoint) is { } url ? new Uri(url) : own.S3.Endpoint,
             parse.GetValue(Region) ?? own.S3.Region,
-            parse.GetValue(Credentials) ?? own.S3.Credentials);
+            parse.GetValue(Credentials) ?? own.S3.Credentials)
+        {
+            AsStoredAt = parse.GetValue(AsStoredAt) is { } past ? TypedTime.Parse(past, DateTimeOffset.UtcNow) : null,
+        };
         await using var searched = own.To.Open(s3);
         var clusters = await BackedUpClusters.ListAsync(searched, cancellation);
+        if (s3.AsStoredAt is not null && clusters.Count > 1)
+        {
+            // A cluster that began later is no choice.
+            clusters = await clusters.ToAsyncEnumerable()
+                .Where((below, ending) => searched.ListAsync(below.Length > 0 ? $"{below}/" : "", "", ending).AnyAsync(ending))
+                .ToListAsync(cancellation);
+        }
+
         var places = clusters.Select(below => $"{own.To}/{below}".TrimEnd('/')).ToList();
         var preferred = view?.ClusterId;
         var hasPreferred = places.Exists(one => Path.GetFileName(one) == preferred);
@@ -206,6 +231,17 @@ internal sealed class BackupSource : IAsyncDisposable
         {
             result.AddError($"{option.Name}: '{PlainText.OneLine(text)}' {why}");
         }
+    }
+
+    private static string? WrongPast(string text)
+    {
+        var now = DateTimeOffset.UtcNow;
+        return TypedTime.Parse(text, now) switch
+        {
+            null => $"{(TypedTime.LacksOffset(text) ? "lacks its offset from UTC" : "is not a time")}; allowed: {TypedTime.Allowed}",
+            { } time when time > now => "is in the future; pass a time before the backups were changed",
+            _ => null,
+        };
     }
 
     private static string? WrongAddress(string text)

@@ -16,7 +16,7 @@ internal static class RestoreOptions
     private static readonly Option<string?> Moment = new("--to")
     {
         Description =
-            "Moment to restore: latest, a base copy, a time (2026-12-31T23:59:00Z), a GTID set, "
+            "Moment to restore: latest, a base copy or its name, a time (2026-12-31T23:59:00Z), a GTID set, "
             + "or the last transaction (UUID:NUMBER)",
         HelpName = "WHEN",
         DefaultValueFactory = _ => "latest",

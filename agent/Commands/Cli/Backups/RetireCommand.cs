@@ -7,7 +7,7 @@ namespace MySqlHa.Cli;
 
 /// <summary>The output of 'mysqlha backup retire --json'. Scripts read it, so properties may be added but never changed.</summary>
 /// <param name="Objects">The number of expired objects.</param>
-/// <param name="KeptCopies">The ids of the weekly and monthly copies that stay.</param>
+/// <param name="KeptCopies">The ids of the weekly, monthly and named copies that stay.</param>
 internal sealed record RetireReport(
     string Cluster, int Objects, long Bytes, IReadOnlyList<string> KeptCopies, bool Deleted);
 
@@ -34,7 +34,7 @@ internal static class RetireCommand
         {
             KeepDays, DryRun, Confirmation.Yes, ClientOptions.Json,
         };
-        BackupSource.AddTo(command);
+        BackupSource.AddTo(command, writes: true);
         command.Validators.Add(result =>
         {
             var text = result.GetResult(KeepDays) is { Tokens: [var token] } ? token.Value : null;

@@ -127,7 +127,16 @@ internal sealed class BaseCopier : IAsyncDisposable
             Record = _order.Record,
             StopWords = words.IsEmpty ? null : words,
         };
+        if (_order.Name is { } name)
+        {
+            // Before the manifest, so that no complete copy lacks its name.
+            await StorageRetry.RunAsync(now => _vault.WriteAsync(Inventory.ObjectOf(copyId, name.Entry), default, now), cancellation);
+        }
+
         await CopyManifests.WriteAsync(_vault, copyId, copy, cancellation);
+
+        // The copy is complete without these entries, and the next survey adds them.
+        await Inventory.ExpectAsync(_vault, copyId, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return copy;
     }
 

@@ -36,6 +36,9 @@ internal sealed record CopyOrder
     /// <summary>The work steps back while this is seen; null: there are no clients.</summary>
     public ClientStrain? Strain { get; init; }
 
+    /// <summary>Null: the copy gets no name.</summary>
+    public CopyName? Name { get; init; }
+
     /// <summary>See <see cref="BaseCopy.Record"/>.</summary>
     public SettingsRecord? Record { get; init; }
 

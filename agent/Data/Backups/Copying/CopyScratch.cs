@@ -63,6 +63,11 @@ internal sealed partial class CopyScratch(CopyOrder order)
         if (isIncomplete)
         {
             await CopyManifests.DeleteAsync(vault, copyId, cancellation);
+            var inventory = await Inventory.ReadAsync(vault, cancellation);
+            if (inventory.NameOf(copyId) is not null)
+            {
+                await inventory.UnnameAsync(copyId, cancellation);
+            }
         }
 
         File.Delete(IdFile);

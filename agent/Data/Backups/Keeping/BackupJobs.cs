@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Linux;
 using MySqlHa.Model;
@@ -171,7 +170,8 @@ public sealed class BackupJobs : IAsyncDisposable
                     Refused(
                         ReasonCodes.BackupRuns, "a base copy comes first, because the archived log has a gap; add --queue to wait for it"),
                 VerifyBackupsRequest => _proofs!.Begin(),
-                _ => _copies!.Begin(),
+                BackupRequest { Name: { } name } named => await BeginNamedAsync(vault, name, named.KeepDays, cancellation),
+                _ => _copies!.Begin(null),
             };
         }
         catch (Exception e) when (IsAboutBackups(e))
@@ -297,17 +297,10 @@ public sealed class BackupJobs : IAsyncDisposable
         // A storage that takes no writes is listed nevertheless. The next survey marks the faults, or reports why it cannot.
         await survey.RecordAsync(cancellation)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var views = survey.Usable.Select(ViewOf).Reverse().ToImmutableArray();
-        var periods = survey.Periods();
-        var ends = survey.Archive.Log.LastOrDefault()?.Head.Until;
-        var from = periods.LastOrDefault()?.From ?? views.FirstOrDefault()?.Ended;
-        var until = periods.LastOrDefault()?.Until ?? (ends > from ? from : ends);
+        var view = await BackupListing.OfAsync(vault, survey, _node.Backup, cancellation);
         var proof = await ProofRecords.NewestAsync(vault, cancellation);
-        string[] caveats = survey.IsComplete ? [] : [ArchiveSurvey.Partly];
-        var view = new BackupsView(vault.Place, vault.Key, from, until, views)
+        view = view with
         {
-            Periods = periods,
-            Notes = [.. survey.Faults.Take(20), .. caveats],
             Doing = doing,
             CopyError = _copies!.Error,
             Question = await KeptKey.QuestionAsync(vault, vault.Key, cancellation) is { } question
@@ -316,15 +309,20 @@ public sealed class BackupJobs : IAsyncDisposable
             Proof = proof is null ? null : ProofText.View(proof),
             FailedProof = _proofs!.FailedSince(proof),
         };
-        var summary = new Reason(ReasonCodes.Backups, $"{views.Length} base copies in {vault.Place}");
+        var summary = new Reason(ReasonCodes.Backups, $"{view.Copies.Length} base copies in {vault.Place}");
         return new OperatorAnswer(OperatorOutcome.Done, summary) { Backups = view };
     }
 
-    private static BaseCopyView ViewOf(StoredCopy stored)
+    private async Task<OperatorAnswer> BeginNamedAsync(BackupVault vault, string name, int? days, CancellationToken cancellation)
     {
-        var (id, copy, _) = stored;
-        var bytes = copy.Files.Sum(file => file.Length);
-        return new BaseCopyView(id, copy.Node, copy.Begun, copy.Ended, bytes, copy.Transactions);
+        var inventory = await Inventory.ReadAsync(vault, cancellation);
+        if (inventory.IdsOf(name).FirstOrDefault() is { } id)
+        {
+            var why = $"the base copy {id} has the name '{name}' already; choose another, or run 'mysqlha backup delete {name}' first";
+            return Refused(ReasonCodes.Backups, why);
+        }
+
+        return _copies!.Begin(new CopyName(name, days is { } count ? DateTimeOffset.UtcNow.AddDays(count) : null));
     }
 
     private static async Task<OperatorAnswer> KeepAsync(

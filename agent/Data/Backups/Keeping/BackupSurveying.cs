@@ -19,9 +19,13 @@ internal sealed class BackupSurveying(
     /// <summary>The pause after a survey for each of its requests, so that large and small archives cost the same.</summary>
     private static readonly TimeSpan PerRequest = TimeSpan.FromSeconds(4);
 
+    /// <summary>Leaves ten minutes for a survey, so that a deleted object is found within an hour.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(50);
+
     /// <summary>Each object is read once in this many minutes, which is a week.</summary>
     private const int AuditMinutes = 7 * 24 * 60;
 
+    private readonly Stocktaking _stock = new(settings);
     private DateTimeOffset _next;
     private long _audited;
     private List<string> _seen = [];
@@ -40,26 +44,33 @@ internal sealed class BackupSurveying(
             if (BaseCopying.IsAnotherNodesJob(node.View))
             {
                 conditions.SetProblem("survey", "");
+                conditions.SetProblem("losses", "");
+                _stock.Forget();
+                _next = default;
             }
 
             return;
         }
 
+        var entries = await vault.NamesAsync(ObjectNames.Kept, cancellation);
         List<string> seen =
         [
             .. await BaseCopies.IdsAsync(vault, cancellation),
             .. await vault.NamesAsync(ObjectNames.Suspects, cancellation),
             .. await vault.NamesAsync(ObjectNames.Stops, cancellation),
+            .. entries,
         ];
         if (now < _next && seen.SequenceEqual(_seen))
         {
             return;
         }
 
+        var inventory = Inventory.Of(vault, entries);
         var reader = new ArchiveReader(vault, retries: false);
         var survey = await ArchiveSurvey.TakeAsync(reader, null, cancellation);
-        await ReportAsync(survey, now, cancellation);
-        _next = now + (PerRequest * reader.Requests);
+        await ReportAsync(vault.Cluster, inventory, survey, now, cancellation);
+        var pause = PerRequest * reader.Requests;
+        _next = now + (pause < LongestPause ? pause : LongestPause);
         _seen = seen;
 
         // After a long pause as another node's job, that node has read the objects.
@@ -67,7 +78,7 @@ internal sealed class BackupSurveying(
         _audited = minute;
         var audit = await ArchiveSurvey.TakeAsync(
             reader, name => IsAudited(name, after, minute), cancellation);
-        await ReportAsync(audit, now, cancellation);
+        await ReportAsync(vault.Cluster, inventory, audit, now, cancellation);
 
         var (copies, logs) =
             await Retirement.RunAsync(reader, settings.Keep, settings.Rule, now, cancellation);
@@ -80,7 +91,7 @@ internal sealed class BackupSurveying(
     }
 
     private async Task ReportAsync(
-        ArchiveSurvey survey, DateTimeOffset begun, CancellationToken cancellation)
+        string cluster, Inventory inventory, ArchiveSurvey survey, DateTimeOffset begun, CancellationToken cancellation)
     {
         await survey.RecordAsync(cancellation);
         var known = _faults;
@@ -99,5 +110,20 @@ internal sealed class BackupSurveying(
         {
             needsCopy(begun);
         }
+
+        await _stock.RunAsync(cluster, inventory, survey, begun, cancellation);
+        conditions.SetProblem("losses", ProblemOf([.. inventory.Losses], cluster));
+    }
+
+    private static string ProblemOf(List<string> losses, string cluster)
+    {
+        if (losses.Count == 0)
+        {
+            return "";
+        }
+
+        var more = losses.Count > 1 ? $", and 'mysqlha backup list' names {losses.Count - 1} more" : "";
+        return $"{losses[0]}{more}; find out who did that, and bring the objects back"
+            + $" or run 'mysqlha backup accept-loss --cluster {cluster}'";
     }
 }

@@ -70,14 +70,14 @@ internal sealed class BaseCopying(
         var hasLock = Take();
         if (hasLock)
         {
-            await CopyAsync(isRequested: false, cancellation);
+            await CopyAsync(isRequested: false, null, cancellation);
             var pause = _failures > Tolerated ? AfterFailures : ShortestPause;
             _notBefore = DateTimeOffset.UtcNow + pause;
         }
     }
 
     /// <summary>Begins a copy on an operator's request.</summary>
-    public OperatorAnswer Begin()
+    public OperatorAnswer Begin(CopyName? name)
     {
         if (!Take())
         {
@@ -86,7 +86,7 @@ internal sealed class BaseCopying(
         }
 
         // The operator chose this node, so it is copied even if it leads, because perhaps no follower can be copied.
-        _ = Task.Run(() => CopyAsync(isRequested: true, node.AgentEnded));
+        _ = Task.Run(() => CopyAsync(isRequested: true, name, node.AgentEnded));
         var text = $"{node.Name} is making a base copy;"
             + " 'mysqlha backup list' shows it when it is complete";
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(ReasonCodes.BackupBegun, text));
@@ -267,7 +267,7 @@ internal sealed class BaseCopying(
     private bool Take() => backupLock.Take(Describe(null), BackupWork.Copy);
 
     /// <summary>Runs after <see cref="Take"/>, and undoes it at the end.</summary>
-    private async Task CopyAsync(bool isRequested, CancellationToken cancellation)
+    private async Task CopyAsync(bool isRequested, CopyName? name, CancellationToken cancellation)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation, node.Life);
         try
@@ -286,6 +286,7 @@ internal sealed class BaseCopying(
             var share = settings.Every * BackupSchedule.ShareOfInterval;
             var order = Order() with
             {
+                Name = name,
                 ArchivedFrom = await ArchiveEnd.RequiredAsync(vault, epoch, ends.Token),
                 Rate = settings.Rate ?? (isRequested ? CopyRate.Unlimited : CopyRate.Gentle),
                 Longest = settings.Rate is null ? share : null,

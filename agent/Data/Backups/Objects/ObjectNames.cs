@@ -24,6 +24,9 @@ internal static class ObjectNames
     /// <summary>See <see cref="NoteBoard"/>.</summary>
     public const string Notes = "note/";
 
+    /// <summary>See <see cref="Inventory"/>.</summary>
+    public const string Kept = "kept/";
+
     public static string Turn(long number) =>
         string.Create(CultureInfo.InvariantCulture, $"{Turns}{number:D10}");
 

@@ -107,6 +107,22 @@ internal sealed class ArchiveSurvey
         return [.. periods];
     }
 
+    /// <summary>
+    /// Returns the usable copies from which the log leads to the next copy, or to the end of the archive. Transactions that could never be
+    /// archived do not count.
+    /// </summary>
+    public IEnumerable<StoredCopy> Continued()
+    {
+        var end = Archive.Log.IsEmpty ? GtidSet.Empty : _sets.After(Archive.Log.Length - 1);
+        var lacking = Archive.Log.Aggregate(end.Minus(_sets.Stored), (rest, one) => rest.Minus(one.Head.Lost));
+        var usable = Usable;
+        return usable.Where((stored, index) =>
+        {
+            var next = usable.ElementAtOrDefault(index + 1)?.Copy.Transactions ?? end;
+            return stored.Copy.Transactions.Contains(lacking.Common(next));
+        });
+    }
+
     /// <summary>Marks the faults for readers that examine less, and removes the marks of objects that are sound or retired.</summary>
     public async Task RecordAsync(CancellationToken cancellation)
     {

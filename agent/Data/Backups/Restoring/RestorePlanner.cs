@@ -41,7 +41,7 @@ internal sealed class RestorePlanner(
                 await PlaceOfAsync(one) ?? throw await NotFoundAsync(one),
             RestorePoint.AtSet all => await PlaceOfAsync(all),
             RestorePoint.Latest => await LatestAsync(),
-            RestorePoint.AtCopy => throw new UnreachableException(),
+            RestorePoint.AtCopy or RestorePoint.AtName => throw new UnreachableException(),
         };
         if (point is RestorePoint.AtTime { Time: var time } && IsBeforeLog(time, place))
         {

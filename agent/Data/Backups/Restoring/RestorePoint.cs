@@ -9,7 +9,7 @@ public closed record RestorePoint
     public const string Allowed = "allowed: latest; "
         + "a time with its offset, like 2026-03-01T14:00:05Z or 2026-03-01T14:00:05.25+01:00; "
         + "one transaction, like 3e11fa47-71ca-11e1-9e33-c80aa9429562:23; a GTID set; "
-        + "or a base copy, like 20260301T020003Z-5b1d9a0e";
+        + "or a base copy, like 20260301T020003Z-5b1d9a0e, or its name";
 
     /// <summary>The end of the archive.</summary>
     public sealed record Latest : RestorePoint
@@ -48,6 +48,12 @@ public closed record RestorePoint
         public override string ToString() => Id;
     }
 
+    /// <summary>The base copy with this name.</summary>
+    public sealed record AtName(string Name) : RestorePoint
+    {
+        public override string ToString() => Name;
+    }
+
     /// <summary>Formats a time with all digits that a binary log has, so that it can be entered as a restore point.</summary>
     public static string TextOf(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFF'Z'", CultureInfo.InvariantCulture);
@@ -70,7 +76,7 @@ public closed record RestorePoint
         {
             AtTransaction => null,
             AtSet => "a GTID set is not a transaction",
-            AtCopy => "a base copy is not a transaction",
+            AtCopy or AtName => "a base copy is not a transaction",
             AtTime => "a time is not a transaction, and already excludes later ones",
             Latest => "'latest' is not a transaction",
         };
@@ -105,6 +111,11 @@ public closed record RestorePoint
         if (isCopyId)
         {
             return new AtCopy(text);
+        }
+
+        if (CopyNames.IsValid(text))
+        {
+            return new AtName(text);
         }
 
         return TypedTime.Parse(text, DateTimeOffset.UtcNow) is { } time ? new AtTime(time) : null;

@@ -14,6 +14,12 @@ public static class RestoreSearch
     public static async Task<RestorePlan> PlanAsync(
         this ArchiveReader reader, RestorePoint point, CancellationToken cancellation)
     {
+        if (point is RestorePoint.AtName named)
+        {
+            var id = await StorageRetry.RunAsync(now => IdOfAsync(reader.Vault, named.Name, now), cancellation);
+            point = new RestorePoint.AtCopy(id);
+        }
+
         while (true)
         {
             var planner = new RestorePlanner(await reader.KnownAsync(cancellation), ReadAsync);
@@ -71,6 +77,19 @@ public static class RestoreSearch
                 }
             }
         }
+    }
+
+    private static async Task<string> IdOfAsync(BackupVault vault, string name, CancellationToken cancellation)
+    {
+        var inventory = await Inventory.ReadAsync(vault, cancellation);
+        var ids = inventory.Find(name);
+        if (ids is not [var id])
+        {
+            throw new RestoreRefusedException($"several base copies have the name '{name}'; use one of {string.Join(", ", ids)}");
+        }
+
+        await inventory.RequireSealedNameAsync(id, cancellation);
+        return id;
     }
 
     /// <summary>Runs whose end is not known, or of which the plan replays only a part.</summary>

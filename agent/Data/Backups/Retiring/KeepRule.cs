@@ -26,6 +26,25 @@ public readonly record struct KeepRule(int Weeks, int Months)
         }
     }
 
+    /// <summary>Returns each part of the rule that keeps this copy, and the time from which <see cref="Of"/> leaves it out.</summary>
+    internal IEnumerable<(string Why, DateTimeOffset Until)> EndsOf(string id, IEnumerable<string> copies)
+    {
+        if (BaseCopies.TimeOf(id) is not { UtcDateTime: var time })
+        {
+            yield break;
+        }
+
+        if (new KeepRule(Weeks, 0).Of(copies, time).Contains(id))
+        {
+            yield return ("weekly", DateTimeOffset.MinValue.AddDays(7 * (WeekOf(time) + Weeks + 1)));
+        }
+
+        if (new KeepRule(0, Months).Of(copies, time).Contains(id))
+        {
+            yield return ("monthly", new DateTimeOffset(time.Year, time.Month, 1, 0, 0, 0, TimeSpan.Zero).AddMonths(Months + 1));
+        }
+    }
+
     /// <summary>The first day of the calendar was a Monday.</summary>
     private static int WeekOf(DateTime time) => DateOnly.FromDateTime(time).DayNumber / 7;
 

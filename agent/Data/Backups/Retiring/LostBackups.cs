@@ -20,7 +20,7 @@ public sealed class LostBackups
 
     public long Bytes => _expired.Sum(stored => stored.Length);
 
-    /// <summary>The ids of the weekly and monthly copies that stay.</summary>
+    /// <summary>The ids of the weekly, monthly and named copies that stay.</summary>
     public IReadOnlyList<string> KeptCopies { get; }
 
     /// <summary>Throws <see cref="RestoreRefusedException"/> while a moment of the cluster is within the retention time.</summary>
@@ -44,8 +44,10 @@ public sealed class LostBackups
         }
 
         var copies = await BaseCopies.IdsAsync(vault, cancellation);
-        var kept = rule.Of(copies, now - Retirement.RestoreGrace).ToList();
-        _ = all.RemoveAll(stored => kept.Exists(id => IsIn(stored, $"{ObjectNames.Copies}{id}/")));
+        var named = (await Inventory.ReadAsync(vault, cancellation)).NamedAt(now - Retirement.RestoreGrace);
+        var kept = copies.Intersect(rule.Of(copies, now - Retirement.RestoreGrace).Concat(named)).ToList();
+        var folders = kept.SelectMany(id => (string[])[$"{ObjectNames.Copies}{id}/", $"{ObjectNames.Kept}{id}/"]).ToList();
+        _ = all.RemoveAll(stored => folders.Exists(folder => IsIn(stored, folder)));
         return new LostBackups(vault, all, kept);
     }
 

@@ -5,7 +5,7 @@ namespace MySqlHa.Backups;
 
 /// <summary>
 /// Deletes backups that no restore within the retention time needs. The newest base copy that is older than this time is kept, with the log
-/// after it. A restore that begins within the retention time has one more day to finish.
+/// after it. A restore that begins within the retention time has one more day to finish. Named copies stay.
 /// </summary>
 internal static class Retirement
 {
@@ -45,6 +45,8 @@ internal static class Retirement
         }
 
         var expired = ExpiredCopies(reader.Copies.Ids, survey, first, rule, time - RestoreGrace);
+        var inventory = await Inventory.ReadAsync(vault, cancellation);
+        expired = [.. expired.Except(inventory.NamedAt(time - RestoreGrace))];
         foreach (var id in expired)
         {
             await CopyManifests.DeleteAsync(vault, id, cancellation);

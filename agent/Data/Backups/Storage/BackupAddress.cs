@@ -72,8 +72,14 @@ public sealed partial record BackupAddress
     }
 
     /// <summary>Returns the storage without connecting to it. If there is a problem, the first call reports it.</summary>
-    public IBackupStorage Open(S3Options? s3 = null) =>
-        IsBucket ? new S3Storage(Bucket, Path, s3 ?? new S3Options()) : new FolderStorage(Path);
+    public IBackupStorage Open(S3Options? s3 = null) => (Bucket, s3?.AsStoredAt) switch
+    {
+        (null, null) => new FolderStorage(Path),
+        (null, _) => throw new BackupStorageException(
+            StorageProblem.Missing, $"{Path} is a folder, which keeps no old versions: leave out --as-stored-at"),
+        ({ } bucket, null) => new S3Storage(bucket, Path, s3 ?? new S3Options()),
+        ({ } bucket, { } time) => new PastBucket(new S3Storage(bucket, Path, s3!), time),
+    };
 
     public override string ToString() =>
         !IsBucket ? Path : Path.Length == 0 ? S3 + Bucket : $"{S3}{Bucket}/{Path}";

@@ -29,7 +29,9 @@ public interface IBackupStorage : IAsyncDisposable
     IAsyncEnumerable<StoredObject> ListAsync(
         string prefix, string after, CancellationToken cancellation);
 
-    /// <summary>Returns the names of the folders directly below a prefix that is empty or ends with a slash, in order.</summary>
+    /// <summary>
+    /// Returns the names of the folders directly below a prefix that is empty or ends with a slash, in order. Some may be empty.
+    /// </summary>
     Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation);
 
     /// <summary>Returns those that exist of up to 1,000 names, which follow each other in one folder. This takes one request.</summary>

@@ -10,4 +10,10 @@ internal static class ObjectPath
         text.Length > 0
         && text[0] != '.'
         && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_');
+
+    /// <summary>The name up to its last slash, with that slash.</summary>
+    public static string FolderOf(string name) => name[..(name.LastIndexOf('/') + 1)];
+
+    /// <summary>A name after which a listing begins with this one, or shortly before it.</summary>
+    public static string Before(string name) => name[^1] == '0' ? name[..^1] : name[..^1] + (char)(name[^1] - 1);
 }

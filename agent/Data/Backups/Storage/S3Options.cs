@@ -13,4 +13,7 @@ public sealed record S3Options(
 {
     /// <summary>How long a call may wait for a response, including all its attempts. Large objects get more time.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The bucket is only read, as it was at this time; null: as it is.</summary>
+    public DateTimeOffset? AsStoredAt { get; init; }
 }

@@ -18,15 +18,26 @@ internal sealed partial class S3Storage
         return listed.Where(found => string.CompareOrdinal(found.Name, after) > 0);
     }
 
-    public async Task<IReadOnlyList<string>> FoldersAsync(
-        string prefix, CancellationToken cancellation) =>
-        await PagesAsync(prefix, "", null, "/", cancellation)
-            .SelectMany(KeysOf)
-            .Select(key => key[(_prefix.Length + prefix.Length)..].Split('/'))
-            .Where(parts => parts is [{ Length: > 0 }, _, ..])
-            .Select(parts => parts[0])
-            .Distinct()
-            .ToListAsync(cancellation);
+    public Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation) =>
+        FoldersOfAsync(PagesAsync(prefix, "", null, "/", cancellation).SelectMany(KeysOf), prefix, cancellation);
+
+    /// <summary>Also the folders that have only old versions.</summary>
+    public Task<IReadOnlyList<string>> FoldersOfVersionsAsync(string prefix, CancellationToken cancellation)
+    {
+        var keys = VersionPagesAsync(prefix, "", "/", cancellation).SelectMany(page => page.CommonPrefixes ?? []);
+        return FoldersOfAsync(keys.Select(Decoded), prefix, cancellation);
+    }
+
+    /// <summary>Lists all versions and delete markers in the order of their names, and for each name the newest first.</summary>
+    public IAsyncEnumerable<ObjectVersion> VersionsAsync(string prefix, string after, CancellationToken cancellation) =>
+        VersionPagesAsync(prefix, after, null, cancellation)
+            .SelectMany(page => page.Versions ?? [])
+            .Select(one => new ObjectVersion(
+                new StoredObject(Decoded(one.Key)[_prefix.Length..], one.Size ?? 0, TimeOf(one.LastModified)),
+                one.VersionId,
+                IsCurrent: one.IsLatest != false,
+                IsDeletion: one.IsDeleteMarker == true))
+            .Where(one => string.CompareOrdinal(one.Stored.Name, after) > 0);
 
     public async Task<IReadOnlyList<StoredObject>> FindAsync(
         IReadOnlyList<string> names, CancellationToken cancellation)
@@ -38,9 +49,7 @@ internal sealed partial class S3Storage
 
         var first = names[0];
         var found = new List<StoredObject>();
-        var before = first[^1] == '0' ? first[..^1] : first[..^1] + (char)(first[^1] - 1);
-        var folder = first[..(first.LastIndexOf('/') + 1)];
-        await foreach (var page in PagesAsync(folder, before, names.Count, null, cancellation))
+        await foreach (var page in PagesAsync(ObjectPath.FolderOf(first), ObjectPath.Before(first), names.Count, null, cancellation))
         {
             found.AddRange(ObjectsOf(page));
             if (found is [.., var last] && string.CompareOrdinal(last.Name, names[^1]) >= 0)
@@ -54,23 +63,10 @@ internal sealed partial class S3Storage
 
     public async Task<long?> OldVersionBytesAsync(string prefix, CancellationToken cancellation)
     {
-        var request = new ListVersionsRequest { BucketName = bucket, Prefix = _prefix + prefix };
-        var bytes = 0L;
         try
         {
-            do
-            {
-                var page = await CallAsync(
-                    "list versions",
-                    0,
-                    (client, limit) => client.ListVersionsAsync(request, limit.Token),
-                    cancellation);
-                bytes += page.Versions?.Where(v => v.IsLatest == false).Sum(v => v.Size) ?? 0;
-                request.KeyMarker = page.IsTruncated == true ? page.NextKeyMarker : null;
-                request.VersionIdMarker = page.NextVersionIdMarker;
-            }
-            while (request.KeyMarker is not null);
-            return bytes;
+            var old = VersionsAsync(prefix, "", cancellation).Where(one => !one.IsCurrent);
+            return await old.Select(one => one.Stored.Length).SumAsync(cancellation);
         }
         catch (BackupStorageException)
         {
@@ -83,6 +79,40 @@ internal sealed partial class S3Storage
 
     private static IEnumerable<string> KeysOf(ListObjectsV2Response page) =>
         (page.CommonPrefixes ?? []).Concat(page.S3Objects?.Select(one => one.Key) ?? []);
+
+    private static string Decoded(string key) => WebUtility.UrlDecode(key);
+
+    private async Task<IReadOnlyList<string>> FoldersOfAsync(
+        IAsyncEnumerable<string> keys, string prefix, CancellationToken cancellation) =>
+        await keys.Select(key => key[(_prefix.Length + prefix.Length)..].Split('/'))
+            .Where(parts => parts is [{ Length: > 0 }, _, ..])
+            .Select(parts => parts[0])
+            .Distinct()
+            .ToListAsync(cancellation);
+
+    private async IAsyncEnumerable<ListVersionsResponse> VersionPagesAsync(
+        string prefix, string after, string? delimiter, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var request = new ListVersionsRequest
+        {
+            BucketName = bucket,
+            Prefix = _prefix + prefix,
+            Delimiter = delimiter,
+            KeyMarker = after.Length > 0 ? _prefix + after : null,
+
+            // Otherwise one name with a control character, which nobody may be able to delete, would make the answer invalid XML.
+            Encoding = EncodingType.Url,
+        };
+        do
+        {
+            var page = await CallAsync(
+                "list its old versions", 0, (client, limit) => client.ListVersionsAsync(request, limit.Token), cancellation);
+            yield return page;
+            request.KeyMarker = page.IsTruncated == true ? Decoded(page.NextKeyMarker) : null;
+            request.VersionIdMarker = page.NextVersionIdMarker is { Length: > 0 } version ? version : null;
+        }
+        while (request.KeyMarker is not null);
+    }
 
     private IEnumerable<StoredObject> ObjectsOf(ListObjectsV2Response page) =>
         from one in page.S3Objects ?? []

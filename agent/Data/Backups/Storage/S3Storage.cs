@@ -71,16 +71,17 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
         }
         else if (put == Put.Written && _knowsConditions is null)
         {
-            // Some services accept the condition and ignore it. Writing the same bytes again shows whether this one does, and does no harm.
-            var again = await SendAsync(name, content, conditional: true, cancellation);
-            _knowsConditions = again == Put.Exists;
+            await ProbeConditionsAsync(name, content, cancellation);
         }
 
         return put == Put.Written;
     }
 
-    public Task<byte[]?> GetAsync(string name, CancellationToken cancellation) =>
-        CallAsync($"read '{name}'", 0, (client, limit) => ReadAsync(client, name, limit), cancellation);
+    public Task<byte[]?> GetAsync(string name, CancellationToken cancellation) => GetAsync(name, null, cancellation);
+
+    /// <param name="version">Null: the current one.</param>
+    public Task<byte[]?> GetAsync(string name, string? version, CancellationToken cancellation) =>
+        CallAsync($"read '{name}'", 0, (client, limit) => ReadAsync(client, name, version, limit), cancellation);
 
     public Task DeleteAsync(string name, CancellationToken cancellation) =>
         CallAsync($"delete '{name}'", 0, async (client, limit) =>
@@ -95,12 +96,30 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
         return ValueTask.CompletedTask;
     }
 
+    /// <summary>Some services accept the condition and ignore it. Writing the same bytes again shows that, and does no harm.</summary>
+    private async Task ProbeConditionsAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
+    {
+        Put again;
+        try
+        {
+            again = await SendAsync(name, content, conditional: true, cancellation);
+        }
+        catch (BackupStorageException e) when (e.IsThrottled)
+        {
+            // R2 takes one write a second for each name.
+            await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
+            again = await SendAsync(name, content, conditional: true, cancellation);
+        }
+
+        _knowsConditions = again == Put.Exists;
+    }
+
     private async Task<byte[]?> ReadAsync(
-        AmazonS3Client client, string name, CancellationTokenSource limit)
+        AmazonS3Client client, string name, string? version, CancellationTokenSource limit)
     {
         try
         {
-            var request = new GetObjectRequest { BucketName = bucket, Key = _prefix + name };
+            var request = new GetObjectRequest { BucketName = bucket, Key = _prefix + name, VersionId = version };
             using var answer = await client.GetObjectAsync(request, limit.Token);
             if (answer.ContentLength > StoredObject.Longest)
             {
@@ -289,10 +308,14 @@ internal sealed partial class S3Storage(string bucket, string prefix, S3Options 
             IOException or HttpRequestException => (Unavailable, "the connection broke"),
             AmazonClientException when Cause<HttpRequestException>(e) is not null =>
                 (Unavailable, "the connection broke"),
+            _ when Cause<AmazonServiceException>(e) is { StatusCode: >= HttpStatusCode.BadRequest and < HttpStatusCode.InternalServerError }
+                refusal => (
+                StorageProblem.Denied,
+                $"the role or login was refused ({PlainText.OneLine(refusal.ErrorCode ?? "")}): check the profile, or run 'aws sso login'"),
             AmazonClientException => (
                 StorageProblem.Denied,
                 "there are no credentials, or no region:"
-                + " name them in 'backup: credentials:' and 'backup: region:'"),
+                + " name them in 'backup: credentials:' and 'backup: region:', or run 'aws sso login' if you use SSO"),
             _ => (Unavailable, $"the program failed ({e.GetType().Name})"),
         };
         if (problem == StorageProblem.Denied)

@@ -26,7 +26,7 @@ internal sealed class ServerRequests(
             CompareRequest compare => compare.Node,
             UserRequest or LinkRequest or StandbyRequest => node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?),
         };
-        if (Obstacle(destination) is { } against)
+        if ((Obstacle(destination) ?? AgainstName(request)) is { } against)
         {
             node.Out.Reply(callId, OperatorRequestHandler.Refused(against));
             return null;
@@ -67,6 +67,21 @@ internal sealed class ServerRequests(
         : node.Reports.Of(there) is null
             ? new Reason(ReasonCodes.NotHeard, $"{node.NameOf(there)} is not heard; start its agent, or see 'mysqlha status'")
         : null;
+
+    /// <summary>An older agent would make the copy without its name, or retire it.</summary>
+    private Reason? AgainstName(ServerRequest request)
+    {
+        if (request is not BackupRequest { Name: not null })
+        {
+            return null;
+        }
+
+        var older = node.State.Members.Keys.Where(member => node.Reports.Of(member) is { Understands: < MemberReport.NamedCopies });
+        var names = string.Join(", ", older.Select(node.NameOf));
+        return names.Length == 0
+            ? null
+            : new Reason(ReasonCodes.Backups, $"an older agent would not keep a named copy; first upgrade {names}, or leave out the name");
+    }
 
     private OperatorAnswer? Refusal(ServerRequest request)
     {

@@ -155,7 +155,10 @@ public sealed record MemberReport
     public int Understands { get; init; }
 
     /// <summary>What this version understands.</summary>
-    public const int Present = 18;
+    public const int Present = 19;
+
+    /// <summary>From this level on, an agent knows <see cref="BackupRequest.Name"/>, and does not retire such a copy.</summary>
+    public const int NamedCopies = 19;
 
     /// <summary>What 0.6.0 understands. No ring is shared with an agent that reports less.</summary>
     public const int Oldest = 18;

@@ -54,7 +54,7 @@ internal static class OperatorBody
         ["finish-rotation"] = [Seen],
         ["slow-log"] = [Seen, Node, NeededMost],
         ["queries"] = [Seen, Node, NeededBy, NeededMost],
-        ["backup"] = [Seen, Node],
+        ["backup"] = [Seen, Node, .. Backup],
         ["list-backups"] = [Seen, Node],
         ["verify-backups"] = [Seen, Node],
         ["compare"] = [Seen, Node, ObjectName("schema"), ObjectName("table"), Comparison],
@@ -96,6 +96,7 @@ internal static class OperatorBody
             throw new FormatException(
                 "plan-switchover needs one of the properties 'at' and 'inMilliseconds', and not both"),
         AddUserRequest add => V1Request.AddUser(add),
+        BackupRequest backup => V1Request.Checked(backup),
         StandbyRequest standby => V1Request.Checked(standby),
         _ => request,
     };

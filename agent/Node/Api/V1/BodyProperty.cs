@@ -210,6 +210,17 @@ internal sealed record BodyProperty(
         """{"type":"integer","minimum":1}""",
         Needed: true);
 
+    /// <summary>The properties of a <see cref="BackupRequest"/>.</summary>
+    public static BodyProperty[] Backup { get; } =
+    [
+        Optional("name", CopyNames.IsValid, CopyNames.Allowed),
+        new(
+            "keepDays",
+            OrNull(Whole(days => days is >= 1 and <= CopyNames.MostDays)),
+            $"1 to {CopyNames.MostDays}, or null to keep a named copy until it is deleted",
+            $$"""{"type":["integer","null"],"minimum":1,"maximum":{{CopyNames.MostDays}}}"""),
+    ];
+
     /// <summary>Proves that the sender has the backup key.</summary>
     public static BodyProperty KeyAnswer { get; } = new(
         "answer",

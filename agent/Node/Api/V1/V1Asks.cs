@@ -161,7 +161,8 @@ internal static class V1Asks
             "makeBackup", HttpMethods.Post, "/v1/members/{member}/backup",
             "Makes a base copy of a member's data now; done when it has begun",
             command: "backup now",
-            ask: r => new BackupRequest(r.SeenEpoch, r.Member)),
+            ask: r => r.Backup,
+            body: Backup),
         Asks(
             "listBackups", HttpMethods.Post, "/v1/members/{member}/backups/list",
             "The base copies, and the moments that can be restored; "

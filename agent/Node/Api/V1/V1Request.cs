@@ -108,6 +108,14 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
 
     public KillRequest Kill => new(SeenEpoch, Member, Given("session")!.Value.GetInt64()) { Stamp = Text("stamp") };
 
+    public BackupRequest Backup =>
+        Checked(new BackupRequest(SeenEpoch, Member) { Name = Text("name"), KeepDays = Given("keepDays")?.GetInt32() });
+
+    /// <summary>Throws <see cref="FormatException"/> if the properties do not fit each other.</summary>
+    internal static BackupRequest Checked(BackupRequest request) => request is { Name: null, KeepDays: not null }
+        ? throw new FormatException("keepDays: applies only to a named copy; send 'name' too")
+        : request;
+
     public RepairUserRequest Repair => new(SeenEpoch, Flag("password"));
 
     public CompareRequest Compare

@@ -156,7 +156,7 @@ public static partial class ReasonCodes
         "operation/backups.md");
     public static readonly ReasonCode Backups = BackupsGroup.Add(
         "backups",
-        "Commits are not archived, the newest backup is damaged, a base copy is overdue or failed, disk or memory run short for a "
+        "Commits are not archived, a backup is damaged or has vanished, a base copy is overdue or failed, disk or memory run short for a "
         + "copy or a restore test, or the backups differ from the cluster or were not tested for two days. Clients do not notice it",
         "The message has the reason", "operation/backups.md");
 }

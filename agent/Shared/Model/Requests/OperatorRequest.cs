@@ -192,7 +192,16 @@ public sealed record KillRequest(long SeenEpoch, NodeId Node, long Session) : Se
 }
 
 /// <summary>Makes a base copy of this node's data now. Done when the copy has begun.</summary>
-public sealed record BackupRequest(long SeenEpoch, NodeId Node) : ServerRequest(SeenEpoch);
+public sealed record BackupRequest(long SeenEpoch, NodeId Node) : ServerRequest(SeenEpoch)
+{
+    /// <summary>See <see cref="CopyNames"/>; null: the copy is retired like the scheduled ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Name { get; init; }
+
+    /// <summary>How long a named copy stays; null: until it is deleted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int? KeepDays { get; init; }
+}
 
 /// <summary>Lists the backups; this node reads them from their storage. Changes nothing.</summary>
 public sealed record ListBackupsRequest(long SeenEpoch, NodeId Node) : ServerRequest(SeenEpoch);

@@ -47,6 +47,7 @@ public static class RequestText
         FinishRotationRequest => "user rotate --finish",
         SlowLogRequest slow => $"queries {name(slow.Node)} --slow",
         QueriesRequest queries => $"queries {name(queries.Node)}",
+        BackupRequest { Name: { } copy } backup => $"backup now {name(backup.Node)} --name {copy}",
         BackupRequest backup => $"backup now {name(backup.Node)}",
         ListBackupsRequest => "backup list",
         KeepKeyRequest => "backup key check",

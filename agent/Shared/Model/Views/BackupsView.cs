@@ -55,7 +55,20 @@ public sealed record KeyQuestion(string Name, string Sealed);
 /// <param name="Ended">See <paramref name="Begun"/>.</param>
 /// <param name="Bytes">Uncompressed size of the data.</param>
 /// <param name="Transactions">All transactions in the copy.</param>
-public sealed record BaseCopyView(string Id, string Node, DateTimeOffset Begun, DateTimeOffset Ended, long Bytes, GtidSet Transactions);
+public sealed record BaseCopyView(string Id, string Node, DateTimeOffset Begun, DateTimeOffset Ended, long Bytes, GtidSet Transactions)
+{
+    /// <summary>The name that an operator gave it; null: none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Name { get; init; }
+
+    /// <summary>The rule that keeps it longest: name, monthly, weekly or point-in-time; null: the cluster's rules are not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeptFor { get; init; }
+
+    /// <summary>It stays at least until then; null: until it is deleted, or not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? KeptUntil { get; init; }
+}
 
 /// <summary>The result of comparing a follower's tables with those that the backups restore.</summary>
 /// <param name="Holds">The backups were restored, and no table differs.</param>

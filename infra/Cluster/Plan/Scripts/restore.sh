@@ -21,6 +21,7 @@ main() {
     [ -z "$CREDENTIALS" ] || service+=(--credentials "$CREDENTIALS")
     [ -z "$ZONE" ] || service+=(--time-zone "$ZONE")
     [ -z "$XA" ] || service+=(--prepared-xa "$XA")
+    [ -z "$STORED_AT" ] || service+=(--as-stored-at "$STORED_AT")
     runuser -u mysqlha -- "$mysqlha" restore --backups "$FROM" "${service[@]}" --key "$key" --data "$DATA/mysql" --mysqld /usr/sbin/mysqld --to "$TO" ||
         good=no
     rm -f "$key"

@@ -105,6 +105,15 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : O
         return moment;
     }
 
+    /// <summary>Waits for the problem about a loss, and accepts it.</summary>
+    public async Task AcceptLossAsync(string words)
+    {
+        _ = await WriteUntilAsync(words, async () => Problems(await ViewAsync()).Contains(words, StringComparison.Ordinal), within: 120);
+        var (exit, _, errors) = await MysqlhaProgram.RunAsync(
+            "backup", "accept-loss", "--backups", _to, "--key", Key, "--endpoint", $"{proxy.Address}", "--credentials", Credentials);
+        Assert.True(exit == 0, errors);
+    }
+
     public IBackupStorage OpenBucket() => BackupAddress.Parse(_to).Open(new S3Options(proxy.Address, null, Credentials));
 
     public async Task<DateTimeOffset?> CopiedAsync() => (DateTimeOffset?)(await ViewAsync())?["backups"]?["copied"];

@@ -22,6 +22,7 @@ public sealed class MinioClusterTests(MinioServer server, ITestOutputHelper outp
 
         await bucket.DeleteAsync(part, default);
         _ = await cluster.WriteUntilAsync("another base copy", async () => await cluster.CopiedAsync() > first, within: 900);
+        await cluster.AcceptLossAsync($"the base copy {part.Split('/')[2]} was deleted or damaged");
         await cluster.LoseLeaderAsync();
         var last = await cluster.UntilCaughtUpAsync();
         await cluster.LoseAllAsync();

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Amazon.SecurityToken;
+using Amazon.SecurityToken.Model;
 using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Fixtures.Backups;
@@ -11,6 +13,23 @@ public sealed class MinioServer : S3Server
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("ha-minio");
 
     protected override bool IsInstalled => Has.Minio;
+
+    /// <summary>Returns a time after all changes so far, and before all later ones.</summary>
+    public static async Task<DateTimeOffset> NextSecondAsync()
+    {
+        var next = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 1);
+        await Eventually.HoldsAsync("a new second has begun", () => Task.FromResult(DateTimeOffset.UtcNow > next.AddMilliseconds(20)), 10);
+        return next;
+    }
+
+    /// <summary>Returns temporary credentials that may do only what this policy allows.</summary>
+    public async Task<Credentials> LoginAsync(string policy)
+    {
+        var config = new AmazonSecurityTokenServiceConfig { ServiceURL = $"{Address}", AuthenticationRegion = "us-east-1" };
+        using var tokens = new AmazonSecurityTokenServiceClient(KeyId, Secret, config);
+        var request = new AssumeRoleRequest { RoleArn = "arn:aws:iam::123456789012:role/node", RoleSessionName = "node", Policy = policy };
+        return (await tokens.AssumeRoleAsync(request)).Credentials;
+    }
 
     protected override void Dispose(bool disposing)
     {

@@ -26,6 +26,7 @@ internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
         [Types.AccessBlock] = ["blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets"],
         [Types.BucketPolicy] = ["policy"],
         [Types.LifeCycle] = ["rules"],
+        [Types.ObjectLock] = ["rule"],
         [Types.Role] = ["tags", "description", "assumeRolePolicy"],
         [Types.RolePolicy] = ["policy"],
         [Types.Profile] = ["tags", "role"],

@@ -27,6 +27,7 @@ internal static class Types
     public const string AccessBlock = "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock";
     public const string BucketPolicy = "aws:s3/bucketPolicy:BucketPolicy";
     public const string LifeCycle = "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration";
+    public const string ObjectLock = "aws:s3/bucketObjectLockConfiguration:BucketObjectLockConfiguration";
     public const string Role = "aws:iam/role:Role";
     public const string RolePolicy = "aws:iam/rolePolicy:RolePolicy";
     public const string Profile = "aws:iam/instanceProfile:InstanceProfile";
@@ -43,6 +44,6 @@ internal static class Types
     [
         Vpc, Subnet, Gateway, Route, RouteTable, RouteTableAssociation, SecurityGroup, KeyPair, Volume, Instance, InstanceState, Attachment,
         Address, AddressAssociation, Balancer, TargetGroup, Target, Listener, Bucket, Versioning, Encryption, AccessBlock, BucketPolicy,
-        LifeCycle, Role, RolePolicy, Profile, Secret, SecretVersion, Topic, Subscription, Alarm,
+        LifeCycle, ObjectLock, Role, RolePolicy, Profile, Secret, SecretVersion, Topic, Subscription, Alarm,
     ];
 }

@@ -12,6 +12,7 @@ FROM='s3://shop/mysql'
 TO='latest'
 ZONE=''
 XA=''
+STORED_AT=''
 KEY='a key
 another'
 <Scripts/common.sh>

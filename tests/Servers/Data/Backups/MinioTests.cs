@@ -5,9 +5,13 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
+[CollectionDefinition(nameof(MinioCollection))]
+public sealed class MinioCollection : ICollectionFixture<MinioServer>;
+
 /// <summary>The searches in an archive, on a real S3 server behind the fault proxy.</summary>
 [Trait(Tier.Name, Tier.Full)]
-public sealed class MinioTests(MinioServer server) : IClassFixture<MinioServer>, IDisposable
+[Collection(nameof(MinioCollection))]
+public sealed class MinioTests(MinioServer server) : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
 
@@ -18,7 +22,7 @@ public sealed class MinioTests(MinioServer server) : IClassFixture<MinioServer>,
     {
         await using var proxy = await S3Proxy.StartAsync(server.Address);
         await using var made = await LongArchive.MakeAsync(1);
-        await using var storage = Open(proxy, "deep/er");
+        await using var storage = Open(proxy, "own/deep/er");
         var vault = new BackupVault(storage, made.Keys, LongArchive.Cluster);
         _ = await MadeUpBackups.CopyAsync(vault, LongArchive.At(900).Committed, LongArchive.UpTo(900), 2);
         await ArchiveAccess.EachAsync(Enumerable.Range(900, 200).Select(n => ObjectNames.Log(1, n)), 4, async name =>
@@ -26,7 +30,7 @@ public sealed class MinioTests(MinioServer server) : IClassFixture<MinioServer>,
         await vault.DeleteAsync(ObjectNames.Log(1, 1001), default);
 
         proxy.Inject((_, before) => before is < 4 or (> 8 and < 13) ? Fault.Answer(503, "SlowDown") : Fault.None);
-        await using var bucket = Open(proxy, "");
+        await using var bucket = Open(proxy, "own");
         Assert.Equal([$"deep/er/{LongArchive.Cluster}"], await BackedUpClusters.ListAsync(bucket, default));
         var survey = await ArchiveSurvey.TakeAsync(new ArchiveReader(vault), null, default);
 
@@ -50,6 +54,19 @@ public sealed class MinioTests(MinioServer server) : IClassFixture<MinioServer>,
         proxy.Inject((_, _) => refusal with { Message = "another reason" });
         var error = await Assert.ThrowsAsync<BackupStorageException>(() => storage.GetAsync("a", default));
         Assert.Contains("another reason", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact(Skip = "needs tools/fetch-conda minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
+    public async Task A_service_that_takes_one_write_a_second_for_a_name_gets_the_first_object()
+    {
+        await using var proxy = await S3Proxy.StartAsync(server.Address);
+        await using var storage = Open(proxy, "slow");
+
+        // The SDK makes three attempts at the second write, which probes the condition.
+        proxy.Inject((method, before) => method == "PUT" && before is >= 1 and <= 3 ? Fault.Answer(429, "SlowDown") : Fault.None);
+
+        Assert.True(await storage.PutAsync("a", new byte[] { 1 }, default));
+        Assert.False(storage.IgnoresConditions);
     }
 
     private S3Storage Open(S3Proxy proxy, string prefix) => S3Server.Open(proxy.Address, prefix, _directory.File("credentials"));

@@ -49,6 +49,38 @@ public sealed class QueuedBackupTests
         Assert.Equal(("backup-made", "new"), ((string?)result["reason"]!["code"], (string?)result["copy"]));
     }
 
+    [Theory]
+    [InlineData(true, "db2")]
+    [InlineData(false, "db3 db2")]
+    public async Task Another_follower_makes_the_named_copy_of_a_busy_one(bool isShown, string asked)
+    {
+        var busy = SampleCluster.SeenByFollower.Members.MaxBy(member => member.Number)!.Id;
+        var view = SampleCluster.SeenByFollower.With(busy, m => m with { BackupWork = isShown ? new BackupWork(BackupWork.Proof) : null });
+        await using var api = await RunningApi.StartAsync(view);
+        api.OnAsked = request => api.Answer = ((BackupRequest)request).Node == busy ? Busy : Begun;
+
+        var run = await new SkippingClock().RunAgainstAsync(api, "backup now --no-wait --name release-42 --keep 6w".Split(' '));
+
+        run.Expect(0);
+        var requests = api.Asked.Cast<BackupRequest>().ToList();
+        Assert.Equal(asked, string.Join(' ', requests.Select(request => view.Member(request.Node)!.Name)));
+        Assert.Equal(("release-42", 42), (requests[^1].Name, requests[^1].KeepDays));
+    }
+
+    [Theory]
+    [InlineData("--name latest", "is not allowed; use up to 64")]
+    [InlineData("--name 42", "is not allowed; use up to 64")]
+    [InlineData("--name a --keep 6m", "use days, weeks or years")]
+    [InlineData("--name a --keep 101y", "use days, weeks or years")]
+    [InlineData("--keep 1y", "pass --name too")]
+    public async Task A_wrong_name_or_time_is_refused_before_a_node_is_asked(string options, string said)
+    {
+        var run = await RunAsync($"now {options}");
+
+        run.Expect(2);
+        Assert.Contains(said, run.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Another_refusal_ends_the_wait()
     {

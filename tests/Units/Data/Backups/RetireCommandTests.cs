@@ -93,6 +93,18 @@ public sealed class RetireCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_named_copy_stays_with_its_name()
+    {
+        var vault = new BackupVault(new FolderStorage(Folder), _keys, Lost);
+        var id = Assert.Single(await BaseCopies.IdsAsync(vault, default));
+        await vault.WriteAsync(Inventory.ObjectOf(id, new CopyName("last", null).Entry), default, default);
+
+        (await RetireAsync("key", "--cluster LOST --keep-days 7 --yes")).Expect(0);
+
+        Assert.Equal(id, (await new ArchiveReader(vault).PlanAsync(new RestorePoint.AtName("last"), default)).Copy.Id);
+    }
+
+    [Fact]
     public async Task Nothing_is_deleted_if_the_cluster_returns_before_the_confirmation()
     {
         var vault = new BackupVault(new FolderStorage(Folder), _keys, Lost);

@@ -1,13 +1,12 @@
 using MySqlHa.Backups;
-using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Backups;
 using Xunit;
+using static MySqlHa.Tests.Fixtures.Backups.HourlyArchive;
 
 namespace MySqlHa.Tests.Units.Backups;
 
 public sealed class RetirementTests
 {
-    private const string Uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
     private static readonly DateTimeOffset Now = new(2026, 6, 30, 0, 0, 0, TimeSpan.Zero);
     private readonly MemoryStorage _storage = MemoryStorage.Make();
     private readonly BackupVault _vault;
@@ -24,7 +23,7 @@ public sealed class RetirementTests
     [InlineData(0, 7, 0, 0)]
     public async Task Only_objects_that_the_retention_period_does_not_need_are_deleted(int days, int keep, int copies, int logs)
     {
-        await ArchiveAsync(days);
+        _ = await ArchiveAsync(days);
         Assert.Equal((copies, logs), await Retirement.RunAsync(Reader, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
         Assert.Equal((0, 0), await Retirement.RunAsync(Reader, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
         Assert.Equal(((days - copies) * 3) + (days * 24) - logs, _storage.Objects.Count);
@@ -40,7 +39,7 @@ public sealed class RetirementTests
     [InlineData(2, 12, "0422 0501 0601 0615")]
     public async Task A_rule_keeps_the_first_copies_of_weeks_and_months_and_each_can_be_restored(int weeks, int months, string kept)
     {
-        await ArchiveAsync(days: 70);
+        _ = await ArchiveAsync(days: 70);
         var (keep, rule) = (TimeSpan.FromDays(7), new KeepRule(weeks, months));
         for (var ago = 60; ago >= 0; ago--)
         {
@@ -61,7 +60,7 @@ public sealed class RetirementTests
     public async Task Costs_are_computed_from_the_stored_size_and_the_last_days_writes()
     {
         Assert.Equal(230 + 1296, StoredObjects.MonthlyCents(100L << 30, 86_400));
-        await ArchiveAsync(days: 20);
+        _ = await ArchiveAsync(days: 20);
         var written = DateTimeOffset.UnixEpoch;
         Assert.Equal(8, (await StoredObjects.CountAsync(_vault, onAws: true, written.AddHours(23), default)).MonthlyCents);
         Assert.Equal(0, (await StoredObjects.CountAsync(_vault, onAws: true, written.AddHours(25), default)).MonthlyCents);
@@ -71,7 +70,7 @@ public sealed class RetirementTests
     [Fact]
     public async Task Nothing_is_deleted_if_the_copy_that_stays_has_disappeared_since_the_survey()
     {
-        await ArchiveAsync(days: 20);
+        _ = await ArchiveAsync(days: 20);
         var reader = Reader;
         var survey = await ArchiveSurvey.TakeAsync(reader, null, default);
         await _vault.DeleteAsync(ObjectNames.Manifest(survey.Usable[11].Id), default);
@@ -83,14 +82,14 @@ public sealed class RetirementTests
     [Fact]
     public async Task A_clock_that_is_ahead_deletes_nothing_that_is_needed()
     {
-        await ArchiveAsync(days: 20);
+        _ = await ArchiveAsync(days: 20);
         Assert.Equal((11, 12 * 24), await Retirement.RunAsync(Reader, TimeSpan.FromDays(7), default, Now.AddDays(30), default));
     }
 
     [Fact]
     public async Task A_failed_applier_ends_a_period_until_the_next_copy_and_is_forgotten_with_the_copies_before_it()
     {
-        await ArchiveAsync(days: 5);
+        _ = await ArchiveAsync(days: 5);
         await ApplierStop.WriteAsync(_vault, UpTo(30), default);
         var survey = await ArchiveSurvey.TakeAsync(Reader, null, default);
         Assert.Equal([(Now.AddDays(-4), Now.AddHours(-90)), (Now.AddDays(-3), Now)], survey.Periods().Select(p => (p.From, p.Until)));
@@ -115,26 +114,5 @@ public sealed class RetirementTests
         Assert.Null(BaseCopies.NewestOf(ids, Now.AddDays(-9)));
     }
 
-    /// <summary>Archives one transaction per hour, each in its own object, and a full copy at the end of each day.</summary>
-    private async Task ArchiveAsync(int days)
-    {
-        for (var hour = 1; hour <= days * 24; hour++)
-        {
-            var at = Now.AddDays(-days).AddHours(hour);
-            var head = new LogHead
-            {
-                Epoch = 1, Number = hour, Previous = "", Before = UpTo(hour - 1), Holds = GtidSet.Of(Uuid, hour), Server = "8.4.7",
-                Until = at,
-            };
-            var events = MadeUpBackups.Events([new LoggedTransaction(Uuid, hour, at)]);
-            await _vault.WriteAsync(ObjectNames.Log(1, hour), LogObjectFormat.Write(new LogObject(head, events)), CancellationToken.None);
-        }
-
-        for (var day = 1; day <= days; day++)
-        {
-            await MadeUpBackups.CopyAsync(_vault, Now.AddDays(day - days), UpTo(day * 24), parts: 2);
-        }
-    }
-
-    private static GtidSet UpTo(long to) => to == 0 ? GtidSet.Empty : GtidSet.Of(Uuid, 1, to);
+    private Task<List<string>> ArchiveAsync(int days) => WriteAsync(_vault, days, Now);
 }

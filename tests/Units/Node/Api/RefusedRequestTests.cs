@@ -31,6 +31,7 @@ public sealed class RefusedRequestTests
     [Theory]
     [InlineData("""{"verb":step-down}""", "the JSON is invalid or nested too deeply at byte 8 of line 1")]
     [InlineData("""{"verb":"standby","seenEpoch":7,"action":"rejoin","force":true}""", "apply only to promote, not to rejoin")]
+    [InlineData("""{"verb":"backup","seenEpoch":7,"node":"00000000000000000000000000000001","keepDays":7}""", "send 'name' too")]
     public void The_place_of_a_mistake_is_named(string body, string expected) =>
         Assert.Contains(expected, RefusalOf(body), StringComparison.Ordinal);
 
