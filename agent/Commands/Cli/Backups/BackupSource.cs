@@ -50,7 +50,7 @@ internal sealed class BackupSource : IAsyncDisposable
         HelpName = "FILE",
     };
 
-    private static readonly Option<string?> AsStoredAt = new("--as-stored-at")
+    public static readonly Option<string?> AsStoredAt = new("--as-stored-at")
     {
         Description = "Read the bucket as it was at this time, from its old versions: before objects were deleted or overwritten",
         HelpName = "TIME",
@@ -75,7 +75,7 @@ internal sealed class BackupSource : IAsyncDisposable
     public BackupSettings? Configured { get; private init; }
 
     /// <summary>Adds these options to a command, with validators that refuse invalid values before it runs.</summary>
-    /// <param name="writes">The command changes the backups, so it cannot use their past.</param>
+    /// <param name="writes">The command changes the backups or needs their present end, so it cannot use their past.</param>
     public static void AddTo(Command command, bool writes = false)
     {
         foreach (var option in writes ? Place : [.. Place, AsStoredAt])
@@ -119,13 +119,6 @@ internal sealed class BackupSource : IAsyncDisposable
 
     /// <summary>Whether the command reads backups itself.</summary>
     public static bool IsUsedBy(Command command) => command.Options.Contains(Key);
-
-    /// <summary>The options with values that were given, to repeat them in an advised command.</summary>
-    public static IEnumerable<string> Given(ParseResult parse) =>
-        from given in parse.CommandResult.Children.OfType<OptionResult>()
-        from token in given.Option.ValueType == typeof(bool) ? [] : given.Tokens
-        from word in (string[])[given.Option.Name, token.Value]
-        select word;
 
     /// <summary>Throws <see cref="ClientException"/>, and the exceptions for backups that cannot be read.</summary>
     /// <param name="view">The running cluster, whose backups are preferred; null: there is none.</param>

@@ -18,7 +18,7 @@ internal static class FindCommand
     public static Command Build()
     {
         var command = Bare();
-        UndoCommand.AddAccountAndSource(command);
+        UndoCommand.AddAccountAndSource(command, writes: false);
         return command.Client(RunAsync);
     }
 

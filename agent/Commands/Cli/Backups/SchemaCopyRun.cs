@@ -70,7 +70,8 @@ internal sealed class SchemaCopyRun
     {
         var output = CommandOutput.Messages(_parse);
         var zone = RestoreOptions.ZoneOf(_parse);
-        var kept = new KeptRestore(_directory, $"{origin.Vault.Place} {zone}", RestoreOptions.MomentOf(_parse), script);
+        var source = $"{origin.Vault.Place} {zone} {_parse.GetValue(BackupSource.AsStoredAt)}";
+        var kept = new KeptRestore(_directory, source, RestoreOptions.MomentOf(_parse), script);
         var archive = new ArchiveReader(origin.Vault);
         try
         {

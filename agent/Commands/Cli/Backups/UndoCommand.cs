@@ -34,18 +34,18 @@ internal static class UndoCommand
     public static Command Build()
     {
         var command = Bare();
-        AddAccountAndSource(command);
+        AddAccountAndSource(command, writes: true);
         return command.Client(RunAsync);
     }
 
     public static Command BuildForSandbox() => Bare().Client(RunAsync);
 
-    public static void AddAccountAndSource(Command command)
+    public static void AddAccountAndSource(Command command, bool writes)
     {
         command.Options.Add(ElectionAccount.User);
         command.Options.Add(ElectionAccount.PasswordFile);
         command.Validators.Add(ElectionAccount.RequireBoth);
-        BackupSource.AddTo(command);
+        BackupSource.AddTo(command, writes);
     }
 
     /// <summary>Throws <see cref="ClientException"/>.</summary>

@@ -266,7 +266,7 @@ public sealed class BackupJobs : IAsyncDisposable
     private Task WatchStandbyAsync(CancellationToken cancellation)
     {
         var copies = _node.View is { Standby.Phase: StandbyPhase.Following } view
-            && BaseCopying.Copier(view) == view.Self;
+            && CopyDuty.Copier(view) == view.Self;
         if (_copies!.FollowsResult || _copies.FollowsGap || (copies && !_copiesAsStandby))
         {
             Wake(_copyDue);

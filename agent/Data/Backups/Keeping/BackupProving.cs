@@ -101,9 +101,9 @@ internal sealed class BackupProving(
     /// <summary>Whether the newest proof is a day old, or failed an hour ago, and this is the node that makes the next one.</summary>
     private async Task<bool> IsDueAsync(CancellationToken cancellation)
     {
-        if (!BaseCopying.IsOwnJob(node.View) || backups.Vault is not { } vault)
+        if (!CopyDuty.IsOwnJob(node.View) || backups.Vault is not { } vault)
         {
-            if (BaseCopying.IsAnotherNodesJob(node.View))
+            if (CopyDuty.IsAnotherNodesJob(node.View))
             {
                 Report("");
                 ReportShortage("");

@@ -52,7 +52,7 @@ internal static class BackupSchedule
         var standIn = view.Members
             .Where(member => member is { Role: MemberRole.Follower, Health: MemberHealth.Ok })
             .Where(member => member.BackupWork is null)
-            .Where(member => BaseCopying.HasLeadersSeries(view, member.Id))
+            .Where(member => CopyDuty.HasLeadersSeries(view, member.Id))
             .MaxBy(member => member.Number);
         var standsIn = standIn?.Id == view.Self;
         return standsIn ? Others(view).Max(other => other.BackupWork?.CopyDueSince) : null;

@@ -39,9 +39,9 @@ internal sealed class BackupSurveying(
     {
         var now = DateTimeOffset.UtcNow;
         var minute = now.ToUnixTimeSeconds() / 60;
-        if (!BaseCopying.IsOwnJob(node.View) || backups.Vault is not { } vault)
+        if (!CopyDuty.IsOwnJob(node.View) || backups.Vault is not { } vault)
         {
-            if (BaseCopying.IsAnotherNodesJob(node.View))
+            if (CopyDuty.IsAnotherNodesJob(node.View))
             {
                 conditions.SetProblem("survey", "");
                 conditions.SetProblem("losses", "");

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Connections;
@@ -51,7 +50,8 @@ internal sealed class BaseCopying(
     public bool FollowsGap => MayBegin && BackupSchedule.GapOf(node.View) is { Length: > 0 } gap && gap != _madeFor;
 
     private bool MayBegin =>
-        IsOwnJob(node.View) && BackupSchedule.MayBeginCopy(node.View) && backupLock.Doing is null && DateTimeOffset.UtcNow >= _notBefore;
+        CopyDuty.IsOwnJob(node.View) && BackupSchedule.MayBeginCopy(node.View)
+        && backupLock.Doing is null && DateTimeOffset.UtcNow >= _notBefore;
 
     /// <summary>Makes a copy if one is due.</summary>
     public async Task CheckAsync(CancellationToken cancellation)
@@ -138,9 +138,9 @@ internal sealed class BaseCopying(
     private async Task<bool> IsDueAsync(CancellationToken cancellation)
     {
         var view = node.View;
-        if (!IsOwnJob(view) || backups.Vault is not { } vault)
+        if (!CopyDuty.IsOwnJob(view) || backups.Vault is not { } vault)
         {
-            if (IsAnotherNodesJob(node.View))
+            if (CopyDuty.IsAnotherNodesJob(node.View))
             {
                 ClearProblems();
                 conditions.SetProblem("copy-room", "");
@@ -167,7 +167,7 @@ internal sealed class BaseCopying(
 
         var age = DateTimeOffset.UtcNow - newest;
         var isNotEnough = newest < NeededAfter || newest < ReplaceAfter || newest < view.Member(view.Self)?.Checks?.CopyAfter;
-        var isOfOtherSeries = HasLeadersSeries(view, view.Self) && newest < view.SeriesChangedAt;
+        var isOfOtherSeries = CopyDuty.HasLeadersSeries(view, view.Self) && newest < view.SeriesChangedAt;
         var isDue = IsDue(age, settings.Every, BackupSchedule.GapOf(view), _madeFor) || isNotEnough || isOfOtherSeries;
         if (!isDue)
         {
@@ -236,34 +236,6 @@ internal sealed class BaseCopying(
         _failures = 0;
         conditions.SetProblem("copy", "");
         conditions.SetProblem("copy-due", "");
-    }
-
-    /// <summary>
-    /// The healthy follower with the highest number, because those with low numbers are more likely to lead next; one with the leader's
-    /// series of MySQL if there is one. A single node copies itself.
-    /// </summary>
-    public static NodeId? Copier(ClusterView view) => view.Standby?.AwaitsData() == true ? null
-        : view.Standalone ? view.Self
-        : view.Members.Where(m => m is { Role: MemberRole.Follower, Health: MemberHealth.Ok })
-            .MaxBy(m => (HasLeadersSeries(view, m.Id), m.Number))?.Id;
-
-    public static bool IsOwnJob([NotNullWhen(true)] ClusterView? view) =>
-        view is { Established: true } && Copier(view) == view.Self;
-
-    /// <summary>While no node can make copies, the last one that could keeps reporting their problems.</summary>
-    public static bool IsAnotherNodesJob(ClusterView? view) =>
-        view is { Established: true } && Copier(view) is { } copier && copier != view.Self;
-
-    /// <summary>A server restores only copies and logs of its own series or an older one, so each change needs a new copy.</summary>
-    internal static bool HasLeadersSeries(ClusterView view, NodeId member)
-    {
-        if (view.Leader is not { } leader)
-        {
-            return true;
-        }
-
-        var version = view.Member(member)?.MysqlVersion;
-        return MysqlVersions.CompareSeries(version, view.Member(leader)?.MysqlVersion) == 0;
     }
 
     private bool Take() => backupLock.Take(Describe(null), BackupWork.Copy);

@@ -202,7 +202,7 @@ public sealed class InventoryTests : IAsyncLifetime
         public string Problem { get; private set; } = "";
 
         public ClusterView View { get; } =
-            SampleCluster.SeenByFollower with { ClusterId = Cluster, Self = BaseCopying.Copier(SampleCluster.SeenByFollower)!.Value };
+            SampleCluster.SeenByFollower with { ClusterId = Cluster, Self = CopyDuty.Copier(SampleCluster.SeenByFollower)!.Value };
 
         public string Name => "db3";
 

@@ -34,7 +34,7 @@ public sealed class PageOwnerTests(Chromium browser)
         Assert.InRange((await tab.TextsAsync(".curve:first-child .time")).Count, 6, 8);
         Assert.True(await tab.HoldsAsync("document.querySelector('.series').getAttribute('d').match(/M/g).length === 2"));
         await PageMeasures.AssertReadableAsync(tab, "a week");
-        await tab.ShootAsync("page", downTo: "table.members", without: ".statements, .overview");
+        await tab.ShootAsync("page", downTo: "table:has(#members)", without: ".statements, .overview");
         await tab.HoverAsync(".curve svg");
         await tab.ShowsAsync("#trends", "38 % used");
         await tab.HoverAsync("h1");
