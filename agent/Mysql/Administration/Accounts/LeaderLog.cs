@@ -25,12 +25,9 @@ public static class LeaderLog
     private const string Role =
         """
         SELECT NOT @@global.super_read_only AS writable, @@global.rpl_semi_sync_source_enabled AS waits,
+          @@global.performance_schema AS instrumented,
           EXISTS (SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysqlha' AND TABLE_NAME = 'withheld') AS has_notes
         """;
-
-    private const string Readers =
-        "SELECT ID AS id, USER AS user, HOST AS host FROM information_schema.PROCESSLIST"
-        + $" WHERE COMMAND LIKE 'Binlog Dump%' AND {IsForeign}";
 
     /// <summary>A session keeps the rights of its login. Other accounts with this right may be those of applications.</summary>
     private const string SessionsOfTools =
@@ -58,7 +55,7 @@ public static class LeaderLog
     {
         try
         {
-            return (await connection.QueryAllAsync($"{Holders} LIMIT 1; {Readers}")).Any(rows => rows.Length > 0);
+            return (await connection.QueryAllAsync($"{Holders} LIMIT 1; {Readers(isInstrumented: false)}")).Any(rows => rows.Length > 0);
         }
         catch (DbException e) when (MysqlSession.IsServersAnswer(e))
         {
@@ -113,7 +110,7 @@ public static class LeaderLog
         {
             if (role.Flag("waits"))
             {
-                await EndReadersAsync(connection, ended);
+                await EndReadersAsync(connection, role.Flag("instrumented"), ended);
             }
         }
 
@@ -123,9 +120,17 @@ public static class LeaderLog
         }
     }
 
-    private static async Task EndReadersAsync(DbConnection connection, Action<string> ended)
+    /// <summary>
+    /// MySQL builds information_schema.PROCESSLIST as an InnoDB table. If that is read all the time, InnoDB is never idle, and keeps its
+    /// changed pages out of the files.
+    /// </summary>
+    private static string Readers(bool isInstrumented) =>
+        $"SELECT ID AS id, USER AS user, HOST AS host FROM {(isInstrumented ? "performance" : "information")}_schema.processlist"
+        + $" WHERE COMMAND LIKE 'Binlog Dump%' AND {IsForeign}";
+
+    private static async Task EndReadersAsync(DbConnection connection, bool isInstrumented, Action<string> ended)
     {
-        foreach (var reader in await connection.QueryAsync(Readers))
+        foreach (var reader in await connection.QueryAsync(Readers(isInstrumented)))
         {
             await Kills.SessionAsync(connection, reader.Number("id"));
             ended(LeaderNotices.NameOf(reader));
