@@ -42,6 +42,7 @@ public sealed class SizeBenchmark : IAsyncDisposable
         await new PlainTools(_plain, Data, _figures).MeasureAsync();
 
         await MoveInAsync();
+        await UndoAsync();
         await BackUpAndCompareAsync();
         await ReplayAsync();
         await ChangeUnderWritesAsync();
@@ -88,6 +89,16 @@ public sealed class SizeBenchmark : IAsyncDisposable
         await _cluster.UntilViewAsync("it takes writes", view => view.LeaderWritable);
         await _cluster.DoAsync("CREATE TABLE shop.visit (id SERIAL PRIMARY KEY, note CHAR(64))");
         await TimeAsync("two more nodes", _cluster, "up", "--nodes", "3");
+        await UntilAppliedAsync();
+    }
+
+    private async Task UndoAsync()
+    {
+        var since = $"{DateTimeOffset.UtcNow:O}";
+        var wrong = $"UPDATE shop.page SET visits = visits + 7 WHERE id <= {Data.Rows / 10}";
+        await _figures.TimeAsync("wrong UPDATE of a tenth", _cluster, () => _cluster.DoAsync(wrong));
+        await UntilAppliedAsync();
+        await TimeAsync("its undo", _cluster, "undo", "--since", since, "--table", "page", "--apply", "--batch", "1000000", "--yes");
         await UntilAppliedAsync();
     }
 
