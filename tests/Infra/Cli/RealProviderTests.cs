@@ -54,6 +54,11 @@ public sealed class RealProviderTests
             + " --plaintext clientsFrom[0]=10.9.0.0/16 --plaintext alarmsTo=oncall@example.com --plaintext loginSecret=true");
 
         Assert.DoesNotContain("AWS does not report", await pulumi.RunAsync("up --yes"), StringComparison.Ordinal);
+
+        // The lock must leave the bucket as it is. The staged configuration waits for the bucket's rules, so a preview cannot know it.
+        _ = await pulumi.RunAsync("config set --path backup.lock true");
+        Assert.Equal(["create backups-lock", "update node1-stage"], await pulumi.StepsAsync());
+        _ = await pulumi.RunAsync("up --yes");
         Assert.Equal([Types.AddressAssociation], Types.OfAws.Except(state.Resources.Select(r => r.Type)));
         Assert.Matches("\"secret\":\"arn:aws:secretsmanager:", $"{state.Resources.Single(r => r.Name == "node1-watch").Inputs["stdin"]}");
 

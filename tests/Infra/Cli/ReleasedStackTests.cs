@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Moq;
 using MySqlHa.Infra;
 using MySqlHa.Machines.Engine;
@@ -81,8 +82,12 @@ public sealed class ReleasedStackTests
         .. (await pulumi.StateAsync("--show-secrets"))
             .Where(r => $"{r.Value["type"]}".StartsWith("aws:", StringComparison.Ordinal)
                 || r.Key is "login-ssh-key" or "ring-key" or "backup-key" || r.Key.EndsWith("host-key", StringComparison.Ordinal))
-            .Select(r => $"{r.Key} {r.Value["id"]} {r.Value["outputs"]!["stdout"]?["plaintext"]}"),
+            .Select(r => $"{r.Key} {r.Value["id"]} {PrintedBy(r.Value)}"),
     ];
+
+    /// <summary>A public key is no secret.</summary>
+    private static JsonNode? PrintedBy(JsonNode resource) =>
+        resource["outputs"]!["stdout"] is JsonObject secret ? secret["plaintext"] : resource["outputs"]!["stdout"];
 
     private static Task<int> RunAsync(Type stack)
     {
