@@ -120,7 +120,7 @@ public sealed class StackFixture : IAsyncLifetime
 
     /// <summary>
     /// Asserts that the internet reaches no port, that only the token in pageUrl shows more than the census, and that the machines have
-    /// the host keys of knownHosts and not those of their user data.
+    /// the host keys of knownHosts, which are not those of their user data.
     /// </summary>
     internal async Task AssertClosedAsync()
     {
@@ -130,8 +130,7 @@ public sealed class StackFixture : IAsyncLifetime
         {
             var served = (await Shell.MustAsync("ssh-keyscan", line.Split(' ')[0])).Split('\n', StringSplitOptions.RemoveEmptyEntries);
             Assert.Contains(line, served);
-            Assert.All(served.Where(key => key[0] != '#'), key =>
-                Assert.DoesNotContain(Machines, machine => machine.Record.UserData.Contains(key.Split(' ')[2], StringComparison.Ordinal)));
+            Assert.DoesNotContain(Machines, machine => machine.Record.UserData.Contains(line.Split(' ')[2], StringComparison.Ordinal));
         }
 
         var rules = State.Resources.Where(r => r.Type == "aws:ec2/securityGroup:SecurityGroup").Select(r => r.Inputs["ingress"]);

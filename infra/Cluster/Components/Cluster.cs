@@ -89,11 +89,6 @@ internal sealed class Cluster
         {
             _ = machines[0].Ssh.OncePerCluster("link", Output.CreateSecret(Steps.Link(plan, link)), rollout, [rollout.Members]);
         }
-
-        foreach (var machine in machines)
-        {
-            machine.Ssh.RetireFirstHostKey(rollout.Members);
-        }
     }
 
     private static void ExplainBackupKey(ClusterSecrets secrets, Resource? parent)

@@ -40,13 +40,6 @@ internal sealed class RemoteSteps
     /// <summary>The step after which the machine is reachable and, in a running cluster, has rejoined.</summary>
     public Resource Reached { get; }
 
-    /// <summary>
-    /// Removes the host key of the user data. This step follows the rollout, so that the state has the new key, and the program of 0.6.0
-    /// can still take back a failed rollout.
-    /// </summary>
-    public void RetireFirstHostKey(Resource rolledOut) =>
-        _ = OncePerMachine("retire-host-key", Connection(), Steps.RetireHostKey(_plan, _node), [rolledOut], HostKey);
-
     /// <summary>Runs a step once the machine is reachable. Reruns on a replacement machine and on each change.</summary>
     /// <param name="change">Ids of recorded changes (<see cref="Change"/>), or of other resources that the step depends on.</param>
     public Remote.Command PerChange(

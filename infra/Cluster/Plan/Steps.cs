@@ -8,11 +8,7 @@ namespace MySqlHa.Infra.Plan;
 internal static class Steps
 {
     /// <summary>The first step on a machine. It makes an ssh host key that never leaves the machine, and prints the public key.</summary>
-    public static string NewHostKey(ClusterPlan plan, PlannedNode node) => Shell.Step(["sshd", "host-key"], [.. Common(plan, node)]);
-
-    /// <summary>Replaces the host key of the <see cref="UserData"/>, so that nobody who logs in by hand learns to trust that key.</summary>
-    public static string RetireHostKey(ClusterPlan plan, PlannedNode node) =>
-        Shell.Step(["sshd", "retire-host-key"], [.. Common(plan, node)]);
+    public static string NewHostKey(ClusterPlan plan, PlannedNode node) => Shell.Step("host-key", [.. Common(plan, node)]);
 
     /// <summary>
     /// Checks that the machine is reachable and suitable. If it belongs to a running cluster, waits until it has rejoined. Only then is the

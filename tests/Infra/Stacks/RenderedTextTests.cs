@@ -28,7 +28,6 @@ public sealed class RenderedTextTests
             Node, "-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END OPENSSH PRIVATE KEY-----\n", "ssh-ed25519 BBBB c\n"),
         ["runner.sh"] = Shell.Runner + "\n",
         ["host-key.sh"] = Steps.NewHostKey(Plan, Node),
-        ["retire-host-key.sh"] = Steps.RetireHostKey(Plan, Node),
         ["reach.sh"] = Steps.Reach(Plan, Node),
         ["prepare.sh"] = Steps.Prepare(Plan, Node, "vol-0abc"),
         ["stage.sh"] = Steps.Stage(Plan, Node, Release),

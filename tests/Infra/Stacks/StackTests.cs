@@ -126,7 +126,6 @@ public sealed class StackTests
         }
 
         Assert.Contains($"    {StackRun.Marker}-node2-host-key\n", run.Named("node2-machine").Text("userData"), StringComparison.Ordinal);
-        Assert.True(run.Named("node1-members").Position < run.Named("node2-retire-host-key").Position);
         Assert.Equal(
             Enumerable.Range(1, 3).Select(n => $"198.51.100.{n} stdout-node{n}-own-host-key"),
             $"{await ValueAsync(run, "knownHosts")}".Split('\n'));

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Infra.DayTwo.Model;
 internal sealed partial class Commands(Cloud cloud, string type) : IProvider
 {
     private static readonly string[] Scripts =
-        ["host-key", "retire-host-key", "reach", "prepare", "scratch", "stage", "restore", "rollout", "members", "password"];
+        ["host-key", "reach", "prepare", "scratch", "stage", "restore", "rollout", "members", "password"];
 
     public bool MustReplace(string input, ResourceState old, JsonObject inputs) => false;
 
@@ -79,7 +79,7 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
 
         var machine = now.Parts[id];
         var expected = KeyIn((string?)connection["hostKey"]);
-        string?[] served = [host.OwnKey, host.HasFirstKey ? machine.Text("userData") : null];
+        string?[] served = [host.OwnKey, machine.Text("userData")];
         if (!served.OfType<string>().Select(KeyIn).Contains(expected))
         {
             throw new MachinesException("ssh: handshake failed: ssh: host key mismatch");

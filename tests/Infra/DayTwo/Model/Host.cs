@@ -19,9 +19,6 @@ internal sealed record Host(
     /// <summary>The ssh host key that the machine has made, if any.</summary>
     public string? OwnKey { get; init; }
 
-    /// <summary>Whether sshd still serves the host key of the user data.</summary>
-    public bool HasFirstKey { get; init; } = true;
-
     public string Configuration => Release is null ? "" : Staged[Release];
 
     /// <summary>The value of a top-level key in the agent's configuration.</summary>

@@ -25,9 +25,6 @@ internal sealed class Steps(Cloud cloud, Host host, IReadOnlyDictionary<string, 
             case "host-key":
                 Put(Now with { OwnKey = Now.OwnKey ?? $"ecdsa-sha2-nistp256 AAAA{cloud.NewId("K")}x" });
                 return $"{Now.OwnKey}\n";
-            case "retire-host-key":
-                Put(Now with { HasFirstKey = false });
-                break;
             case "reach":
                 FailIf(
                     Now.Release is not null && Rules.HasMajority(cloud.State) && !Rules.Serves(cloud.State, host.Node),
