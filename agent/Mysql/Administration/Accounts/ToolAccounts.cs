@@ -123,7 +123,12 @@ internal static class ToolAccounts
 
         await connection.ExecuteAsync($"ALTER USER {user} ACCOUNT UNLOCK");
         var text = $"the account {Shown(add.Name)} for {add.For} was created; it may {UserRules.RightsOf(add.For, add.Schema)}";
-        return Done(RequestCodes.UserAdded, text) with { User = add.Name, Password = password };
+        return Done(RequestCodes.UserAdded, text) with
+        {
+            User = add.Name,
+            Password = password,
+            ToolLogins = await DigestAsync(connection),
+        };
     }
 
     public static async Task<OperatorAnswer> RemoveAsync(DbConnection connection, string name)

@@ -21,12 +21,21 @@ internal sealed class ToolSessionJob(string file, MysqldHost host, NotesJob note
 
     public TimeSpan UntilNext => _saved is { IsEmpty: false } && loop.View is { } view && MayBeBehind(view) ? WhileBehind : Usual;
 
-    /// <summary>Waits until all nodes that take clients have ended the sessions, and names the members that have not.</summary>
+    /// <summary>
+    /// Waits until all nodes that take clients have ended the sessions, and names the members that have not. A new account is awaited too,
+    /// because a node ends only the sessions of a password that it has seen.
+    /// </summary>
     public static async Task<OperatorAnswer> AwaitAsync(OperatorAnswer answer, LoopPort loop, CancellationToken life)
     {
         // Another request may change the accounts meanwhile. What the leader reports after this change is new enough too.
         var enough = new HashSet<string?> { answer.ToolLogins };
         var hasLeaderEnded = false;
+        if (answer.Reason.Is(RequestCodes.UserAdded))
+        {
+            _ = await NotesJob.LateMembersAsync(loop, member => member.ToolLogins is null || HasEnded(member), life);
+            return answer;
+        }
+
         var late = await NotesJob.LateMembersAsync(loop, HasEnded, life);
         var rest = late.Length == 0
             ? "Its sessions have ended on every node"

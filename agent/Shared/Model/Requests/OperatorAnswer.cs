@@ -59,7 +59,7 @@ public sealed record OperatorAnswer(OperatorOutcome Outcome, Reason Reason)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StopWords { get; init; }
 
-    /// <summary>For the leader's agent: the <see cref="ServerNotes.ToolLogins"/> after a login was revoked; null: none was.</summary>
+    /// <summary>For the leader's agent: the <see cref="ServerNotes.ToolLogins"/> after a login has changed; null: none has.</summary>
     [JsonIgnore]
     public string? ToolLogins { get; init; }
 
