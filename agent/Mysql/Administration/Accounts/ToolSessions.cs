@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -11,7 +12,7 @@ namespace MySqlHa.Administration;
 /// Ends the sessions of tools' accounts that were removed or got a new password. MySQL leaves them open, and a follower learns of the
 /// change only through its applier. One instance serves one life of a server.
 /// </summary>
-/// <param name="known">The <see cref="Logins"/> of the last check; null: there was none, so sessions without an account are ended.</param>
+/// <param name="known">The <see cref="Logins"/> of the last check; null: there was none.</param>
 public sealed class ToolSessions(ImmutableSortedSet<string>? known)
 {
     private const string LoggingIn = "unauthenticated user";
@@ -25,14 +26,20 @@ public sealed class ToolSessions(ImmutableSortedSet<string>? known)
           WHERE g.PRIV = 'SYSTEM_USER' AND g.HOST = '%' AND JSON_CONTAINS_PATH(u.User_attributes, 'one', '$.metadata.mysqlha.for')
         """;
 
+    /// <summary>An anonymous account takes sessions under any name.</summary>
     private const string WithoutAccount =
         $"""
         SELECT DISTINCT USER FROM information_schema.PROCESSLIST WHERE USER NOT IN ('system user', 'event_scheduler', '{LoggingIn}')
           AND CAST(USER AS BINARY) NOT IN (SELECT CAST(User AS BINARY) FROM mysql.user) AND USER NOT LIKE 'mysqlha\\_%'
+          AND NOT EXISTS (SELECT 1 FROM mysql.user WHERE User = '')
         """;
+
+    /// <summary>Less than 'user add' waits for a node. After a longer pause, an account may have had passwords that no check saw.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
     /// <summary>For each account, the newest connection that may have logged in before its change.</summary>
     private readonly Dictionary<string, long> _revoked = [];
+    private long? _checkedAt;
 
     /// <summary>Each tool's password, as a digest, and its name. No session has an earlier one.</summary>
     public ImmutableSortedSet<string>? Logins { get; private set; } = known;
@@ -47,9 +54,15 @@ public sealed class ToolSessions(ImmutableSortedSet<string>? known)
     public async Task<Nothing> EndRevokedAsync(DbConnection connection)
     {
         var logins = await ReadLoginsAsync(connection);
-        List<string> users = Logins is null
-            ? [.. (await connection.QueryAsync(WithoutAccount)).Select(row => row.First)]
-            : [.. Logins.Except(logins).Select(login => login.Split(' ', 2)[^1])];
+        var changed = Logins?.Except(logins) ?? [];
+        var users = new List<string>();
+        if (_checkedAt is not { } last || Stopwatch.GetElapsedTime(last) > LongestPause)
+        {
+            changed = Logins?.SymmetricExcept(logins) ?? [];
+            users.AddRange((await connection.QueryAsync(WithoutAccount)).Select(row => row.First));
+        }
+
+        users.AddRange(changed.Select(login => login.Split(' ', 2)[^1]));
         if (users.Count > 0)
         {
             var newest = (await connection.RowAsync("SELECT MAX(ID) AS id FROM information_schema.PROCESSLIST")).Number("id");
@@ -67,7 +80,7 @@ public sealed class ToolSessions(ImmutableSortedSet<string>? known)
             }
         }
 
-        Logins = logins;
+        (Logins, _checkedAt) = (logins, Stopwatch.GetTimestamp());
         return default;
     }
 

@@ -105,7 +105,7 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task The_first_check_ends_the_sessions_that_an_earlier_release_left_to_a_removed_account()
+    public async Task The_first_check_ends_the_sessions_of_accounts_that_changed_while_no_agent_saw_it()
     {
         await using var node = await LeaderAsync();
         var added = await AskAsync(node, new AddUserRequest(0, "gone", UserRules.Reader, null));
@@ -119,6 +119,21 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
 
         _ = await Assert.ThrowsAnyAsync<DbException>(() => gone.ExecuteAsync("DO 1"));
         await client.ExecuteAsync("DO 1");
+
+        // An agent that was down has seen neither these accounts nor their first passwords.
+        var known = await ToolSessions.ReadLoginsAsync(agent);
+        foreach (var (name, change) in new[] { ("renewed", "ALTER USER renewed IDENTIFIED BY 'Other-1'"), ("brief", "DROP USER brief") })
+        {
+            var password = (await AskAsync(node, new AddUserRequest(0, name, UserRules.Reader, null))).Password!;
+            await using var missed = MysqlDriver.Remote(node.Options.Host, node.Options.Port, name, password);
+            await MysqlDriver.OpenAsync(missed);
+            await agent.ExecuteAsync(change);
+
+            _ = await new ToolSessions(known).EndRevokedAsync(agent);
+
+            _ = await Assert.ThrowsAnyAsync<DbException>(() => missed.ExecuteAsync("DO 1"));
+            await client.ExecuteAsync("DO 1");
+        }
     }
 
     [Fact]
