@@ -11,6 +11,9 @@ public static class LeaderSearch
     /// <summary>Ends work that always costs its connection.</summary>
     public const int MaxAttempts = 20;
 
+    /// <summary>Work under which this many servers have died may be the cause, and must not reach the last one.</summary>
+    public const int MaxDeaths = 2;
+
     /// <summary>How long the next leader is waited for. It may have many rows to apply first.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
@@ -40,6 +43,10 @@ public static class LeaderSearch
 
         return false;
     }
+
+    /// <summary>Right after a lost connection: a server that has handed over, or has ended the session, still greets.</summary>
+    public static async Task<bool> HasDiedAsync(string host, int port, CancellationToken cancellation) =>
+        !await Greeting.WaitAsync(host, port, Glance, cancellation);
 
     /// <summary>Returns when the work has ended. A frozen or unreachable leader does not close its connections.</summary>
     /// <param name="abort">Ends the work. It is called if another server than this one leads.</param>

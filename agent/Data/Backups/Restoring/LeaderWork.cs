@@ -12,16 +12,20 @@ internal sealed class LeaderWork(FindLeader find)
     /// <summary>Until then, a failed login is no change of leader: the address, the certificate or the account may be wrong.</summary>
     private bool _wasReached;
 
+    /// <summary>The work writes nothing, so a read-only leader will do, as in a standby.</summary>
+    public bool OnlyReads { get; init; }
+
     /// <summary>Throws what the work throws, and a passing <see cref="RestoreFailedException"/> if there is no leader any more.</summary>
     /// <param name="work">Gets a session, and a token that also ends with its server's leadership.</param>
     public async Task RunAsync(Func<TableReader, CancellationToken, Task> work, CancellationToken cancellation)
     {
         var why = "no server accepts writes";
+        var deaths = 0;
         for (var attempt = 0; attempt < LeaderSearch.MaxAttempts; attempt++)
         {
             ServerAccess? access = null;
             var patience = _wasReached ? LeaderSearch.Patience : LeaderSearch.ShortPatience;
-            if (!await find.ReachAsync(patience, found => IsWritableAsync(access = found), cancellation))
+            if (!await find.ReachAsync(patience, found => IsReadyAsync(access = found), cancellation))
             {
                 break;
             }
@@ -41,12 +45,20 @@ internal sealed class LeaderWork(FindLeader find)
             {
                 return;
             }
+
+            var (host, port) = access.Remote!.Value;
+            if (await LeaderSearch.HasDiedAsync(host, port, cancellation) && ++deaths == LeaderSearch.MaxDeaths)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                const string Why = "two servers have died during this work, which may be the cause; read the error log of the last one";
+                throw new RestoreFailedException($"{Why}, {host}") { IsPassing = true };
+            }
         }
 
         var sentence = $"the leader cannot be reached: {why.TrimEnd('.')}; see 'mysqlha explain', and check the way to its MySQL port";
         throw new RestoreFailedException(sentence) { IsPassing = true };
 
-        async Task<bool> IsWritableAsync(ServerAccess access)
+        async Task<bool> IsReadyAsync(ServerAccess access)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             limit.CancelAfter(LeaderSearch.ShortPatience);
@@ -55,7 +67,7 @@ internal sealed class LeaderWork(FindLeader find)
             {
                 var state = await server.RowAsync("SELECT @@read_only AS closed");
                 _wasReached = true;
-                return !state.Flag("closed");
+                return OnlyReads || !state.Flag("closed");
             }
             catch (Exception e) when (IsLost(e) && (_wasReached || e is OperationCanceledException))
             {

@@ -63,6 +63,7 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
     /// <summary>Runs work, and again after a deadlock or on the next leader. Throws <see cref="ImportException"/>.</summary>
     public async Task<T> RetryAsync<T>(Place place, Func<Task<T>> work)
     {
+        var deaths = 0;
         for (var attempt = 1; ; attempt++)
         {
             try
@@ -76,9 +77,11 @@ public sealed class LeaderSession(FindLeader find, CancellationToken cancellatio
             }
             catch (Exception e) when (IsLost(e))
             {
+                var server = _link?.Target;
                 Dispose();
                 cancellation.ThrowIfCancellationRequested();
-                if (IsBound || attempt >= MaxAttempts)
+                deaths += server is { } lost && await LeaderSearch.HasDiedAsync(lost.Host, lost.Port, cancellation) ? 1 : 0;
+                if (IsBound || attempt >= MaxAttempts || deaths >= LeaderSearch.MaxDeaths)
                 {
                     throw Remedies.Uncertain(place);
                 }

@@ -3,6 +3,7 @@ using MySqlHa.Administration;
 using MySqlHa.Backups;
 using MySqlHa.Connections;
 using MySqlHa.Importing;
+using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.ServerHarness;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -78,6 +79,20 @@ public sealed class SchemaCopyTests(MysqldTemplate template) : IClassFixture<Mys
             ("new", "mail FROM shop.history"), ("newer", "mail FROM shop_replaced.customers WHERE id = 9000"),
             ("shop.customers>crm.regions shop.orders>shop.coupons shop.orders>shop.customers shop.reviews>shop.customers"
                 + " shop_replaced.orders>shop_replaced.customers", Keys));
+
+        // A third leader would die too.
+        var victims = new Queue<TestNode>([next, server.Node]);
+        var deadly = new LeaderWork(FindAsync) { OnlyReads = true };
+        var failure = await Assert.ThrowsAsync<RestoreFailedException>(() => deadly.RunAsync(KillAsync, _within));
+        Assert.StartsWith("two servers have died", failure.Message, StringComparison.Ordinal);
+
+        async Task KillAsync(TableReader leader, CancellationToken leads)
+        {
+            _ = await leader.RunAsync("DO 0");
+            await victims.Dequeue().KillAsync();
+            _leader = server.Node;
+            _ = await leader.RunAsync("DO 0");
+        }
 
         async Task SwitchAsync()
         {
