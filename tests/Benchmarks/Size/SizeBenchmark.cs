@@ -105,7 +105,9 @@ public sealed class SizeBenchmark : IAsyncDisposable
     private async Task BackUpAndCompareAsync()
     {
         await TimeAsync("compare of one follower", _cluster, "compare", "--node", await FollowerAsync());
-        await TimeAsync("backup now", _cluster, "backup", "now", "--queue");
+        await TimeAsync("backup now", _cluster, "backup", "now", "--queue", "--name", "release");
+        await TimeAsync("backup delete", _cluster, "backup", "delete", "release", "--yes");
+        await TimeAsync("backup accept-loss", _cluster, "backup", "accept-loss");
     }
 
     private async Task ReplayAsync()

@@ -27,7 +27,7 @@ internal static class UndoCommand
 
     private static readonly Option<int?> Batch = new("--batch")
     {
-        Description = "With --apply: commit after this many rows, and go on after a failover. Run it again after an interruption",
+        Description = "With --apply: commit after this many rows. After an interruption, run the command again",
         HelpName = "ROWS",
     };
 

@@ -48,7 +48,7 @@ internal sealed class UndoRun(ParseResult parse, CancellationToken cancellation)
     {
         try
         {
-            await using var undo = await Undo.PrepareAsync(vault, find, order, cancellation);
+            using var undo = await Undo.PrepareAsync(vault, find, order, cancellation);
             Show(undo.Plan);
             await (parse.GetValue(UndoCommand.Apply) ? ApplyAsync(undo, order) : PrintScriptAsync(undo));
         }
@@ -94,7 +94,7 @@ internal sealed class UndoRun(ParseResult parse, CancellationToken cancellation)
                 $"printed SQL would compute the generated columns of {table} in UTC; use --apply, which checks their values");
         }
 
-        var script = undo.Plan.NeedsBatches ? throw TooLarge() : await undo.ScriptAsync();
+        var script = undo.Plan.NeedsBatches ? throw TooLarge() : await undo.ScriptAsync(cancellation);
         _report.Outcome = ChangeOutcome.Possible;
         _report.Message = "nothing was changed; pass --apply to run the statements";
         if (IsJson)

@@ -30,8 +30,11 @@ internal sealed class RowFile : IDisposable
     /// <summary>/tmp is often in memory.</summary>
     private static string Folder => Environment.GetEnvironmentVariable("TMPDIR") is { Length: > 0 } given ? given : "/var/tmp";
 
+    public long Count { get; private set; }
+
     public void Add(LoggedRow row)
     {
+        Count++;
         _newest.Add(row);
         _newestLength += row.Length + RowOverhead;
         if (_newestLength >= BlockLength)
@@ -42,6 +45,7 @@ internal sealed class RowFile : IDisposable
 
     public void Clear()
     {
+        Count = 0;
         _blocks.Clear();
         _tables.Clear();
         _newest.Clear();

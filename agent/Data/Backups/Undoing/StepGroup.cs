@@ -10,6 +10,14 @@ internal sealed class StepGroup(List<RowStep> steps)
 
     public int Count => steps.Count;
 
+    /// <summary>
+    /// A constraint ends the statement with an error. Otherwise it leaves the row out with a warning, because an exporter can read the text
+    /// of an error, which quotes the value.
+    /// </summary>
+    public bool MayFail { get; init; }
+
+    private string Ignore => MayFail ? "" : " IGNORE";
+
     private RowStep First => steps[0];
 
     private string Table => Sql.Name(_table.Name);
@@ -47,7 +55,7 @@ internal sealed class StepGroup(List<RowStep> steps)
     {
         if (First.Wrong is null)
         {
-            var head = $"INSERT INTO {Table} ({string.Join(", ", _table.Written.Select(_table.Quoted))}) VALUES";
+            var head = $"INSERT{Ignore} INTO {Table} ({string.Join(", ", _table.Written.Select(_table.Quoted))}) VALUES";
             steps.ForEach(step => writer.Insert(head, _table.Written.Select(column => _table.CellOf(step.Right!, column))));
         }
         else
@@ -78,7 +86,7 @@ internal sealed class StepGroup(List<RowStep> steps)
         var columns = _table.Written.FindAll(column => !_table.Yields(column));
         var conditions = steps.ConvertAll(step =>
             _table.Exactly(step.Wrong!, columns) + string.Concat(_table.Cascades.Select(key => HasNoChild(step, key))));
-        return $"DELETE FROM {Table} WHERE {AnyOf(conditions)}{(Count == 1 ? " LIMIT 1" : "")}";
+        return $"DELETE{Ignore} FROM {Table} WHERE {AnyOf(conditions)}{(Count == 1 ? " LIMIT 1" : "")}";
 
         string HasNoChild(RowStep step, UndoTable.Cascade key) => " AND NOT EXISTS (SELECT 1 FROM"
             + $" (SELECT 1 FROM {Sql.Name(key.Child)} WHERE {_table.ChildrenOf(step.Wrong!, key)} LIMIT 1 FOR SHARE) child)";
@@ -95,7 +103,8 @@ internal sealed class StepGroup(List<RowStep> steps)
 
         // A row may take over the unique value of another.
         var order = Count == 1 ? " LIMIT 1" : First.Columns.Exists(_table.Unique.Contains) ? $" ORDER BY {Case((_, n) => $"{n}")}" : "";
-        return $"UPDATE {Table} SET {assignments} WHERE {AnyOf(steps.ConvertAll(step => _table.Exactly(step.Wrong!, guarded)))}{order}";
+        var rows = AnyOf(steps.ConvertAll(step => _table.Exactly(step.Wrong!, guarded)));
+        return $"UPDATE{Ignore} {Table} SET {assignments} WHERE {rows}{order}";
 
         string ValueOf(int column) =>
             !First.Columns.Contains(column) ? _table.Quoted(column)

@@ -1,12 +1,11 @@
 using System.Data.Common;
 using MySqlHa.Connections;
-using MySqlHa.Model;
 using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
 /// <summary>Reverses the rows of archived transactions on the leader, the newest change first.</summary>
-public sealed class Undo : IAsyncDisposable
+public sealed class Undo : IDisposable
 {
     /// <summary>The statements need these settings.</summary>
     private const string Settings = $"SET NAMES utf8mb4, SESSION time_zone = '+00:00', SESSION sql_mode = '{TableReader.SqlMode}'";
@@ -14,14 +13,11 @@ public sealed class Undo : IAsyncDisposable
     /// <summary>How often one transaction is tried if it meets a deadlock, or waits too long for a lock.</summary>
     private const int Attempts = 5;
 
-    private const int SchemaDenied = 1044;
-    private const int ReadOnly = 1290;
-
     private readonly UndoOrder _order;
     private readonly FindLeader _find;
-    private readonly UndoScan _scan;
-    private DbConnection? _leader;
+    private UndoScan _scan;
     private long _packetLimit;
+    private int _lockFailures;
     private bool _isCommitUnknown;
 
     private Undo(BackupVault vault, FindLeader find, UndoOrder order) =>
@@ -38,132 +34,102 @@ public sealed class Undo : IAsyncDisposable
     /// <summary>It is called after each batch but the last.</summary>
     public Action? AfterBatch { get; set; }
 
-    private DbConnection Leader => _leader!;
-
     /// <summary>Writes nothing. Throws <see cref="NotReversibleException"/> and <see cref="RestoreRefusedException"/>.</summary>
     public static async Task<Undo> PrepareAsync(BackupVault vault, FindLeader find, UndoOrder order, CancellationToken cancellation)
     {
         var undo = new Undo(vault, find, order);
         try
         {
-            await undo.ConnectAsync(await find(cancellation)
-                ?? throw new RestoreFailedException("the cluster has no leader; check 'mysqlha status', and run the command again"));
-            await undo.ExplainedAsync(() => undo.PlanAsync(cancellation));
+            await undo.OnLeaderAsync(onlyReads: true, PlanAnewAsync, cancellation);
             return undo;
         }
         catch
         {
-            await undo.DisposeAsync();
+            undo.Dispose();
             throw;
+        }
+
+        Task PlanAnewAsync(TableReader leader)
+        {
+            undo._scan.Dispose();
+            undo._scan = new UndoScan(vault, order);
+            return undo.PlanAsync(leader, cancellation);
         }
     }
 
     /// <summary>After an exception the open transaction is rolled back, and the batches that <see cref="Reversed"/> counts stay.</summary>
-    public Task ApplyAsync(CancellationToken cancellation) => ExplainedAsync(async () =>
+    public async Task ApplyAsync(CancellationToken cancellation)
     {
-        for (var (failures, losses) = (0, 0); ;)
+        try
         {
-            try
-            {
-                await PassAsync(committed: () => (failures, losses) = (0, 0), cancellation);
-                return;
-            }
-            catch (DbException e) when (MysqlDriver.ErrorNumber(e) is LockErrors.Deadlock or LockErrors.Timeout)
-            {
-                if (++failures == Attempts)
-                {
-                    throw new RestoreFailedException(
-                        $"other sessions held its rows in {Attempts} attempts ({e.Message}); end them, or pass a smaller --batch", e);
-                }
-
-                await Leader.ExecuteAsync("ROLLBACK");
-            }
-            catch (DbException e) when (HasLostLeader(e) && _order.Batch is not null)
-            {
-                // A batch that has lost two leaders may be the cause.
-                if (++losses == 2 || !await _find.ReachAsync(LeaderSearch.Patience, IsWritableAsync, cancellation))
-                {
-                    throw;
-                }
-            }
+            await OnLeaderAsync(onlyReads: false, leader => RepeatPassAsync(leader, cancellation), cancellation);
         }
-    });
+        catch (Exception e) when (_isCommitUnknown)
+        {
+            var cause = e is OperationCanceledException ? "interrupted" : e.Message;
+            var why = $"the outcome of the commit is unknown ({cause}); run the command again, which undoes nothing twice";
+            throw new RestoreFailedException(why, e) { LeftSomething = true };
+        }
+    }
 
     /// <summary>The SQL for another client. Its transaction begins with the record, which fails if the script has run before.</summary>
-    public async Task<IEnumerable<string>> ScriptAsync()
+    public async Task<IEnumerable<string>> ScriptAsync(CancellationToken cancellation)
     {
-        IEnumerable<string> script = [];
-        await ExplainedAsync(async () =>
+        UndoRecord record = null!;
+        await OnLeaderAsync(onlyReads: true, CheckAsync, cancellation);
+        return Script(record);
+
+        // No line is printed of a script that cannot be completed.
+        async Task CheckAsync(TableReader leader)
         {
-            // No line is printed of a script that cannot be completed.
-            _ = Script(await UndoRecord.ReadAsync(Leader, _scan.Read)).Count();
-            script = Script(await UndoRecord.ReadAsync(Leader, _scan.Read));
-        });
-        return script;
+            record = await UndoRecord.ReadAsync(leader, _scan.Read);
+            _ = Script(record).Count();
+        }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _scan.Dispose();
-        await CloseAsync();
-    }
-
-    private static bool IsReadOnly(DbException e) => MysqlDriver.ErrorNumber(e) == ReadOnly;
-
-    /// <summary>A server that stops leading refuses writes, and ends its clients' sessions.</summary>
-    private static bool HasLostLeader(DbException e) =>
-        IsReadOnly(e) || (!MysqlSession.IsServersAnswer(e) && MysqlDriver.ErrorNumber(e) != SchemaDenied);
+    public void Dispose() => _scan.Dispose();
 
     private IEnumerable<string> Script(UndoRecord record)
     {
+        var entries = record.NewEntries();
         return record.Creation.Prepend(Settings).Append("START TRANSACTION")
-            .Concat(new UndoPass(_scan, record).Windows().SelectMany(Statements))
+            .Concat(UndoPass.WindowsOf(new UndoPass(_scan, record).Steps()).SelectMany(Statements))
             .Append("COMMIT");
 
         IEnumerable<string> Statements(List<RowStep> window)
         {
-            var entries = record.Adding(window);
-            record.Added(window);
-            var oneByOne = window.Select(step => new StepGroup([step]));
-            return UndoWriter.StatementsOf(oneByOne, _packetLimit).Select(statement => statement.Sql).Prepend(entries);
+            var adding = entries.Adding(window);
+            entries.Added(window);
+            var oneByOne = window.Select(step => new StepGroup([step]) { MayFail = true });
+            return UndoWriter.StatementsOf(oneByOne, _packetLimit).Select(statement => statement.Sql).Prepend(adding);
         }
     }
 
-    /// <summary>Gives failures the words and the tables that the user needs.</summary>
-    private async Task ExplainedAsync(Func<Task> work)
-    {
-        try
+    /// <summary>Runs work also through a change of leader, and gives a refusal the tables that the user has to restore.</summary>
+    private Task OnLeaderAsync(bool onlyReads, Func<TableReader, Task> work, CancellationToken cancellation) =>
+        new LeaderWork(_find) { OnlyReads = onlyReads }.RunAsync(async (leader, _) =>
         {
-            await work();
-        }
-        catch (NotReversibleException e) when (e.Before is null)
-        {
-            throw await _scan.RefusalAsync(Leader, e);
-        }
-        catch (DbException e) when (_isCommitUnknown)
-        {
-            var why = $"the outcome of the commit is unknown, as after a change of leader ({e.Message});"
-                + " run the command again, which undoes nothing twice";
-            throw new RestoreFailedException(why, e) { LeftSomething = true };
-        }
-        catch (DbException e) when (HasLostLeader(e))
-        {
-            var what = IsReadOnly(e) ? "the server is read-only" : "the connection to the leader ended";
-            throw new RestoreFailedException(
-                $"{what}, as after a change of leader ({Quoted.Of(e.Message)}); check 'mysqlha status', and run the command again", e);
-        }
-    }
+            _packetLimit = (await leader.RowAsync($"{Settings}; SELECT @@max_allowed_packet AS n")).Number("n");
+            try
+            {
+                await work(leader);
+            }
+            catch (NotReversibleException e)
+            {
+                throw await _scan.RefusalAsync(leader, e);
+            }
+        }, cancellation);
 
-    private async Task PlanAsync(CancellationToken cancellation)
+    private async Task PlanAsync(TableReader leader, CancellationToken cancellation)
     {
-        await _scan.ContinueAsync(Leader, stays: null, cancellation);
+        await _scan.ContinueAsync(leader, stays: null, cancellation);
         if (_scan.First is null)
         {
             throw new RestoreRefusedException(
                 "no such transaction changed rows of your tables; list the transactions with 'mysqlha backup find'");
         }
 
-        var record = await UndoRecord.ReadAsync(Leader, _scan.Read);
+        var record = await UndoRecord.ReadAsync(leader, _scan.Read);
         Plan = new UndoPlan(_scan, new UndoPass(_scan, record));
         Changed = Plan.Changed;
         if (Plan.Rows + Plan.Changed.Count == 0)
@@ -172,53 +138,73 @@ public sealed class Undo : IAsyncDisposable
             throw new RestoreRefusedException($"{what} is undone already; list what changed since with 'mysqlha backup find'");
         }
 
-        await CheckTablesAsync();
-        await (_order.SkipsChanged ? Task.CompletedTask : UndoObstacles.RequireNoNewChildrenAsync(Leader, _scan, record));
+        await CheckTablesAsync(leader);
+        await (_order.SkipsChanged ? Task.CompletedTask : UndoObstacles.RequireNoNewChildrenAsync(leader, _scan, record));
     }
 
-    /// <summary>Reverses all that the record lacks, so after a failure the next pass continues.</summary>
-    private async Task PassAsync(Action committed, CancellationToken cancellation)
+    private async Task RepeatPassAsync(TableReader leader, CancellationToken cancellation)
     {
-        foreach (var statement in (await UndoRecord.ReadAsync(Leader, GtidSet.Empty)).Creation)
+        while (true)
         {
-            await UndoRecord.WriteAsync(Leader, statement);
+            try
+            {
+                await PassAsync(leader, cancellation);
+                return;
+            }
+            catch (DbException e) when (MysqlDriver.ErrorNumber(e) is LockErrors.Deadlock or LockErrors.Timeout)
+            {
+                if (++_lockFailures == Attempts)
+                {
+                    throw new RestoreFailedException(
+                        $"other sessions held its rows in {Attempts} attempts ({e.Message}); end them, or pass a smaller --batch", e);
+                }
+
+                _ = await leader.RunAsync("ROLLBACK");
+            }
+        }
+    }
+
+    /// <summary>
+    /// Reverses all that the record lacks, so after a failure the next pass continues. One walk locks the rows of a batch, and the other
+    /// follows and writes them. In between the log is read to its end, and then has every change of these rows.
+    /// </summary>
+    private async Task PassAsync(TableReader leader, CancellationToken cancellation)
+    {
+        var record = await UndoRecord.ReadAsync(leader, _scan.Read);
+        foreach (var statement in record.Creation)
+        {
+            await UndoRecord.WriteAsync(leader, statement);
         }
 
-        var record = await UndoRecord.ReadAsync(Leader, _scan.Read);
-        await BeginAsync(stays: null, cancellation);
-        var pass = new UndoPass(_scan, record);
-        var writer = new UndoWriter(Leader, pass, _packetLimit, _order.SkipsChanged);
-        var (steps, bytes) = (0L, 0L);
-        foreach (var window in pass.Windows(_order.Batch))
+        var (locking, writing) = (new UndoPass(_scan, record), new UndoPass(_scan, record));
+        var writer = new UndoWriter(leader, record.NewEntries(), writing.Conflicts, _packetLimit, _order.SkipsChanged);
+        var tables = _scan.Tables.Keys.Select(table => $"; SELECT 1 FROM {Sql.Name(table)} LIMIT 0");
+        while (true)
         {
-            cancellation.ThrowIfCancellationRequested();
-            if (steps > 0 && (steps % _order.Batch == 0 || (_order.Batch is not null && bytes >= UndoPlan.MaxBytes)))
+            // From here on no table can be altered. Most of the log is read before a row is locked.
+            _ = await leader.RunAsync(string.Concat(tables.Prepend("START TRANSACTION")));
+            await _scan.ContinueAsync(leader, Keep, cancellation);
+            await CheckTablesAsync(leader);
+            await writer.LockAsync(locking.Batch(_order.Batch));
+            await _scan.ContinueAsync(leader, Keep, cancellation);
+            await writer.WriteAsync(writing.Steps(until: locking.Position));
+            await CommitAsync(leader, writing, writer);
+            if (locking.IsAtEnd)
             {
-                await CommitAsync(pass, writer);
-                committed();
-                AfterBatch?.Invoke();
-                await BeginAsync(pass.Keep, cancellation);
-                bytes = 0;
+                return;
             }
 
-            await writer.WriteAsync(window);
-            steps += window.Count;
-            bytes += window.Sum(UndoPlan.SizeOf);
+            AfterBatch?.Invoke();
         }
 
-        await CommitAsync(pass, writer);
+        void Keep(LoggedRow row)
+        {
+            locking.Keep(row);
+            writing.Keep(row);
+        }
     }
 
-    private async Task BeginAsync(Action<LoggedRow>? stays, CancellationToken cancellation)
-    {
-        // From here on no table can be altered.
-        var locks = _scan.Tables.Keys.Select(table => $"; SELECT 1 FROM {Sql.Name(table)} LIMIT 0");
-        await Leader.ExecuteAsync(string.Concat(locks.Prepend("START TRANSACTION")));
-        await _scan.ContinueAsync(Leader, stays, cancellation);
-        await CheckTablesAsync();
-    }
-
-    private async Task CommitAsync(UndoPass pass, UndoWriter writer)
+    private async Task CommitAsync(TableReader leader, UndoPass pass, UndoWriter writer)
     {
         Changed = pass.Conflicts.Rows;
         if (Changed is [var row, ..] && !_order.SkipsChanged)
@@ -226,55 +212,19 @@ public sealed class Undo : IAsyncDisposable
             throw new RestoreRefusedException($"{row} has changed since; pass --skip-changed to reverse the others");
         }
 
-        try
-        {
-            await Leader.ExecuteAsync("COMMIT");
-        }
-        catch (DbException e) when (!IsReadOnly(e))
-        {
-            _isCommitUnknown = true;
-            throw;
-        }
+        _isCommitUnknown = true;
+        _ = await leader.RunAsync("COMMIT");
+        (_isCommitUnknown, _lockFailures) = (false, 0);
 
         // The record also counts a batch whose answer was lost.
         Reversed = Math.Max(0, pass.Undone - Plan.Undone) + writer.Reversed;
-        _isCommitUnknown = false;
     }
 
-    private async Task CheckTablesAsync()
+    private async Task CheckTablesAsync(TableReader leader)
     {
         foreach (var table in _scan.Tables.Values)
         {
-            await UndoObstacles.CheckAsync(Leader, table);
+            await UndoObstacles.CheckAsync(leader, table);
         }
-    }
-
-    private async Task ConnectAsync(ServerAccess access)
-    {
-        await CloseAsync();
-        _leader = MysqlDriver.To(access);
-        await MysqlDriver.OpenAsync(Leader);
-        await Leader.ExecuteAsync($"{TableReader.Settings}, transaction_isolation = 'REPEATABLE-READ'; {Settings}");
-        _packetLimit = (await Leader.RowAsync("SELECT @@max_allowed_packet AS n")).Number("n");
-    }
-
-    private async Task<bool> IsWritableAsync(ServerAccess access)
-    {
-        try
-        {
-            await ConnectAsync(access);
-            return !(await Leader.RowAsync("SELECT @@read_only AS closed")).Flag("closed");
-        }
-        catch (DbException)
-        {
-            // The former leader is gone, or the next one lets no client in yet.
-            return false;
-        }
-    }
-
-    private async Task CloseAsync()
-    {
-        await (_leader?.DisposeAsync() ?? ValueTask.CompletedTask);
-        _leader = null;
     }
 }

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using MySqlHa.Administration;
 using MySqlHa.Binlogs;
 using MySqlHa.Connections;
@@ -42,12 +41,12 @@ internal static class UndoObstacles
     }
 
     /// <summary>Throws <see cref="NotReversibleException"/> for triggers and cascades, of the changes or of their reversal.</summary>
-    public static async Task CheckAsync(DbConnection leader, UndoTable table)
+    public static async Task CheckAsync(TableReader leader, UndoTable table)
     {
         var schema = Sql.Quoted(table.Name.Schema);
         var name = Sql.Quoted(table.Name.Name);
         var chosen = table.Chosen;
-        var answers = await leader.QueryAllAsync(
+        var answers = await leader.UseAsync(connection => connection.QueryAllAsync(
             $"""
             SELECT TRIGGER_NAME, EVENT_MANIPULATION FROM information_schema.TRIGGERS
                 WHERE EVENT_OBJECT_SCHEMA = {schema} AND EVENT_OBJECT_TABLE = {name};
@@ -55,7 +54,7 @@ internal static class UndoObstacles
                 FROM information_schema.REFERENTIAL_CONSTRAINTS
                   JOIN information_schema.KEY_COLUMN_USAGE k USING (CONSTRAINT_SCHEMA, CONSTRAINT_NAME)
                 WHERE k.REFERENCED_TABLE_SCHEMA = {schema} AND k.REFERENCED_TABLE_NAME = {name}
-            """);
+            """));
         if (answers[0].FirstOrDefault(Fires) is { } trigger)
         {
             throw new NotReversibleException($"{table.Name} has the trigger {Quoted.Of(trigger.Text("TRIGGER_NAME"))}", []);
@@ -90,7 +89,7 @@ internal static class UndoObstacles
     }
 
     /// <summary>The rows that the chosen transactions gave to their new parents are reversed before these.</summary>
-    public static async Task RequireNoNewChildrenAsync(DbConnection leader, UndoScan scan, UndoRecord record)
+    public static async Task RequireNoNewChildrenAsync(TableReader leader, UndoScan scan, UndoRecord record)
     {
         foreach (var (table, key) in scan.Tables.Values.Where(t => t.Chosen.Inserted > 0).SelectMany(t => t.Cascades, (t, key) => (t, key)))
         {
@@ -113,11 +112,11 @@ internal static class UndoObstacles
     }
 
     /// <summary>Returns the tables that a change of these can reach by foreign keys, also through other tables.</summary>
-    public static async Task<HashSet<TableName>> DescendantsAsync(DbConnection leader, IReadOnlyCollection<TableName> parents)
+    public static async Task<HashSet<TableName>> DescendantsAsync(TableReader leader, IReadOnlyCollection<TableName> parents)
     {
         const string Keys = "SELECT CONSTRAINT_SCHEMA AS TABLE_SCHEMA, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME,"
             + " UPDATE_RULE, DELETE_RULE FROM information_schema.REFERENTIAL_CONSTRAINTS";
-        var children = (parents.Count == 0 ? [] : await leader.QueryAsync(Keys))
+        var children = (parents.Count == 0 ? [] : await leader.RunAsync(Keys))
             .Where(key => Acts(key["UPDATE_RULE"]) || Acts(key["DELETE_RULE"]))
             .ToLookup(key => new TableName(key.Text("UNIQUE_CONSTRAINT_SCHEMA"), key.Text("REFERENCED_TABLE_NAME")), UserSchemas.TableOf);
         var found = new HashSet<TableName>();

@@ -8,12 +8,41 @@ internal sealed class UndoPass(UndoScan scan, UndoRecord record)
 
     private const int WindowBytes = 1 << 17;
 
-    public UndoRecord Record => record;
+    private readonly IEnumerator<LoggedRow> _rows = scan.Rows.NewestFirst().GetEnumerator();
+    private readonly long _count = scan.Rows.Count;
 
     public Conflicts Conflicts { get; } = new();
 
+    /// <summary>The number of changes that it has passed.</summary>
+    public long Position { get; private set; }
+
+    public bool IsAtEnd => Position == _count;
+
     /// <summary>The number of chosen changes that earlier commits have reversed.</summary>
     public long Undone { get; private set; }
+
+    /// <summary>Cuts steps into pieces that fit into one statement. A long row is alone.</summary>
+    public static IEnumerable<List<RowStep>> WindowsOf(IEnumerable<RowStep> steps)
+    {
+        var window = new List<RowStep>();
+        var length = 0L;
+        foreach (var step in steps)
+        {
+            if (window.Count > 0 && (window.Count == WindowRows || length + step.Row.Length > WindowBytes))
+            {
+                yield return window;
+                (window, length) = ([], 0);
+            }
+
+            window.Add(step);
+            length += step.Row.Length;
+        }
+
+        if (window.Count > 0)
+        {
+            yield return window;
+        }
+    }
 
     public void Keep(LoggedRow row)
     {
@@ -23,10 +52,13 @@ internal sealed class UndoPass(UndoScan scan, UndoRecord record)
         }
     }
 
-    public IEnumerable<RowStep> Steps()
+    /// <summary>Goes on from its <see cref="Position"/>.</summary>
+    public IEnumerable<RowStep> Steps(long until = long.MaxValue)
     {
-        foreach (var row in scan.Rows.NewestFirst())
+        while (Position < until && _rows.MoveNext())
         {
+            Position++;
+            var row = _rows.Current;
             if (!row.IsChosen)
             {
                 Keep(row);
@@ -42,28 +74,19 @@ internal sealed class UndoPass(UndoScan scan, UndoRecord record)
         }
     }
 
-    /// <summary>The steps in pieces that fit into one statement. A long row is alone.</summary>
-    /// <param name="batch">No piece goes past a multiple of this number of steps.</param>
-    public IEnumerable<List<RowStep>> Windows(int? batch = null)
+    /// <summary>The steps of the next transaction.</summary>
+    /// <param name="rows">Null: all that are left.</param>
+    public IEnumerable<RowStep> Batch(int? rows)
     {
-        var window = new List<RowStep>();
-        var (length, count) = (0L, 0L);
+        var (count, bytes) = (0, 0L);
         foreach (var step in Steps())
         {
-            if (window.Count > 0 && (window.Count == WindowRows || length + step.Row.Length > WindowBytes || count % batch == 0))
+            yield return step;
+            bytes += UndoPlan.SizeOf(step);
+            if (rows is not null && (++count == rows || bytes >= UndoPlan.MaxBytes))
             {
-                yield return window;
-                (window, length) = ([], 0);
+                yield break;
             }
-
-            window.Add(step);
-            length += step.Row.Length;
-            count++;
-        }
-
-        if (window.Count > 0)
-        {
-            yield return window;
         }
     }
 

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using MySqlHa.Connections;
 using MySqlHa.Model;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
@@ -15,7 +16,7 @@ internal sealed class UndoRecord
     /// <summary>An ordinary schema, because the application's account may not write in the cluster's own.</summary>
     public const string Schema = "mysqlha_undo";
 
-    private const string Table = $"{Schema}.undone";
+    public const string Table = $"{Schema}.undone";
 
     private const int SchemaDenied = 1044, UnknownSchema = 1049, Duplicate = 1062, TableDenied = 1142, UnknownTable = 1146;
 
@@ -37,7 +38,10 @@ internal sealed class UndoRecord
                 + " undone_at DATETIME(6) NOT NULL, PRIMARY KEY (gtid, entry)) ENGINE = InnoDB",
         ];
 
-    public static async Task<UndoRecord> ReadAsync(DbConnection leader, GtidSet transactions)
+    public static Task<UndoRecord> ReadAsync(TableReader leader, GtidSet transactions) =>
+        leader.UseAsync(connection => ReadAsync(connection, transactions));
+
+    private static async Task<UndoRecord> ReadAsync(DbConnection leader, GtidSet transactions)
     {
         var record = new UndoRecord();
         try
@@ -61,12 +65,12 @@ internal sealed class UndoRecord
         return record;
     }
 
-    /// <summary>Runs statements of <see cref="Creation"/> or <see cref="Adding"/>.</summary>
-    public static async Task WriteAsync(DbConnection leader, string statements)
+    /// <summary>Runs statements of <see cref="Creation"/> or <see cref="NewEntries.Adding"/>.</summary>
+    public static async Task WriteAsync(TableReader leader, string statements)
     {
         try
         {
-            await leader.ExecuteAsync(statements);
+            _ = await leader.RunAsync(statements);
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == Duplicate)
         {
@@ -88,13 +92,7 @@ internal sealed class UndoRecord
             : step;
     }
 
-    /// <summary>The statement that records these steps. Call <see cref="Added"/> when it is sure to be part of the transaction.</summary>
-    /// <param name="steps">Newest first.</param>
-    public string Adding(IEnumerable<RowStep> steps) =>
-        $"INSERT INTO {Table} (gtid, entry, first_change, last_change, only_columns, undone_at) VALUES "
-        + string.Join(", ", Entries(steps).Select(entry => entry.Values));
-
-    public void Added(IEnumerable<RowStep> steps) => Entries(steps).ForEach(entry => _lastEntry[entry.Gtid] = entry.Number);
+    public NewEntries NewEntries() => new(new Dictionary<string, long>(_lastEntry));
 
     private static bool Contains(List<(long First, long Last)> ranges, long number)
     {
@@ -124,31 +122,5 @@ internal sealed class UndoRecord
 
         ranges.Add((row.Number("first_change"), row.Number("last_change")));
         _lastEntry[gtid] = Math.Max(_lastEntry.GetValueOrDefault(gtid), row.Number("entry"));
-    }
-
-    private List<Entry> Entries(IEnumerable<RowStep> steps)
-    {
-        var entries = new List<Entry>();
-        foreach (var step in steps)
-        {
-            var (gtid, change, columns) = (step.Row.Gtid, step.Row.Number, step.Table.Filtered);
-            var last = entries is [.., var open] && open.Gtid == gtid ? open : null;
-            if (last?.First == change + 1 && last.Columns == columns)
-            {
-                entries[^1] = last with { First = change };
-            }
-            else
-            {
-                entries.Add(new Entry(gtid, (last?.Number ?? _lastEntry.GetValueOrDefault(gtid)) + 1, change, change, columns));
-            }
-        }
-
-        return entries;
-    }
-
-    private sealed record Entry(string Gtid, long Number, long First, long Last, List<int>? Columns)
-    {
-        public string Values => FormattableString.Invariant(
-            $"({Sql.Quoted(Gtid)}, {Number}, {First}, {Last}, '{string.Join(',', Columns ?? [])}', UTC_TIMESTAMP(6))");
     }
 }

@@ -1,9 +1,9 @@
-using System.Data.Common;
+using System.Diagnostics;
 using MySqlHa.Administration;
 using MySqlHa.Binlogs;
-using MySqlHa.Connections;
 using MySqlHa.Model;
 using MySqlHa.SqlText;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
@@ -15,7 +15,7 @@ internal sealed class UndoScan(BackupVault vault, UndoOrder order) : IDisposable
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>For how long the archive may lack the leader's transactions.</summary>
+    /// <summary>For how long the archive may get no closer to the leader's transactions.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     /// <summary>The rows of the transaction that is being read. Its commit time is known only at its end.</summary>
@@ -53,7 +53,7 @@ internal sealed class UndoScan(BackupVault vault, UndoOrder order) : IDisposable
 
     /// <summary>Only the first call chooses transactions.</summary>
     /// <param name="stays">Gets each later change that is added to <see cref="Rows"/>.</param>
-    public async Task ContinueAsync(DbConnection leader, Action<LoggedRow>? stays, CancellationToken cancellation)
+    public async Task ContinueAsync(TableReader leader, Action<LoggedRow>? stays, CancellationToken cancellation)
     {
         var (reader, executed) = await CatchUpAsync(leader, cancellation);
         var archive = new ArchivedTransactions(reader, gap => _obstacle ??= $"it is unknown what happened to its tables since. {gap}");
@@ -93,12 +93,12 @@ internal sealed class UndoScan(BackupVault vault, UndoOrder order) : IDisposable
         _end = executed;
         if (_obstacle is not null)
         {
-            throw await RefusalAsync(leader, new NotReversibleException(_obstacle, []));
+            throw new NotReversibleException(_obstacle, []);
         }
     }
 
     /// <summary>Completes a refusal with every table that may have lost rows, and with the moment to restore.</summary>
-    public async Task<NotReversibleException> RefusalAsync(DbConnection leader, NotReversibleException why)
+    public async Task<NotReversibleException> RefusalAsync(TableReader leader, NotReversibleException why)
     {
         var children = await UndoObstacles.DescendantsAsync(leader, _parents);
         return new(why.Message, [.. _lost, .. why.Tables, .. children]) { Before = First?.Transaction.Gtid };
@@ -154,14 +154,14 @@ internal sealed class UndoScan(BackupVault vault, UndoOrder order) : IDisposable
 
     private bool IsChoosable(TableName table) => UserSchemas.Include(table.Schema) && order.Filter.Includes(table);
 
-    private async Task ChooseAsync(DbConnection leader, LoggedTransaction one, TransactionContent content)
+    private async Task ChooseAsync(TableReader leader, LoggedTransaction one, TransactionContent content)
     {
         var tables = new List<TableName>();
         foreach (var (name, logged) in content.Tables.Where(table => IsChoosable(table.Key)))
         {
             var shape = _shapes.TryGetValue(name, out var known)
                 ? known
-                : _shapes[name] = await UndoTable.ReadAsync(leader, logged, order.Filter, _shapes.Count);
+                : _shapes[name] = await leader.UseAsync(session => UndoTable.ReadAsync(session, logged, order.Filter, _shapes.Count));
             if (order.Filter.Columns.IsEmpty || (content.Counts[name].Changed > 0 && shape?.Filtered is not { Count: 0 }))
             {
                 tables.Add(name);
@@ -254,19 +254,25 @@ internal sealed class UndoScan(BackupVault vault, UndoOrder order) : IDisposable
     }
 
     /// <summary>Waits until the archive has all that the leader has executed now.</summary>
-    private async Task<(ArchiveReader, GtidSet)> CatchUpAsync(DbConnection leader, CancellationToken cancellation)
+    private async Task<(ArchiveReader, GtidSet)> CatchUpAsync(TableReader leader, CancellationToken cancellation)
     {
         var executed = (await leader.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
-        for (var attempt = 1; ; attempt++)
+        var (distance, since) = ((Transactions: -1L, InPart: 0L), 0L);
+        while (true)
         {
             var reader = new ArchiveReader(vault);
             var archive = await reader.KnownAsync(cancellation);
-            if (archive.Log is [.., var last] && last.Head.After.Contains(executed))
+            var head = archive.Log.LastOrDefault()?.Head;
+            var lacking = executed.Minus(head?.After ?? GtidSet.Empty);
+            if (head is not null && lacking.IsEmpty)
             {
                 return (reader, executed);
             }
 
-            if (attempt >= Patience / Poll || archive.Log.IsEmpty)
+            // A large transaction is archived in parts.
+            var now = (lacking.Count, head?.Part is { } part && lacking.Contains(GtidSet.Parse(part)) ? head.PartAt : 0);
+            (distance, since) = now == distance ? (distance, since) : (now, Stopwatch.GetTimestamp());
+            if (head is null || Stopwatch.GetElapsedTime(since) > Patience)
             {
                 var faults = new ArchiveFaults(archive).Unusable(ObjectNames.Logs);
                 throw new RestoreRefusedException(

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Text;
 using MySqlHa.Connections;
 using MySqlHa.SqlText;
@@ -10,10 +9,10 @@ namespace MySqlHa.Backups;
 /// Carries out steps in the leader's open transaction. It tries many at once. If a row has changed meanwhile, or a constraint refuses
 /// one, it takes them back and tries each half, until it has found that row.
 /// </summary>
-internal sealed class UndoWriter(DbConnection leader, UndoPass pass, long packetLimit, bool skipsChanged)
+internal sealed class UndoWriter(TableReader leader, NewEntries entries, Conflicts conflicts, long packetLimit, bool skipsChanged)
 {
     /// <summary>A unique key, a foreign key or a check refuses a row.</summary>
-    private static readonly int[] ConstraintErrors = [1062, 1216, 1217, 1451, 1452, 3819];
+    private static readonly long[] ConstraintErrors = [1062, 1216, 1217, 1451, 1452, 3819];
 
     /// <summary>The number of steps that were carried out.</summary>
     public long Reversed { get; private set; }
@@ -40,23 +39,43 @@ internal sealed class UndoWriter(DbConnection leader, UndoPass pass, long packet
             : writer.Ready;
     }
 
-    /// <param name="window">Newest first.</param>
-    public async Task WriteAsync(List<RowStep> window)
+    /// <summary>Locks the rows that the steps will change or delete.</summary>
+    public async Task LockAsync(IEnumerable<RowStep> steps)
     {
-        var mayTry = !window.Exists(pass.Conflicts.FollowsRefused);
+        var windows = UndoPass.WindowsOf(steps.Where(step => step.Wrong is not null));
+        foreach (var ofTable in windows.SelectMany(window => window.GroupBy(step => step.Table)))
+        {
+            var table = ofTable.Key;
+            var rows = string.Join(" OR ", ofTable.Select(step => $"({table.Exactly(step.Wrong!, table.Key)})"));
+            _ = await leader.RunAsync(HiddenValues.In($"SELECT COUNT(*) FROM {Sql.Name(table.Name)} WHERE {rows} FOR UPDATE"));
+        }
+    }
+
+    /// <param name="steps">Newest first.</param>
+    public async Task WriteAsync(IEnumerable<RowStep> steps)
+    {
+        foreach (var window in UndoPass.WindowsOf(steps))
+        {
+            await WriteWindowAsync(window);
+        }
+    }
+
+    private async Task WriteWindowAsync(List<RowStep> window)
+    {
+        var mayTry = !window.Exists(conflicts.FollowsRefused);
         if (mayTry && await TryAsync(window))
         {
-            pass.Record.Added(window);
+            entries.Added(window);
             Reversed += window.Count;
         }
         else if (window is not [var step])
         {
-            await WriteAsync(window[..(window.Count / 2)]);
-            await WriteAsync(window[(window.Count / 2)..]);
+            await WriteWindowAsync(window[..(window.Count / 2)]);
+            await WriteWindowAsync(window[(window.Count / 2)..]);
         }
         else
         {
-            pass.Conflicts.Refuse(step);
+            conflicts.Refuse(step);
             if (!skipsChanged)
             {
                 throw new RestoreRefusedException(
@@ -68,12 +87,12 @@ internal sealed class UndoWriter(DbConnection leader, UndoPass pass, long packet
 
     private async Task<bool> TryAsync(List<RowStep> window)
     {
-        await UndoRecord.WriteAsync(leader, $"SAVEPOINT steps; {pass.Record.Adding(window)}");
+        await UndoRecord.WriteAsync(leader, $"SAVEPOINT steps; {entries.Adding(window)}");
         foreach (var group in StepGroup.Of(window))
         {
             if (!await TryAsync(group) || !await IsExactAsync(group, window))
             {
-                await leader.ExecuteAsync("ROLLBACK TO steps");
+                _ = await leader.RunAsync("ROLLBACK TO steps");
                 return false;
             }
         }
@@ -83,22 +102,16 @@ internal sealed class UndoWriter(DbConnection leader, UndoPass pass, long packet
 
     private async Task<bool> TryAsync(StepGroup group)
     {
-        try
+        foreach (var (sql, rows) in StatementsOf([group], packetLimit))
         {
-            foreach (var (sql, rows) in StatementsOf([group], packetLimit))
+            var met = await leader.UseAsync(connection => connection.CountAsync(HiddenValues.In(sql)));
+            if (met != rows || (await leader.RunAsync("SHOW WARNINGS")).Any(one => ConstraintErrors.Contains(one.Number("Code"))))
             {
-                if (await leader.CountAsync(HiddenValues.In(sql)) != rows)
-                {
-                    return false;
-                }
+                return false;
             }
+        }
 
-            return true;
-        }
-        catch (DbException e) when (ConstraintErrors.Contains(MysqlDriver.ErrorNumber(e)))
-        {
-            return false;
-        }
+        return true;
     }
 
     private async Task<bool> IsExactAsync(StepGroup group, List<RowStep> window)

@@ -93,7 +93,7 @@ public sealed class RestoreCostBenchmark(MysqldTemplate template) : IClassFixtur
             Print($"{wrong} of {count} rows", time);
             var gtid = (await server.ArchiveAsync()).Minus(before);
             time.Restart();
-            await using var undo = await server.PrepareAsync(new(gtid));
+            using var undo = await server.PrepareAsync(new(gtid));
             Print("the plan of its undo", time);
             await server.WhileArchivingAsync(ApplyAsync());
             Assert.Equal(rows, await server.Node.ClientReadsAsync(Sum));

@@ -15,6 +15,14 @@ namespace MySqlHa.Tests.Servers.Backups.Undoing;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class BadDeployTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
+    private const string Waiting = "TABLE performance_schema.data_lock_waits";
+
+    private const string History = "SELECT CONCAT_WS(' ', SQL_TEXT, MESSAGE_TEXT) AS Info FROM performance_schema.events_statements_history"
+        + " UNION ALL SELECT QUERY_SAMPLE_TEXT FROM performance_schema.events_statements_summary_by_digest";
+
+    private const string Duplicates = "SELECT SUM(SUM_ERRORS) FROM performance_schema.events_statements_summary_by_digest"
+        + " WHERE DIGEST_TEXT LIKE 'UPDATE%customers%'";
+
     private ArchivedServer _server = null!;
 
     [Fact]
@@ -24,7 +32,7 @@ public sealed class BadDeployTests(MysqldTemplate template) : IClassFixture<Mysq
         await FiltersChooseAndThePlanTellsAsync();
         await WritersGoOnAsync();
         await BatchesContinueAsync();
-        await ValuesAreHiddenAsync();
+        await LateChangesCountAndValuesAreHiddenAsync();
         await OnlyPossibleCascadesAreRefusedAsync();
     }
 
@@ -116,7 +124,7 @@ public sealed class BadDeployTests(MysqldTemplate template) : IClassFixture<Mysq
         _ = await _server.DoAsync("CREATE TABLE s.heap SELECT id FROM s.customers");
         var order = new UndoOrder(await _server.WrongAsync("DELETE FROM s.heap LIMIT 450", "DELETE FROM s.heap")) { Batch = 250 };
         using var interrupt = new CancellationTokenSource();
-        await using (var first = await _server.PrepareAsync(order))
+        using (var first = await _server.PrepareAsync(order))
         {
             first.AfterBatch = interrupt.Cancel;
             _ = await Assert.ThrowsAnyAsync<OperationCanceledException>(
@@ -126,7 +134,7 @@ public sealed class BadDeployTests(MysqldTemplate template) : IClassFixture<Mysq
 
         Assert.Equal("250 250", await HeapAsync());
         var ended = 0;
-        await using var second = await _server.PrepareAsync(order);
+        using var second = await _server.PrepareAsync(order);
         Assert.Equal((750, 250), (second.Plan.Rows, second.Plan.Undone));
         await using var killer = await _server.Node.AgentAsync();
         second.AfterBatch = () => ended += UndoCalls.EndSessions(killer);
@@ -136,20 +144,31 @@ public sealed class BadDeployTests(MysqldTemplate template) : IClassFixture<Mysq
         Task<string> HeapAsync() => _server.Node.ClientReadsAsync("CONCAT(COUNT(*), ' ', COUNT(DISTINCT id)) FROM s.heap");
     }
 
-    private async Task ValuesAreHiddenAsync()
+    /// <summary>The first customer's row is written twice while the undo waits for it, and ends with the wrong value.</summary>
+    private async Task LateChangesCountAndValuesAreHiddenAsync()
     {
-        _ = await CustomersAsync(1);
-        var wrong = await _server.WrongAsync("UPDATE s.customers SET plan = 'free'");
+        _ = await CustomersAsync(3);
+        _ = await _server.DoAsync("ALTER TABLE s.customers ADD UNIQUE (plan)");
+        var wrong = await _server.WrongAsync("UPDATE s.customers SET plan = CONCAT('free', id)");
+        _ = await _server.DoAsync("INSERT s.customers (id, plan) VALUES (9, CONCAT('secret', 2))");
         await using var holder = await _server.Node.ClientAsync();
-        await holder.ExecuteAsync("BEGIN; SELECT * FROM s.customers FOR UPDATE");
-        var undoing = _server.UndoAsync(new(wrong));
+        await holder.ExecuteAsync("BEGIN; SELECT * FROM s.customers WHERE id = 1 FOR UPDATE");
+        using var undo = await _server.PrepareAsync(new(wrong) { SkipsChanged = true, Batch = 2 });
         await using var watcher = await _server.Node.AgentAsync();
-        await Eventually.HoldsAsync("the undo waits", async () =>
-            (await watcher.QueryAsync("SHOW FULL PROCESSLIST")).Any(row => row["State"] == "updating"));
-        var shown = await watcher.QueryAllAsync("SHOW FULL PROCESSLIST; TABLE information_schema.PROCESSLIST");
-        Assert.DoesNotMatch("secret|free", string.Concat(shown.SelectMany(rows => rows).Select(row => row["Info"])));
-        await holder.ExecuteAsync("ROLLBACK");
-        Assert.Equal(1, (await undoing).Reversed);
+        var undoing = _server.WhileArchivingAsync(undo.ApplyAsync(default));
+        await Eventually.HoldsAsync("the undo waits", async () => (await watcher.QueryAsync(Waiting)).Length > 0);
+
+        var shown = await watcher.QueryAllAsync($"SHOW FULL PROCESSLIST; {History}");
+        Assert.Contains(shown[1], row => row.Text("Info").StartsWith("COMMIT", StringComparison.Ordinal));
+        Assert.DoesNotMatch("(secret|free)[0-9]|736563726574", string.Concat(shown.SelectMany(rows => rows).Select(row => row["Info"])));
+        await holder.ExecuteAsync(
+            "UPDATE s.customers SET plan = 'pro' WHERE id = 1; UPDATE s.customers SET plan = 'free1' WHERE id = 1; COMMIT");
+        await undoing;
+        Assert.Equal(["s.customers id = 1", "s.customers id = 2"], undo.Changed.Order());
+        Assert.Equal("free1,free2,secret3,secret2", await _server.Node.ClientReadsAsync("GROUP_CONCAT(plan ORDER BY id) FROM s.customers"));
+
+        // The text of such an error would quote the value.
+        Assert.Equal("0", (await watcher.RowAsync(Duplicates)).First);
     }
 
     private async Task OnlyPossibleCascadesAreRefusedAsync()

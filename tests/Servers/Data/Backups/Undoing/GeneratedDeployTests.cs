@@ -84,11 +84,11 @@ public sealed partial class GeneratedDeployTests(MysqldTemplate template, ITestO
     {
         var order = new UndoOrder(bad) { SkipsChanged = true, Batch = way == 1 ? 70 : null };
         using var interrupt = new CancellationTokenSource();
-        await using (var undo = await server.PrepareAsync(order))
+        using (var undo = await server.PrepareAsync(order))
         {
             if (way == 2 && !deploy.HasForeignKey && deploy.IsApart)
             {
-                await server.Node.ClientDoesAsync([.. await undo.ScriptAsync()]);
+                await server.Node.ClientDoesAsync([.. await undo.ScriptAsync(default)]);
                 return undo.Changed;
             }
 

@@ -24,7 +24,7 @@ internal static class UndoCalls
     /// <param name="meanwhile">It runs between the plan and the reversal.</param>
     public static async Task<Undo> UndoAsync(this ArchivedServer server, UndoOrder order, string meanwhile = "DO 0")
     {
-        await using var undo = await server.PrepareAsync(order);
+        using var undo = await server.PrepareAsync(order);
         _ = await server.DoAsync(meanwhile);
         await server.WhileArchivingAsync(undo.ApplyAsync(default));
         return undo;

@@ -211,20 +211,12 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         var refused = await ReportAsync(ExitCodes.Refused, "refused", "--apply", "--yes");
         _ = Assert.Single(refused["changedSince"]!.AsArray());
 
-        await using (var undo = await server.PrepareAsync(new(gtid)))
-        {
-            await using var agent = await server.Node.AgentAsync();
-            _ = UndoCalls.EndSessions(agent);
-            var failure = await Assert.ThrowsAsync<RestoreFailedException>(() => undo.ApplyAsync(default));
-            Assert.Matches("^the connection to the leader ended, as after a change of leader .* run the command again$", failure.Message);
-        }
-
+        // A server that has stopped leading refuses the undo, which waits for the next one.
         await server.Node.AgentDoesAsync("SET GLOBAL read_only = ON");
-        var readOnly = await ReportAsync(ExitCodes.Error, "failed", "--apply", "--yes", "--skip-changed");
-        Assert.StartsWith("the server is read-only, as after a change of leader", (string)readOnly["message"]!, StringComparison.Ordinal);
+        var waiting = ReportAsync(ExitCodes.Ok, "done", "--apply", "--yes", "--skip-changed");
+        Assert.False(await waiting.EndsWithinAsync(TimeSpan.FromSeconds(1.5)));
         await server.Node.AgentDoesAsync("SET GLOBAL read_only = OFF");
-
-        var done = await ReportAsync(ExitCodes.Ok, "done", "--apply", "--yes", "--skip-changed");
+        var done = await waiting;
         Assert.Equal(2, (int)done["rows"]!);
         Assert.Equal(before, await ChecksumAsync(server, "s.t"));
 
@@ -249,15 +241,13 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         _ = await server.DoAsync("INSERT s.k VALUES (7)");
 
         // Two commands at once, and a script that was printed before.
-        await using var first = await server.PrepareAsync(new(gtid) { SkipsChanged = true });
-        await using var second = await server.PrepareAsync(new(gtid) { SkipsChanged = true });
-        var script = (await first.ScriptAsync()).ToArray();
+        using var first = await server.PrepareAsync(new(gtid) { SkipsChanged = true });
+        using var second = await server.PrepareAsync(new(gtid) { SkipsChanged = true });
+        var script = (await first.ScriptAsync(default)).ToArray();
         var runs = Task.WhenAll(new[] { first, second }.Select(undo => Record.ExceptionAsync(() => undo.ApplyAsync(default)).AsTask()));
         await server.WhileArchivingAsync(runs);
         var lost = Assert.Single((await runs).OfType<Exception>());
         Assert.StartsWith("another command has undone", lost.Message, StringComparison.Ordinal);
-        await first.DisposeAsync();
-        await second.DisposeAsync();
         var again = await Assert.ThrowsAnyAsync<DbException>(() => server.Node.ClientDoesAsync(script));
         Assert.Equal((1062, "1,1,2"), (MysqlDriver.ErrorNumber(again), await HeapAsync()));
 
