@@ -42,6 +42,9 @@ internal sealed class LoadGenerator
     /// <summary>Each query has a connection of its own, as in PHP.</summary>
     public bool Reconnects { get; init; }
 
+    /// <summary>Another of sysbench's scripts for the same table.</summary>
+    public string Script { get; init; } = "oltp_point_select";
+
     private string Folder => Path.GetDirectoryName(_options)!;
 
     /// <summary>sysbench reads these three files from its working directory, even if no server asks for a client certificate.</summary>
@@ -94,7 +97,7 @@ internal sealed class LoadGenerator
         // sysbench ignores the options of a script in its configuration file.
         string[] all =
         [
-            .. logsIn ? ["./logins.lua"] : (string[])["oltp_point_select", $"--table-size={Digits(_rows)}"],
+            .. logsIn ? ["./logins.lua"] : (string[])[Script, $"--table-size={Digits(_rows)}"],
             $"--config-file={_options}", $"--mysql-host={host}", $"--mysql-port={Digits(port)}", .. words, command,
         ];
         var result = await Shell.RunAsync(_program, all, line: (text, error) => line?.Invoke(text), folder: Folder);

@@ -11,7 +11,7 @@ namespace MySqlHa.Forwarding;
 /// asked whether the address can matter. If not, the bytes pass unread. Otherwise <see cref="IHostLimits.Relay"/> takes the client's
 /// socket, and the session continues with a local socket to that relay.
 /// </summary>
-internal sealed class HostCheck(IHostLimits? limits, Poller poller, SessionTable sessions, SocketInterest interest)
+internal sealed class HostCheck(ProxyOptions options, Poller poller, SessionTable sessions, SocketInterest interest)
 {
     /// <summary>In milliseconds; MySQL's connect_timeout. The question has a timeout of its own, and a busy server is not dead.</summary>
     private const int LongestQuestion = 10_000;
@@ -26,13 +26,14 @@ internal sealed class HostCheck(IHostLimits? limits, Poller poller, SessionTable
     public int Connect(Session session, RouteTarget target)
     {
         var server = new IPEndPoint(IPAddress.Parse(target.Host), target.Port);
-        if (limits is null)
+        if (options.HostLimits is null)
         {
             return SocketCalls.Connect(server);
         }
 
         // A client that has gone already has no address, and gets no account that is limited.
-        var client = session.Address ??= SocketCalls.PeerOf(session.Client.Socket) ?? IPAddress.None;
+        session.Peer ??= SocketCalls.PeerOf(session.Client.Socket) ?? new IPEndPoint(IPAddress.None, 0);
+        var client = session.Peer.Address;
         var isLocal = server.AddressFamily == AddressFamily.InterNetwork && IPAddress.IsLoopback(server.Address);
         var socket = SocketCalls.Connect(server, from: isLocal && !client.Equals(IPAddress.Loopback) ? ForOthers : null);
         if (socket >= 0)
@@ -59,6 +60,29 @@ internal sealed class HostCheck(IHostLimits? limits, Poller poller, SessionTable
         }
 
         return waits;
+    }
+
+    /// <summary>Takes the first bytes of the session's server, and tells the audit whose connection that is.</summary>
+    public void Greeted(Session session, ReadOnlySpan<byte> greeting)
+    {
+        session.Passage?.Greeted(greeting);
+        if (options.Greeted is not { } greeted || greeting.IsEmpty || session.Peer is not { } peer)
+        {
+            return;
+        }
+
+        // A second proxy hides the id in the greeting, so the two name the connection between them.
+        var id = Greeting.IdIn(greeting);
+        var own = SocketCalls.OwnEnd(session.Server.Socket);
+        var server = IPAddress.Parse(session.Target!.Host);
+        var client = new ProxiedClient(id, $"{ClientAddress.Direct(peer.Address, server, own?.Address ?? peer.Address)}")
+        {
+            From = session.Port == ClientPort.Binlog && id != 0 ? $"{peer}" : null,
+            Through = session.Port == ClientPort.Binlog && id == 0 ? $"{own}" : null,
+        };
+
+        // A session that has passed bytes gets no other server.
+        greeted(session.Target.Node, client, () => session.Server.Socket >= 0);
     }
 
     /// <summary>Lets the sessions go on whose servers have answered. Returns the sessions to close.</summary>
@@ -99,7 +123,7 @@ internal sealed class HostCheck(IHostLimits? limits, Poller poller, SessionTable
         if (!session.IsRelayed)
         {
             session.Checking = HostChecking.Asked;
-            _ = limits!.TellApartAsync(passage).ContinueWith(
+            _ = options.HostLimits!.TellApartAsync(passage).ContinueWith(
                 asked => Post(passage, _answers, (session, passage, asked.IsCompletedSuccessfully ? asked.Result : null)),
                 CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         }
@@ -109,7 +133,7 @@ internal sealed class HostCheck(IHostLimits? limits, Poller poller, SessionTable
     {
         if (tellsApart == false)
         {
-            limits!.Watch(passage);
+            options.HostLimits!.Watch(passage);
         }
         else if (tellsApart is null || !Relay(session))
         {
@@ -134,7 +158,7 @@ internal sealed class HostCheck(IHostLimits? limits, Poller poller, SessionTable
         var client = session.Client.Socket;
         session.Client.Socket = own;
         session.IsRelayed = true;
-        limits!.Relay(SocketOf(client), SocketOf(relays), () => session.Passage!);
+        options.HostLimits!.Relay(SocketOf(client), SocketOf(relays), () => session.Passage!);
         return true;
     }
 

@@ -42,7 +42,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     /// <summary>Thread-safe: the number of its clients, including those that are being handed to it.</summary>
     public int Clients => Volatile.Read(ref _clients);
 
-    private HostCheck Hosts => field ??= new(_options.HostLimits, poller, _sessions, _interest);
+    private HostCheck Hosts => field ??= new(_options, poller, _sessions, _interest);
 
     /// <summary>Thread-safe: hands it a client. False: it is stopping.</summary>
     public bool Give(ClientPort port, int client)
@@ -243,7 +243,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
 
         if (!session.Used && end == session.Server)
         {
-            session.Passage?.Greeted(moved);
+            Hosts.Greeted(session, moved);
             moved = _selector.MayChooseOther(session.Port) ? Greeting.WithoutId(moved) : moved;
         }
 

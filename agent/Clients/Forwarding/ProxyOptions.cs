@@ -22,6 +22,12 @@ public sealed record ProxyOptions(string Host, int ReadWritePort = 6446, int Rea
     /// <summary>Null: clients get the accounts of the proxy's address.</summary>
     public IHostLimits? HostLimits { get; init; }
 
+    /// <summary>
+    /// For the audit: gets the node, the client of each new connection to its server, and a function that tells whether the connection
+    /// still exists. It must not block. Null: the audit is off.
+    /// </summary>
+    public Action<NodeId, ProxiedClient, Func<bool>>? Greeted { get; init; }
+
     /// <summary>The result of <see cref="ClientProxy.ListenForBinlog"/>, which the caller disposes of after the proxy.</summary>
     public Socket? BinlogListener { get; init; }
 

@@ -42,7 +42,7 @@ internal sealed class RouteSelector(ServerLoads loads, NodeId self)
     /// <summary>Two followers may each take the other for the better one, so a reader that comes from another one stays here.</summary>
     private IEnumerable<RouteTarget> BinlogSources(Session session)
     {
-        var client = $"{session.Address ?? SocketCalls.PeerOf(session.Client.Socket)}";
+        var client = $"{(session.Peer ?? SocketCalls.PeerOf(session.Client.Socket))?.Address}";
         var isForwarded = Routes.BinlogSources.Any(source => source.Node != self && source.Host == client);
         return isForwarded ? Routes.BinlogSources.OrderBy(source => source.Node != self) : Routes.BinlogSources;
     }

@@ -76,7 +76,7 @@ internal sealed class Session(int slot, uint generation, ClientPort port, int cl
     public long Heard { get; set; }
 
     /// <summary>The client's address; null: it was not needed yet.</summary>
-    public IPAddress? Address { get; set; }
+    public IPEndPoint? Peer { get; set; }
 
     /// <summary>Its connection to its last server that saw another address than the client's. A relay's thread reads it too.</summary>
     public Passage? Passage { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

@@ -74,8 +74,11 @@ internal static unsafe class SocketCalls
     }
 
     /// <summary>The peer's address as a server names it; null: an error.</summary>
-    public static IPAddress? PeerOf(int socket) =>
-        EndOf(socket, ofPeer: true)?.Address is { } peer ? (peer.IsIPv4MappedToIPv6 ? peer.MapToIPv4() : peer) : null;
+    public static IPEndPoint? PeerOf(int socket) => EndOf(socket, ofPeer: true) switch
+    {
+        { Address.IsIPv4MappedToIPv6: true } mapped => new IPEndPoint(mapped.Address.MapToIPv4(), mapped.Port),
+        var peer => peer,
+    };
 
     /// <summary>Whether the server has accepted the connection.</summary>
     public static bool IsConnected(int socket)

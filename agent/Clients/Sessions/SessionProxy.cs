@@ -41,6 +41,7 @@ public sealed class SessionProxy : IDisposable
     private volatile ProxyReport _report;
     private volatile bool _wasActive;
     private int _clients;
+    private long _beats;
     private Instant _followersDue = Instant.Zero;
     private Instant _stopAt = Instant.Never;
     private Instant _librariesDue = Instant.Zero;
@@ -171,6 +172,7 @@ public sealed class SessionProxy : IDisposable
         _report = Report() with { Replaced = _replacedLibraries };
         SendReports();
         Wake(Attachments.Where(a => a.NeedsTending || !Cluster.Gate.IsOpen));
+        ClientOrigin.NameAgain(this, Attachments, ++_beats);
         Passwords.RemoveExpired();
         Defaults.Beat();
         FreeLinks.Beat();

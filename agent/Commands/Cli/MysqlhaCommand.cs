@@ -98,6 +98,7 @@ public static class MysqlhaCommand
         RestartCommand.Build(),
         ImportCommand.Build(),
         BackupCommand.Build(inSandbox),
+        AuditCommand.Build(inSandbox),
         RestoreSchemaCommand.Build(inSandbox),
         StagingCopyCommand.Build(inSandbox),
         inSandbox ? UndoCommand.BuildForSandbox() : UndoCommand.Build(),

@@ -112,6 +112,7 @@ public static class SandboxCommand
             nodes, timing, mysqld, group, ringOf, backup, from, to, zone, xa, oneFlush, twoFlushes, Json,
         };
         StandbyOptions.AddTo(command);
+        AuditOptions.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(oneFlush) && result.GetValue(twoFlushes))
@@ -137,6 +138,8 @@ public static class SandboxCommand
                     Waits = ForCluster.Waits(parsed),
                     Standby = StandbyOptions.Read(parsed),
                     OneFlush = parsed.GetValue(oneFlush) ? true : parsed.GetValue(twoFlushes) ? false : null,
+                    Audit = AuditOptions.TablesOf(parsed),
+                    EndsAudit = parsed.GetValue(AuditOptions.Off),
                     Backup = parsed.GetValue(backup) is { } folder ? Path.GetFullPath(folder) : null,
                     Restore = parsed.GetValue(from) is { } copies
                         ? new RestoreFrom(Path.GetFullPath(copies), parsed.GetValue(to), parsed.GetValue(zone), parsed.GetValue(xa))

@@ -33,6 +33,10 @@ public sealed record SandboxSettings(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OneFlush { get; init; }
 
+    /// <summary>The chosen tables of the audit, with commas between them; null: the audit is off.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Audit { get; init; }
+
     /// <summary>The id of the first primary; null: the sandbox was not created as a standby.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StandbyOf { get; init; }
@@ -274,6 +278,9 @@ public sealed class SandboxPlace
         """
         + (settings.Restored && node.Number == 1 ? "adopt: true\n" : "")
         + (settings.OneFlush ? "one-flush: true\n" : "")
+        + (settings.Audit?.Split(',', StringSplitOptions.RemoveEmptyEntries) is { } tables
+            ? $"audit: {{tables: [{string.Join(", ", tables.Select(Quoted))}]}}\n"
+            : "")
         + Line("standby-of", settings.StandbyOf)
         + BackupYaml(settings);
 

@@ -13,6 +13,11 @@ internal sealed record UpOptions(int? Nodes, string? Timing, string? Mysqld, str
 
     public bool? OneFlush { get; init; }
 
+    /// <summary>See <see cref="SandboxSettings.Audit"/>. Null: as before, unless <see cref="EndsAudit"/> is set.</summary>
+    public string? Audit { get; init; }
+
+    public bool EndsAudit { get; init; }
+
     /// <summary>The backups with which a new cluster begins; null: it begins empty.</summary>
     public RestoreFrom? Restore { get; init; }
 
@@ -85,6 +90,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         var changesBackups = options.Backup is not null && options.Backup != place.Settings?.Backup;
         var changesAccess = primary is not null && primary.Access != place.Settings?.Access;
         var changesFlushes = options.OneFlush is not null && options.OneFlush != place.Settings?.OneFlush;
+        var audit = place.Settings?.Audit;
         IReadOnlyList<SandboxNode> started;
         _deadline += DeadlineToJoin * Math.Max(0, (options.Nodes ?? 0) - (place.Settings?.Nodes ?? 7));
         using (await place.LockAsync(cancellation))
@@ -100,7 +106,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         }
 
         // An agent reads its configuration only when it starts.
-        var isReconfigured = wasAlone || changesBackups || changesAccess || changesFlushes;
+        var isReconfigured = wasAlone || changesBackups || changesAccess || changesFlushes || audit != place.Settings?.Audit;
         var outdated = isReconfigured ? place.Nodes.ExceptBy(started.Select(n => n.Number), n => n.Number) : [];
         foreach (var node in outdated)
         {
@@ -194,6 +200,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         {
             Memory = made?.Memory ?? SpareMemory.OfNode(options.Nodes ?? 3),
             OneFlush = options.OneFlush ?? made?.OneFlush ?? false,
+            Audit = options.EndsAudit ? null : options.Audit ?? made?.Audit,
             StandbyOf = primary?.Cluster ?? made?.StandbyOf,
             Access = primary?.Access ?? made?.Access,
         };
@@ -203,6 +210,11 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
                 ExitCodes.Refused,
                 $"this sandbox is in group {made.Group}, in the ring of {made.RingOf ?? place.BaseIp}, which cannot be changed: "
                 + "run 'down', then 'up'");
+        }
+
+        if (wanted is { Audit: not null, Backup: null })
+        {
+            throw new SandboxException(ExitCodes.Usage, "--audit: its records are kept with the backups; add --backup FOLDER");
         }
 
         if (wanted is { Nodes: 1, RingOf: { } ring })

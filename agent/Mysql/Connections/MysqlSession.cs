@@ -141,13 +141,14 @@ public sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
     {
         try
         {
+            var settings = access.IsUnlogged ? $"{NewSession}, sql_log_off = 1" : NewSession;
             if (Blocks)
             {
-                _ = connection.QueryAll(NewSession);
+                _ = connection.QueryAll(settings);
             }
             else
             {
-                await connection.ExecuteAsync(NewSession);
+                await connection.ExecuteAsync(settings);
             }
 
             await OnOpen(connection);

@@ -17,6 +17,9 @@ public sealed record ServerAccess(string Socket, string User, string Password)
     /// <summary>Returns the loopback port of the administrative interface, which max_connections does not limit; null: none.</summary>
     public Func<int?> AdminPort { get; init; } = () => null;
 
+    /// <summary>Sessions stay out of the general log. That needs SESSION_VARIABLES_ADMIN and CONNECTION_ADMIN.</summary>
+    public bool IsUnlogged { get; init; }
+
     public static ServerAccess At(string host, int port, MysqlAccount account, RemoteCertificateValidationCallback? trust = null) =>
         new("", account.User, account.Password) { Remote = (host, port), Trust = trust };
 

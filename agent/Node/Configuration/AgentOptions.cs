@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Auditing;
 using MySqlHa.Backups;
 using MySqlHa.Model;
 
@@ -116,6 +117,9 @@ public sealed record AgentOptions
 
     /// <summary>Null: the cluster is not backed up.</summary>
     public BackupSettings? Backup { get; init; }
+
+    /// <summary>Null: SQL is not audited.</summary>
+    public AuditSettings? Audit { get; init; }
 
     /// <summary>A new cluster is a standby of this one: <c>auto</c>, or the beginning of its id. Null: it is none.</summary>
     public string? StandbyOf { get; init; }

@@ -95,7 +95,7 @@ public static class AgentOptionsFile
             Backup = BackupSection.Read(read),
         };
         CheckPaths(read, data, options);
-        return options with { StandbyOf = StandbyKey.Read(read, options.Adopt) };
+        return options with { StandbyOf = StandbyKey.Read(read, options.Adopt), Audit = AuditSection.Read(read, options.Settings) };
     }
 
     private static void Missing(OptionsReader read, string key, string allowed)

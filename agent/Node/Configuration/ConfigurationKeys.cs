@@ -132,6 +132,11 @@ internal static class ConfigurationKeys
         new("backup.scratch", "the directory `data`",
             "Base copies and restore tests work there. It may differ between nodes",
             "operation/backups.md#disk-and-memory"),
+        new("audit", "`false`",
+            "Record logins and changes of definitions and accounts in the backups' place. The same on every node",
+            "operation/audit.md"),
+        new("audit.tables", "none", "Each statement that names one of these tables is recorded too"),
+        new("audit.keep", "`400d`", "How long new records stay"),
         new("standby-of", "none",
             "Create the cluster as a standby of the one whose backups are in `backup.to`; `auto`: the only "
             + "primary there. The same on every node. It may stay after a promotion",

@@ -40,6 +40,7 @@ public sealed class GuardProcess : IDisposable
         {
             using var guard = new GuardProcess(Path.GetFullPath(runDirectory), log);
             guard.Log($"the guard watches the mysqld of {Path.GetFullPath(runDirectory)}");
+            GeneralLogBound.Start(Path.GetFullPath(runDirectory));
             while (guard.RunOnce(untilIdle))
             {
             }

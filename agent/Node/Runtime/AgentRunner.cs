@@ -7,6 +7,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Api;
+using MySqlHa.Auditing;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Consensus;
@@ -149,7 +150,8 @@ public static class AgentRunner
             new RingOptions(self, options.Listen, options.Ports.Ring, keys) { NameOf = node => loop.KnownView.NameOf(node) },
             new RingInput(loop, logger), logger);
         loop.Count(() => CountersOf(ring));
-        await using var hosts = new HostLimits(target => services.ProxyAnswers.AccessTo(target, loop.State), new RelayTls(certificate));
+        await using var hosts = new HostLimits(
+            target => services.ProxyAnswers.AccessTo(target, loop.State), new RelayTls(certificate), services.ProxyNotes);
         using var proxy = options.Proxy is { } settings
             ? ClientProxy.Start(
                 ProxyOptionsOf(settings) with
@@ -159,10 +161,11 @@ public static class AgentRunner
                     LeaseRuns = loop.LeaseRuns,
                     BinlogListener = binlog,
                     HostLimits = hosts,
+                    Greeted = services.ProxyNotes is { } clients ? clients.Add : null,
                 },
                 logger, kept)
             : null;
-        var proxies = new ProxyHub(self, services.ProxyAnswers, services.Host.Leading, certificate, loop.PostOrWait);
+        var proxies = new ProxyHub(self, services.ProxyAnswers, services.Host.Leading, certificate, services.ProxyNotes, loop.PostOrWait);
         var history = new TrendHistory(options.StateDirectory);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var jobs = new JobHost(
@@ -323,7 +326,8 @@ public static class AgentRunner
         ReaderPatience = options.ReaderPatience,
         Tags = options.Tags,
         RelayLogSurvivesPowerLoss = options.Durability == Durability.Power,
-        OwnSettings = [.. options.Settings.Keys.Select(ClusterWideSettings.Bare)],
+        OwnSettings =
+            [.. options.Settings.Keys.Select(ClusterWideSettings.Bare), .. options.Audit is null ? [] : AuditSettings.ServerSettings],
         AgainstSetting = SettingRules.Refusal,
         SettingHolds = (name, value) => SettingNames.Holds(name, value, options.Settings.GetValueOrDefault(name)),
         BackupsConfigured = options.Backup is not null,

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MySqlHa.Auditing;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Linking;
@@ -30,6 +31,10 @@ internal sealed class NodeServices : IAsyncDisposable
         Node.HasNumbered = Verifier.HasNumbered;
         Node.StopWords = Verifier.LeaderWords;
         Backups = new BackupJobs(Node, () => Verifier.Requested.CompareAllAsync(self, Node.Life), logger);
+        Audit = new AuditJobs(Node, self, options.Audit, () => Backups.Vault);
+        ProxyNotes = options.Audit is null
+            ? null
+            : new ProxyNotes(node => loop.State.Members.GetValueOrDefault(node) is { } member ? Node.AccessTo(member.Address) : null);
         _link = new LinkRunner(Node);
         Standby = new StandbyRunner(Node, Backups, Data.Staged);
         Reserve = new DiskReserve(options.Data, logger);
@@ -54,6 +59,11 @@ internal sealed class NodeServices : IAsyncDisposable
     public Verifier Verifier { get; }
 
     public BackupJobs Backups { get; }
+
+    public AuditJobs Audit { get; }
+
+    /// <summary>Null: the audit is off.</summary>
+    public ProxyNotes? ProxyNotes { get; }
 
     public StandbyRunner Standby { get; }
 
@@ -99,6 +109,8 @@ internal sealed class NodeServices : IAsyncDisposable
     {
         _link.Dispose();
         await Standby.DisposeAsync();
+        await Audit.DisposeAsync();
+        await (ProxyNotes?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Backups.DisposeAsync();
         await Host.DisposeAsync();
         await ProxyAnswers.DisposeAsync();

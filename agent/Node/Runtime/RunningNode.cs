@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Administration;
+using MySqlHa.Auditing;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Connections;
@@ -14,9 +15,9 @@ using MySqlHa.Verification;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>Connects the loops of backups, checks, the link and standbys to this node's server and core.</summary>
+/// <summary>Connects the loops of backups, checks, the link, standbys and the audit to this node's server and core.</summary>
 internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, MysqldHost host, LoopPort loop, ILogger logger)
-    : IStandbyNode, IVerifiedNode, ILinkNode
+    : IStandbyNode, IVerifiedNode, ILinkNode, IAuditedNode
 {
     public string Name => options.Name;
 
@@ -27,6 +28,10 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
     public string MysqldDirectory => options.MysqldDirectory;
 
     public string StateDirectory => options.StateDirectory;
+
+    public string RunDirectory => options.RunDirectory;
+
+    public bool ServerAnswers => host.Server is not null;
 
     public string ArchiveDirectory => options.ArchiveDirectory;
 
@@ -89,6 +94,8 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
         cancellation => StopWordChecks.LackingAsync(this, cancellation);
 
     public ServerAccess AccessTo(NodeAddress member) => setup.Peers.AccessTo(member, Cloning);
+
+    public bool HasServerProcess() => MysqldProcess.ProgressOfStart(setup.Options) is not null;
 
     public bool LeaseRuns() => loop.LeaseRuns();
 

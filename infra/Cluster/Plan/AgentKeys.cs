@@ -12,10 +12,10 @@ namespace MySqlHa.Infra.Plan;
 internal static partial class AgentKeys
 {
     private const string Allowed =
-        "use hooks, log-level, proxy (max-connections, threads, max-lag, close-lag, wait, lost-lock), telemetry, webhooks"
-        + " or api (read, tls, tokens)";
+        "use hooks, log-level, proxy (max-connections, threads, max-lag, close-lag, wait, lost-lock), telemetry, webhooks,"
+        + " audit or api (read, tls, tokens)";
 
-    private static readonly string[] PassedThrough = ["api", "hooks", "log-level", "proxy", "telemetry", "webhooks"];
+    private static readonly string[] PassedThrough = ["api", "audit", "hooks", "log-level", "proxy", "telemetry", "webhooks"];
 
     // The allowed subkeys. The others are set by the stack, or refer to files that it does not install.
     private static readonly Dictionary<string, string[]> Parts = new()

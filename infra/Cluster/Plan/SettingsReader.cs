@@ -148,6 +148,11 @@ internal static partial class SettingsReader
 
         CheckMachines(read, settings);
         CheckAccess(read, settings);
+        var audit = settings.Agent.GetValueOrDefault("audit");
+        if (audit is not (null or "audit: false" or "audit: \"false\"") && settings is { Backup: null, BackupByDefault: null })
+        {
+            read.Refuse($"{StackKeys.Agent}.audit", "needs backups", "its records are kept in their bucket: remove backup.to");
+        }
     }
 
     private static void CheckZones(ValueReader read, Settings settings)

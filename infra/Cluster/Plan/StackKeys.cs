@@ -77,9 +77,9 @@ internal static class StackKeys
 
     public static MapKey Agent { get; } = Cluster.Add(new MapKey(
         "agent",
-        "More keys of [`agent.yaml`](configuration.md); a component takes nested values as JSON. Allowed are `hooks`, `log-level`,"
-        + " `proxy` (`max-connections`, `threads`, `max-lag`, `close-lag`, `wait`, `lost-lock`), `telemetry`, `webhooks` and `api`"
-        + " (`read`, `tls`, and `tokens`: a list of the lines that `mysqlha token new` prints). Copy files that they name to the"
+        "More keys of [`agent.yaml`](configuration.md); a component takes nested values as JSON. Allowed are `audit`, `hooks`,"
+        + " `log-level`, `proxy` (`max-connections`, `threads`, `max-lag`, `close-lag`, `wait`, `lost-lock`), `telemetry`, `webhooks`"
+        + " and `api` (`read`, `tls`, and `tokens`: a list of the lines that `mysqlha token new` prints). Copy files that they name to the"
         + " machines yourself."));
 
     public static NodeTagsKey Tags { get; } = Cluster.Add(new NodeTagsKey(

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Stories;
 
-/// <summary>One real cluster through a lost leader, a switchover, an undo and a restore, with the commands of the README.</summary>
+/// <summary>One real cluster through a lost leader, an audit, a switchover, an undo and a restore, with the README's commands.</summary>
 [Collection(AgentCollection.Name)]
 public sealed class MainJobTests : IAsyncDisposable
 {
@@ -22,7 +22,7 @@ public sealed class MainJobTests : IAsyncDisposable
         var backups = _folder.File("backups");
         _ = await RunAsync(Cluster, "down");
         _ = await RunAsync(Cluster, "up", "--timing", "balanced");
-        _ = await RunAsync(Cluster, "up", "--backup", backups); // also a running sandbox gets backups
+        _ = await RunAsync(Cluster, "up", "--backup", backups, "--audit", "shop.t0"); // also a running sandbox gets both
         _ = await RunAsync(Cluster, "backup", "now", "--queue", "--name", "empty", "--keep", "1y");
         Assert.Contains(" as empty, until ", await RunAsync(Cluster, "backup", "list"), StringComparison.Ordinal);
         Assert.Equal(Refused, (await TryAsync(Cluster, "backup", "now", "--name", "empty")).Exit);
@@ -30,9 +30,12 @@ public sealed class MainJobTests : IAsyncDisposable
         await WriteRoundAsync();
 
         var lost = (await StatusAsync()).LeaderNumber;
+        var audit = new AuditStory(await StatusAsync(), words => RunAsync(Cluster, words));
+        await audit.ActAsync();
         _ = await RunAsync(Cluster, "kill-node", "leader", "--machine");
         await UntilAsync("another node leads", async () => await StatusAsync() is { LeaderNumber: > 0 and var leader } status
             && leader != lost && status.Nodes[leader - 1].Health == "ok");
+        await audit.AssertRecordedAsync();
         await WriteRoundAsync();
 
         // The restarted node has begun a new binary log, so the archive continues with lower sequence numbers.

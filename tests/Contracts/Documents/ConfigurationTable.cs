@@ -12,7 +12,7 @@ internal static class ConfigurationTable
     private static readonly Dictionary<string, string> RequiredKeys = new()
     {
         ["hooks"] = "directory: /h", ["telemetry"] = "otlp: 'http://127.0.0.1:4318'", ["timing"] = "lease: 1s",
-        ["backup"] = "to: /b, key: /k",
+        ["backup"] = "to: /b, key: /k", ["audit"] = "tables: []",
         ["webhooks[]"] = "url: 'http://127.0.0.1', events: '*'",
     };
 
@@ -81,8 +81,12 @@ internal static class ConfigurationTable
 
     private static string Plain(string key) => key.Replace("[0]", "[]", StringComparison.Ordinal);
 
-    private static string In(string parent, string keys) =>
-        parent.EndsWith("[]", StringComparison.Ordinal) ? $"{parent[..^2]}: [{{{keys}}}]" : $"{parent}: {{{keys}}}";
+    private static string In(string parent, string keys) => parent switch
+    {
+        [.. var list, '[', ']'] => $"{list}: [{{{keys}}}]",
+        "audit" => $"audit: {{{keys}}}\n{In("backup", RequiredKeys["backup"])}",
+        _ => $"{parent}: {{{keys}}}",
+    };
 
     private static IReadOnlyList<ConfigurationProblem> Problems(string yaml, string leaveOut = "")
     {

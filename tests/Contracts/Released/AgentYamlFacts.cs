@@ -46,6 +46,7 @@ internal static class AgentYamlFacts
         hooks: {directory: /etc/mysqlha/hooks, timeout: 20s, suitability-every: 10s}
         webhooks: [{url: "https://alerts.example.com/mysqlha", events: [epoch-opened, unguarded], secret-file: /etc/mysqlha/secret}]
         telemetry: {otlp: "http://127.0.0.1:4318", protocol: http/protobuf, headers: {x-tenant: shop}}
+        audit: {tables: [shop.customers], keep: 90d}
         backup:
           to: s3://shop-backups/mysql
           key: /etc/mysqlha/backup.key

@@ -61,6 +61,24 @@ public sealed partial class AgentContractTests
     }
 
     [Fact]
+    public void The_audit_reaches_every_agent_and_restarts_no_server()
+    {
+        const string Audit = """{"audit": {"tables": ["shop.customers"], "keep": "90d"}}""";
+        var backup = ("backup", """{"to": "s3://shop-backups/mysql"}""");
+        var (off, on) = (Good.Plan(backup), Good.Plan(backup, ("agent", Audit)));
+        foreach (var (before, node) in off.Nodes.Zip(on.Nodes))
+        {
+            var release = Release.Of(on, node, "v");
+            var audit = AgentOptionsFile.Read(release.AgentYaml, "agent.yaml", NoFlags).Audit!;
+            Assert.Equal(("shop.customers", 90), ($"{Assert.Single(audit.Tables)}", audit.Keep.Days));
+            Assert.Equal(Release.Of(off, before, "v").MysqldId, release.MysqldId);
+        }
+
+        var refusal = Assert.Throws<PlanException>(() => Good.Plan(("backup", """{"to": "none"}"""), ("agent", Audit)));
+        Assert.StartsWith("agent.audit needs backups", Assert.Single(refusal.Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_agent_reads_passed_through_settings_and_per_node_tags()
     {
         var plan = Good.Plan(

@@ -51,6 +51,7 @@ internal static class FuzzTargets
         .. BackupTargets.All,
         .. SessionTargets.All,
         .. DumpTargets.All,
+        .. AuditTargets.All,
     ];
 
     private static bool IsFormat(Exception e) => e is FormatException;

@@ -47,6 +47,8 @@ internal sealed class AgentConnection(
     public void Report(ProxyReport report) =>
         _socket?.Send(new ProxyMessage { Report = report with { Round = Round } });
 
+    public void Tell(ProxiedClients clients) => _socket?.Send(new ProxyMessage { Clients = clients });
+
     /// <summary>Null: no answer came.</summary>
     public async Task<AgentMessage?> AskAsync(
         ProxyMessage question, TimeSpan? timeout = null, CancellationToken cancellation = default)

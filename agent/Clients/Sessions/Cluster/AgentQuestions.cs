@@ -33,6 +33,8 @@ internal sealed class AgentQuestions(ClusterTracker cluster)
     /// <summary>The leader's agent has answered that it cannot list hidden state.</summary>
     public bool CannotList { get; private set; }
 
+    public bool AreAuditing => cluster.Links.Any(link => link.Notice is { Audits: true });
+
     public ShortCache<string, AccountFacts> Accounts { get; } = new(SessionProxy.Heartbeat);
 
     /// <summary>Null: no agent can tell now.</summary>
@@ -59,6 +61,11 @@ internal sealed class AgentQuestions(ClusterTracker cluster)
     /// <summary>Lets one agent publish an event, the leader's if it answers.</summary>
     public Task ReportAsync(SuspectStatement suspect) =>
         AskAnyAsync(new ProxyMessage { Suspect = suspect }, answer => answer.IsNoted == true ? answer : null);
+
+    /// <summary>Tells the audit who is behind connections to a server. Any agent can pass that on; its own is nearest.</summary>
+    public void Name(RouteTarget server, IReadOnlyList<ProxiedClient> clients) => cluster.Links
+        .Where(link => link.Notice is { Audits: true })
+        .MaxBy(link => link.Notice?.Node == server.Node)?.Tell(new ProxiedClients(server.Node, clients));
 
     /// <summary>R19: waits for the leader of a later, established epoch, and asks it about a lost connection.</summary>
     public async Task<CommitOutcome> OutcomeAsync(BackendConnection lost, long mark, Instant deadline)

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Packets;
@@ -24,6 +25,9 @@ internal sealed class BackendConnection(Wire wire, RouteTarget target, Greeting 
     public GtidSet Executed { get; set; } = GtidSet.Empty;
 
     public KnownServer Server { get; set; } = new("");
+
+    /// <summary>The address that the server would see without the proxy; null: no session has used the connection yet.</summary>
+    public IPAddress? Client { get; set; }
 
     /// <summary>Null: the server has at most commands of the proxy's own.</summary>
     public SentCommand? Sent { get; set; }

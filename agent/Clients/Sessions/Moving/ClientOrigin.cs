@@ -10,6 +10,8 @@ internal static class ClientOrigin
     /// <summary>The digits of a 64-bit number. The client chooses the text, and all proxies get it.</summary>
     private const int LongestProcessId = 20;
 
+    private const int BeatsUntilNaming = 10;
+
     /// <summary>Proxies beside different applications all see a loopback address.</summary>
     public static ClientJob JobOf(Wire client, LoginRequest request)
     {
@@ -32,13 +34,47 @@ internal static class ClientOrigin
 
         var question = new AdmissionQuestion(user, $"{from}", $"{proxyAddress}", !isSecure);
         var admission = await proxy.Agents.AdmitAsync(question);
-        return admission switch
+        var refusal = admission switch
         {
-            null => false,
-            { SameAccount: false } => throw new RefusedException(Denied(user, from)),
-            { NeedsTls: true } when !isSecure => throw new RefusedException(SqlError.NeedsTls),
-            _ => true,
+            { SameAccount: false } => Denied(user, from),
+            { NeedsTls: true } when !isSecure => SqlError.NeedsTls,
+            _ => null,
         };
+        if (refusal is not null)
+        {
+            proxy.Agents.Name(link.Target, [new ProxiedClient(0, $"{from}") { Refused = user }]);
+            throw new RefusedException(refusal);
+        }
+
+        return admission is not null;
+    }
+
+    /// <summary>Tells the audit whose connection this is, before its login.</summary>
+    public static void Name(SessionProxy proxy, Wire client, BackendConnection link)
+    {
+        var from = ClientAddress.Direct(client.Remote, link.Wire.Remote!, link.Wire.Local!);
+        if (!from.Equals(link.Client))
+        {
+            link.Client = from;
+            NameAll(proxy, [link]);
+        }
+    }
+
+    /// <summary>An audit may have begun after the sessions, or its agent was away.</summary>
+    public static void NameAgain(SessionProxy proxy, IEnumerable<Attachment> sessions, long beats)
+    {
+        if (beats % BeatsUntilNaming == 0 && proxy.Cluster.Gate is { IsOpen: true } gate)
+        {
+            NameAll(proxy, sessions.Select(session => session.Link).OfType<BackendConnection>().Where(link => link.Term == gate.Term));
+        }
+    }
+
+    private static void NameAll(SessionProxy proxy, IEnumerable<BackendConnection> links)
+    {
+        foreach (var same in proxy.Agents.AreAuditing ? links.GroupBy(link => link.Target) : [])
+        {
+            proxy.Agents.Name(same.Key, [.. same.Select(link => new ProxiedClient(link.Greeting.Connection, $"{link.Client}"))]);
+        }
     }
 
     private static bool IsSecure(Wire client, SessionProxyOptions options) =>

@@ -164,7 +164,9 @@ internal sealed class SessionLogin(
         _kept.Dispose();
     }
 
-    private string KindIn(long term) => $"{term} {(uint)Request.Capabilities} {_kept.Key}";
+    /// <summary>The audit knows one address for each connection.</summary>
+    private string KindIn(long term) =>
+        $"{term} {(uint)Request.Capabilities} {_kept.Key} {(proxy.Agents.AreAuditing ? client.Remote : null)}";
 
     private async Task<bool> RestoreAsync(
         BackendConnection link, long term, SessionState state, bool holdsLocks)
@@ -251,6 +253,7 @@ internal sealed class SessionLogin(
         {
             link ??= await BackendConnection.ConnectAsync(target, thread, limit.Token);
             await using var abort = limit.Token.Register(link.Wire.Abort);
+            ClientOrigin.Name(proxy, client, link);
             link.SparesQuota = _facts.LimitQueries;
             NoRoom = null;
             serves = await setUp(link);

@@ -53,6 +53,7 @@ internal static class CommandExamples
         ["backup verify"] = ["", "--node 3 --no-wait"],
         ["backup list"] = [""],
         ["backup find"] = ["--table shop.orders --since '30m ago'"],
+        ["audit"] = ["--since 90d --kind account", "--since 1d --user anna --table shop.customers --json"],
         ["backup delete"] = ["release-42"],
         ["backup accept-loss"] = [""],
         ["backup retire"] = ["--cluster 3f2a9c1e5b7d4a60b8c1d2e3f4a5b6c7 --dry-run"],

@@ -19,7 +19,7 @@ internal static class CommandGroups
         new(
             "Members and maintenance",
             ["add", "remove", "voters", "reinit", "maintenance", "restart-mysqld", "reboot", "upgrade"]),
-        new("Applications and access", ["user", "proxy", "election", "token", "ring"]),
+        new("Applications and access", ["user", "audit", "proxy", "election", "token", "ring"]),
     ];
 
     private static readonly Heading[] OfProgram =

@@ -65,6 +65,9 @@ public sealed class BackupJobs : IAsyncDisposable
     /// <summary>On the leader: the end of the cluster's archived log; null: not known.</summary>
     public ArchivePosition? Archived => _log?.End;
 
+    /// <summary>Null: the node has no backups, or is in no cluster yet. Throws <see cref="BackupKeyException"/>.</summary>
+    public BackupVault? Vault => _backups?.Vault;
+
     /// <summary>The backups of this cluster, or of another one in the same place. Throws <see cref="BackupKeyException"/>.</summary>
     public BackupVault VaultOf(string cluster) =>
         _backups?.Vault?.Of(cluster) ?? throw new BackupKeyException(NoBackups);

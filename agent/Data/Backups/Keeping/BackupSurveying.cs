@@ -27,6 +27,7 @@ internal sealed class BackupSurveying(
 
     private readonly Stocktaking _stock = new(settings);
     private DateTimeOffset _next;
+    private DateTime _recordsRetiredOn;
     private long _audited;
     private List<string> _seen = [];
     private List<string> _faults = [];
@@ -85,6 +86,12 @@ internal sealed class BackupSurveying(
         if (copies + logs > 0)
         {
             BackupLog.Retired(logger, copies, logs);
+        }
+
+        if (now.Date != _recordsRetiredOn)
+        {
+            _ = await AuditObject.RetireAsync(vault, cancellation);
+            _recordsRetiredOn = now.Date;
         }
 
         Heap.Trim();

@@ -47,7 +47,7 @@ public sealed class LostBackups
         var named = (await Inventory.ReadAsync(vault, cancellation)).NamedAt(now - Retirement.RestoreGrace);
         var kept = copies.Intersect(rule.Of(copies, now - Retirement.RestoreGrace).Concat(named)).ToList();
         var folders = kept.SelectMany(id => (string[])[$"{ObjectNames.Copies}{id}/", $"{ObjectNames.Kept}{id}/"]).ToList();
-        _ = all.RemoveAll(stored => folders.Exists(folder => IsIn(stored, folder)));
+        _ = all.RemoveAll(stored => folders.Exists(folder => IsIn(stored, folder)) || AuditObject.IsKept(stored, now));
         return new LostBackups(vault, all, kept);
     }
 
@@ -112,7 +112,7 @@ public sealed class LostBackups
     }
 
     /// <summary>This machine's clock may be ahead.</summary>
-    private static async Task<DateTimeOffset> StorageTimeAsync(
+    internal static async Task<DateTimeOffset> StorageTimeAsync(
         BackupVault vault, CancellationToken cancellation)
     {
         var probe = $"probe-{Guid.NewGuid():N}";

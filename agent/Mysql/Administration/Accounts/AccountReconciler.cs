@@ -185,7 +185,7 @@ public sealed class AccountReconciler(ServerAccess access, ChangeReaders readers
             await connection.UnloggedAsync($"ALTER USER {Root} IDENTIFIED BY {Sql.Quoted(password)} ACCOUNT UNLOCK");
             return default(Nothing);
         }, cancellation);
-        var asRoot = access with { User = "root", Password = password };
+        var asRoot = access with { User = "root", Password = password, IsUnlogged = false };
         await using var root = new MysqlSession(asRoot);
         foreach (var statement in statements)
         {

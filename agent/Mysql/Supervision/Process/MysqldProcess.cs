@@ -52,8 +52,9 @@ public static class MysqldProcess
             RunFolder.MakeClean(options);
             _ = Directory.CreateDirectory(Path.GetDirectoryName(options.ErrorLog)!);
             var (configured, timeZone) = NamedTimeZones.MoveToInitFile(options);
+            var audit = options.IsAudited ? MysqldSettings.RenderGeneralLog(new GeneralLogFolder(options.RunDirectory).Begin().Path) : "";
             SecretFile.Write(
-                options.ConfigFile, MysqldSettings.Render(configured) + AdminPort.Choose() + OwnAccounts.Write(options, timeZone));
+                options.ConfigFile, MysqldSettings.Render(configured) + audit + AdminPort.Choose() + OwnAccounts.Write(options, timeZone));
             // A killed mysqld leaves these; its process id may have been reused since.
             File.Delete(options.Socket);
             File.Delete(options.Socket + ".lock");

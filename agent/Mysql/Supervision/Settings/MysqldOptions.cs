@@ -62,6 +62,9 @@ public sealed record MysqldOptions
     /// </summary>
     public ImmutableArray<string> StartStatements { get; init; } = [];
 
+    /// <summary>The server writes its general log into the <see cref="GeneralLogFolder"/>. A private one never does.</summary>
+    public bool IsAudited { get; init; }
+
     /// <summary>If this is null, or the server has its owner's certificate, mysqld finds its certificate itself.</summary>
     public ShownCertificate? Certificate { get; init; }
 

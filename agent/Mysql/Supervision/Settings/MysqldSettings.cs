@@ -212,6 +212,10 @@ public static partial class MysqldSettings
         return Text(lines);
     }
 
+    /// <summary>These lines override the settings. With log_raw, the log would have passwords, and texts that are no SQL.</summary>
+    internal static string RenderGeneralLog(string file) =>
+        $"general_log = ON\ngeneral_log_file = {Quoted(file)}\nlog_output = FILE\nlog_raw = OFF\n";
+
     /// <summary>Whether the setting selects mysqld's certificate. mysqld also accepts a prefix of a name.</summary>
     internal static bool NamesCertificate(string key) => Plain(key) is var plain
         && (plain == "ssl" || plain.StartsWith("ssl_ce", StringComparison.Ordinal) || plain.StartsWith("ssl_k", StringComparison.Ordinal));

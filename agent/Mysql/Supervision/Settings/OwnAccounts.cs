@@ -12,7 +12,7 @@ internal static class OwnAccounts
     /// <summary>0 in password_lifetime is never; 0 in max_user_connections would be the server's own limit.</summary>
     private const string Text =
         """
-        SET SESSION sql_log_bin = 0;
+        SET SESSION sql_log_bin = 0, sql_log_off = 1;
         UPDATE mysql.user SET password_lifetime = 0, max_user_connections = 65535 WHERE user LIKE 'mysqlha\_%';
         FLUSH PRIVILEGES;
 

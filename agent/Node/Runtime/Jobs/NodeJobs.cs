@@ -29,6 +29,8 @@ internal static class NodeJobs
             () => ClientFile.WriteAuthority(options.ClientFile, services.ClientAuthority.Pem())),
         .. new ServerJobs(options, services, certificate, loop, logger).All(),
         .. services.Backups.Jobs(),
+        .. services.Audit.Jobs(),
+        .. services.ProxyNotes is { } notes ? [notes.Job()] : Array.Empty<BackgroundJob>(),
         .. services.Standby.Jobs(),
         .. services.Verifier.Jobs(),
         .. Hooks(options, loop, logger),

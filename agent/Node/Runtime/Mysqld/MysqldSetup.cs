@@ -40,6 +40,7 @@ internal sealed class MysqldSetup(
         // once, and delays the promise.
         ReplicaNetTimeoutSeconds = (int)Math.Clamp(Math.Ceiling(options.Timing.Lease.TotalSeconds * 2), 3, 60),
         Settings = options.Settings,
+        IsAudited = options.Audit is not null,
     };
 
     /// <summary>
@@ -51,8 +52,11 @@ internal sealed class MysqldSetup(
 
     public KnownPeers Peers { get; } = new(certificate, view ?? (() => null), TimeProvider.System);
 
-    public ServerAccess Agent =>
-        new(Options.Socket, Accounts.Agent.User, Accounts.Agent.Password) { AdminPort = () => AdminPort.Of(Options) };
+    public ServerAccess Agent => new(Options.Socket, Accounts.Agent.User, Accounts.Agent.Password)
+    {
+        AdminPort = () => AdminPort.Of(Options),
+        IsUnlogged = options.Audit is not null,
+    };
 
     /// <summary>The commit delay that this node's own configuration sets; null: none.</summary>
     public int? OwnCommitDelay =>

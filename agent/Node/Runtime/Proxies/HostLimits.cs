@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using MySqlHa.Administration;
+using MySqlHa.Auditing;
 using MySqlHa.Connections;
 using MySqlHa.Forwarding;
 using MySqlHa.Linux;
@@ -18,7 +19,8 @@ namespace MySqlHa.Runtime;
 /// neither a follower's lag nor an account of a moment ago matters, and that server's agent may be of any version. Thread-safe.
 /// </summary>
 /// <param name="accessTo">Null: the server is not known any more.</param>
-internal sealed class HostLimits(Func<RouteTarget, ServerAccess?> accessTo, RelayTls tls) : IHostLimits, IAsyncDisposable
+/// <param name="notes">Gets the refused logins, which no server sees. Null: the audit is off.</param>
+internal sealed class HostLimits(Func<RouteTarget, ServerAccess?> accessTo, RelayTls tls, ProxyNotes? notes) : IHostLimits, IAsyncDisposable
 {
     private static readonly TimeSpan WatchEvery = TimeSpan.FromMilliseconds(500);
 
@@ -66,6 +68,17 @@ internal sealed class HostLimits(Func<RouteTarget, ServerAccess?> accessTo, Rela
 
         server?.UsedAt = Environment.TickCount64;
         return server;
+    }
+
+    private async Task<Admission?> AdmitAsync(Passage passage, string user)
+    {
+        var admission = ServerOf(passage) is { } server ? await server.AdmitAsync(passage, user) : null;
+        if (admission is { SameAccount: false })
+        {
+            notes?.Add(passage.Target.Node, new ProxiedClient(0, $"{passage.Client}") { Refused = user });
+        }
+
+        return admission;
     }
 
     private void WatchAll()
@@ -171,8 +184,7 @@ internal sealed class HostLimits(Func<RouteTarget, ServerAccess?> accessTo, Rela
 
         public bool IsOver => passage().IsOver;
 
-        public async Task<Admission?> AdmitAsync(string user) =>
-            limits.ServerOf(passage()) is { } server ? await server.AdmitAsync(passage(), user) : null;
+        public Task<Admission?> AdmitAsync(string user) => limits.AdmitAsync(passage(), user);
 
         public SslServerAuthenticationOptions TlsForClient() => tls.ForClient();
 

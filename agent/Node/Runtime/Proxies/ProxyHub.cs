@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net.WebSockets;
+using MySqlHa.Auditing;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Linux;
@@ -10,8 +11,9 @@ using Peer = MySqlHa.Sessions.MessageSocket<MySqlHa.Model.ProxyMessage, MySqlHa.
 namespace MySqlHa.Runtime;
 
 /// <summary>The session proxies that are connected to this agent: tells them the route, and passes their reports to the core.</summary>
+/// <param name="notes">Null: the audit is off.</param>
 internal sealed class ProxyHub(
-    NodeId self, ProxyAnswers answers, LeaderLifeTracker leading, NodeCertificate certificate, Action<CoreInput> post)
+    NodeId self, ProxyAnswers answers, LeaderLifeTracker leading, NodeCertificate certificate, ProxyNotes? notes, Action<CoreInput> post)
 {
     private const int MostNamed = 5;
     private const int LongestText = 200;
@@ -164,6 +166,16 @@ internal sealed class ProxyHub(
             return;
         }
 
+        if (message.Clients is var (server, clients))
+        {
+            foreach (var client in _state.Members.ContainsKey(server) ? clients.OfType<ProxiedClient>() : [])
+            {
+                notes?.Add(server, client);
+            }
+
+            return;
+        }
+
         if (message.Report is not { } report)
         {
             _ = Task.Run(async () => peer.Send(await answers.AnswerAsync(message, _state, _route) with { Call = message.Call }));
@@ -210,6 +222,7 @@ internal sealed class ProxyHub(
             Locks = [.. _proxies.Values.Select(report => report?.Locks).OfType<LockClaims>()],
             SourceAuthority = isNewRoute && _source is not null ? _source.Authority ?? "" : null,
             Life = leading.At(BootClock.Now),
+            Audits = notes is not null,
         };
         foreach (var peer in peers)
         {

@@ -18,6 +18,8 @@ public static class EventCodes
         "api-access", Node, "The API's tokens or certificate cannot be used, or can be used again");
     public static readonly EventCode ApplierBlocked = Add("applier-blocked", Node, "A client's session blocks replication on this node");
     public static readonly EventCode Asked = Add("asked", Cluster, "An operator requested a change");
+    public static readonly EventCode AuditGap = Add(
+        "audit-gap", Node, "The audit of this node lacks records of some time", "operation/audit.md#gaps");
     public static readonly EventCode BackupGap = Add(
         "backup-gap", Node, "The archived log lacks transactions that no node has any more, or a base copy holds them now");
     public static readonly EventCode BackupMade = Add("backup-made", Node, "A base copy of this node's data is complete");

@@ -35,6 +35,9 @@ public sealed record ProxyMessage
 
     /// <summary>Asks for an event.</summary>
     public SuspectStatement? Suspect { get; init; }
+
+    /// <summary>For an agent with <see cref="AgentNotice.Audits"/>. It gets no answer.</summary>
+    public ProxiedClients? Clients { get; init; }
 }
 
 /// <summary>A message from an agent to a session proxy: a notice, or an answer. An empty answer means that the agent cannot tell.</summary>
@@ -86,6 +89,9 @@ public sealed record AgentNotice(
 
     /// <summary>Null: the node has not led since its agent started.</summary>
     public LeaderLife? Life { get; init; }
+
+    /// <summary>The agent wants to know who is behind each connection to a server.</summary>
+    public bool Audits { get; init; }
 }
 
 /// <summary>Sent when a step of a drain is done, and every second.</summary>

@@ -81,6 +81,19 @@ public sealed class RetireCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Records_of_the_audit_stay_for_their_own_retention()
+    {
+        var vault = new BackupVault(new FolderStorage(Folder), _keys, Lost);
+        var then = DateTimeOffset.UtcNow.AddDays(-10).ToUnixTimeMilliseconds();
+        AuditObject expired = new("node", then - 2, then - 1, Days: 9), kept = new("node", then - 1, then, Days: 11);
+        await Task.WhenAll(vault.WriteAsync(expired.Name, default, default), vault.WriteAsync(kept.Name, default, default));
+
+        (await RetireAsync("key", "--cluster LOST --keep-days 7 --yes")).Expect(0);
+
+        Assert.Equal([kept.Name], await vault.NamesAsync(AuditObject.Prefix, default));
+    }
+
+    [Fact]
     public async Task A_monthly_copy_stays()
     {
         var vault = new BackupVault(new FolderStorage(Folder), _keys, Lost);
