@@ -65,7 +65,8 @@ public sealed partial class AgentContractTests
     {
         const string Audit = """{"audit": {"tables": ["shop.customers"], "keep": "90d"}}""";
         var backup = ("backup", """{"to": "s3://shop-backups/mysql"}""");
-        var (off, on) = (Good.Plan(backup), Good.Plan(backup, ("agent", Audit)));
+        var profile = ("instanceProfile", "mysql");
+        var (off, on) = (Good.Plan(backup, profile), Good.Plan(backup, profile, ("agent", Audit)));
         foreach (var (before, node) in off.Nodes.Zip(on.Nodes))
         {
             var release = Release.Of(on, node, "v");
