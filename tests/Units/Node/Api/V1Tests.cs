@@ -18,6 +18,7 @@ public sealed class V1Tests
     [
         "install", "agent", "guard", "proxy", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
         "restore", "restore-schema", "staging-copy", "adopt-check", // used before an agent runs
+        "audit", // reads the backups with their key, also without a node
         "stack", // several requests for each step of the cloud stack
         "import", // reads a local file, and writes through SQL
         "undo", // reads the bucket, and writes through SQL
