@@ -47,7 +47,9 @@ public sealed partial class RollingTests
             }
         }
 
-        leader = await LeaderAsync();
+        // A linked cluster has no writable leader.
+        var view = await Nodes[0].UntilAsync("a leader serves", () => Nodes[0].ClusterViewAsync(), seen => seen.LeaderServes, within: 30);
+        leader = _nodes.Single(node => node.Agent.Host == view.Member(view.Leader!.Value)!.Address.Host);
         using var session = await RawClient.OpenAsync(leader.Agent.Host, SessionWriters.Shop, "my_shop");
         await session.DoAsync("SET @a = 'kept'", "INSERT orders (token, writer) VALUES (1, 1)");
         _ = await leader.TypeAsync("mysqlha config set time_zone=+02:00");
