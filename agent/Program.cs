@@ -7,9 +7,10 @@ using MySqlHa.Runtime;
 var root = MysqlhaCommand.Build(async (options, stopping) =>
 {
     using var journal = Journal.OfThisService();
+    using var recent = new RecentLog(options);
     using var loggers = LoggerFactory.Create(builder =>
     {
-        _ = builder.SetMinimumLevel(options.LogLevel);
+        _ = builder.SetMinimumLevel(options.LogLevel).AddProvider(recent);
         _ = journal is null
             ? builder.AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "yyyy-MM-ddTHH:mm:ss.fffzzz "))
             : builder.AddProvider(journal);

@@ -45,6 +45,10 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
         return new([.. addresses.Union(members)], access, connectSeconds) { Clock = Clock };
     }
 
+    /// <summary>Returns a new client that asks only this node.</summary>
+    public ClusterClient OnlyAt(PeerAddress address, TimeSpan readTimeout) =>
+        new([address], access, connectSeconds) { Clock = Clock, ReadTimeout = readTimeout };
+
     /// <summary>
     /// Returns the authorities of the cluster's servers, as PEM: those of the ring key, or else those that a verified node names. Throws
     /// <see cref="ClientException"/> if there is neither.

@@ -66,6 +66,7 @@ public static class MysqlhaCommand
         HistoryCommand.Build(),
         ExplainCommand.Build(),
         ExplainCodeCommand.Build(),
+        ReportCommand.Build(),
         RoleCommand.Build(),
         DsnCommand.Build(),
         WaitCommand.Build(),

@@ -16,6 +16,9 @@ public sealed record ApiOptions(string Host, int Port)
     /// <summary>Returns the points of a period that ends now, oldest first.</summary>
     public Func<TimeSpan, ImmutableArray<Trend>> Trends { get; init; } = _ => [];
 
+    /// <summary>Returns the settings, and the logs of a period that ends now.</summary>
+    public Func<TimeSpan, NodeReport> Report { get; init; } = _ => new NodeReport([]);
+
     public Func<ConnectView> Connect { get; init; } = () => new ConnectView("app", "");
 
     /// <summary>

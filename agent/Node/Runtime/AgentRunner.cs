@@ -180,6 +180,7 @@ public static class AgentRunner
             {
                 ServeProxy = proxies.ServeAsync,
                 Trends = range => history.Last(range, DateTimeOffset.UtcNow),
+                Report = period => NodeReports.Of(options, DateTimeOffset.UtcNow - period),
                 Connect = () => new ConnectView(options.ClientUser, certificate.Keys.AuthorityPem)
                 {
                     CaFile = services.ClientAuthority.Pem(),

@@ -65,6 +65,7 @@ internal static class CommandExamples
         ["explain"] = [""],
         ["explain-code"] = ["waiting-for-quorum"],
         ["history"] = ["", "--audit"],
+        ["report"] = ["", "--since 12h --out last-night.zip"],
         ["compare"] = ["", "shop.orders"],
         ["census"] = [""],
         ["services"] = ["", "production"],

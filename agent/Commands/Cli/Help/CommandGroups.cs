@@ -13,7 +13,7 @@ internal static class CommandGroups
         new("Data and backups", ["import", "link", "backup", "undo", "restore-schema", "staging-copy", "restore"]),
         new(
             "Diagnosis",
-            ["explain", "explain-code", "history", "compare", "census", "services", "role", "wait"]),
+            ["explain", "explain-code", "history", "compare", "census", "services", "role", "wait", "report"]),
         new("Leader and failover", ["step-down", "failover", "pause", "resume", "drill"]),
         new("Standby in another region", ["standby", "promote"]),
         new(

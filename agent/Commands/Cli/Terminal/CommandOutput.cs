@@ -21,9 +21,11 @@ internal static class CommandOutput
         ? parse.InvocationConfiguration.Error
         : parse.InvocationConfiguration.Output;
 
+    public static string TextOf(JsonNode json) => json.ToJsonString(Format);
+
     public static void Print(ParseResult parse, string text, JsonNode json)
     {
-        var result = parse.GetValue(ClientOptions.Json) ? json.ToJsonString(Format) : text;
+        var result = parse.GetValue(ClientOptions.Json) ? TextOf(json) : text;
         parse.InvocationConfiguration.Output.WriteLine(result);
     }
 

@@ -12,6 +12,9 @@ internal enum Need
     /// <summary>Depends on the configuration: nothing, or a token of any role.</summary>
     Read,
 
+    /// <summary>A token of the role admin, although the path only reads.</summary>
+    Admin,
+
     /// <summary>The path's handler calls <see cref="Access"/> itself, because the answer depends on the request.</summary>
     CheckedByHandler,
 
@@ -94,10 +97,10 @@ internal sealed class Access(AccessOptions options, ILogger logger)
             return;
         }
 
-        var isChecked = need == Need.Read || IsBeyondCensus(context);
+        var isChecked = need is Need.Read or Need.Admin || IsBeyondCensus(context);
         if (isChecked)
         {
-            var caller = await CallerAsync(context, changes: false);
+            var caller = await CallerAsync(context, changes: need == Need.Admin);
             if (caller is null)
             {
                 return;

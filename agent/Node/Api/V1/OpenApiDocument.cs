@@ -31,7 +31,7 @@ internal static class OpenApiDocument
         Written.ClusterView, Written.MemberView, Written.EpochView, Written.Explanation,
         Written.AuditView, Written.ClusterEvent, Written.GroupView, Written.ConfigurationView,
         Written.Trend, Written.RollingView, Written.OperatorAnswer, Written.Reason,
-        Written.ConnectView, ApiJson.Default.ProblemDocument, ApiJson.Default.OutcomeProblem,
+        Written.ConnectView, Written.NodeReport, ApiJson.Default.ProblemDocument, ApiJson.Default.OutcomeProblem,
     ];
 
     public static byte[] Bytes { get; } =
@@ -108,7 +108,7 @@ internal static class OpenApiDocument
         described["security"] = operation switch
         {
             { Need: Need.Nothing } => new JsonArray(),
-            { AlwaysChanges: true } => new JsonArray(TokenOnly()),
+            { AlwaysChanges: true } or { Need: Need.Admin } => new JsonArray(TokenOnly()),
             _ => new JsonArray(new JsonObject(), TokenOnly()),
         };
         var parameters = new JsonArray();

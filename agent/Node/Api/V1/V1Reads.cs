@@ -100,6 +100,12 @@ internal static class V1Reads
             read: (api, context) => api.Events.AnswerAsync(context))
             with { Query = [After], AlsoAs = [EventsEndpoint.Stream], Problems = NoStream },
         Query(
+            "getReport", "/v1/report",
+            "This node's settings and logs, without secrets and values of rows",
+            answer: nameof(NodeReport),
+            command: "report",
+            read: ReportEndpoint.AnswerAsync) with { Query = [ReportEndpoint.Since], Need = Need.Admin },
+        Query(
             "getOpenApi", "/v1/openapi.json",
             "The OpenAPI description of this API",
             answer: null,

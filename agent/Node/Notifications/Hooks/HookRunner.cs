@@ -133,7 +133,7 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
         var outcome = await HookProcess.RunAsync(path, environment, options.Limit, options.Time, stopping);
         if (outcome.ExitCode is { } exit)
         {
-            HookLog.Ended(logger, hook, exit, (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds, outcome.LastLine);
+            HookLog.Ended(logger, hook, exit, (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds, Quoted.Of(outcome.LastLine));
         }
         else
         {

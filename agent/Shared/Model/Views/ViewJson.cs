@@ -33,6 +33,7 @@ namespace MySqlHa.Model;
 [JsonSerializable(typeof(ConfigurationView))]
 [JsonSerializable(typeof(ImmutableArray<Trend>))]
 [JsonSerializable(typeof(ConnectView))]
+[JsonSerializable(typeof(NodeReport))]
 [JsonSerializable(typeof(RollingView))]
 [JsonSerializable(typeof(Refusal))]
 public sealed partial class ViewJson : JsonSerializerContext;

@@ -31,7 +31,7 @@ public sealed class CommandTreeTests
         "wait", "switchover", "step-down", "failover", "pause", "resume", "remove", "maintenance", "user", "election", "token", "ring",
         "backup list", "backup find", "backup key", "link check", "link status", "link switch", "link back", "link skip", "link end",
         "adopt-check", "stop", "completion", "version", "mysql", "logs", "down", "kill-node", "restart-agent", "partition", "heal",
-        "standby status", "standby forget", "backup delete", "backup accept-loss",
+        "standby status", "standby forget", "backup delete", "backup accept-loss", "report",
     ];
 
     private static Command Root => CommandLineRun.Root;
