@@ -64,7 +64,7 @@ internal static class StatusTable
 
     private static string[] Row(SandboxNode node, NodeProcesses own, MemberView? member, MemberView? leader)
     {
-        var gap = member is null || leader is null
+        var gap = member is not { Executed.Count: > 0 } || leader is not { Executed.Count: > 0 }
             ? "-"
             : leader.Executed.Minus(member.Executed).Count.ToString(CultureInfo.InvariantCulture);
         return

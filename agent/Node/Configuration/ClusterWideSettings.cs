@@ -50,10 +50,12 @@ public static class ClusterWideSettings
         var number = NumberIn(value);
         return (normal, number) switch
         {
-            ("max_connections", { } count) when count < MinConnections =>
-                $"{value} is too few for the cluster's own sessions; allowed: {MinConnections} or more",
-            ("max_allowed_packet", { } bytes) when bytes < MinPacket =>
-                $"{value} is too short for the agents' own statements; allowed: {MinPacket} or more",
+            ("max_connections", { } count) when count < MinConnections || count > MaxConnections =>
+                $"{value} is {(count < MinConnections ? "too few for the cluster's own sessions" : "too many for mysqld")};"
+                + $" allowed: {MinConnections} to {MaxConnections}",
+            ("max_allowed_packet", { } bytes) when bytes < MinPacket || bytes > MaxPacket =>
+                $"{value} is {(bytes < MinPacket ? "too short for the agents' own statements" : "too long for mysqld")};"
+                + $" allowed: {MinPacket} to {MaxPacket}",
             ("innodb_buffer_pool_size", { } bytes) when bytes > (UInt128)memory =>
                 $"{value} is more than the {memory} bytes of memory of this machine; allowed: less than that",
             _ when Unsafe(name, value) is { } safe => $"{value} skips disk syncs that commits depend on; allowed: {safe}",
@@ -62,7 +64,9 @@ public static class ClusterWideSettings
     }
 
     private const ulong MinConnections = 32;
+    private const ulong MaxConnections = 100_000;
     private const ulong MinPacket = 65536;
+    private const ulong MaxPacket = 1 << 30;
 
     /// <summary>Reads a whole number, with or without a unit (K, M, G, T, P or E); null: it is not one.</summary>
     private static UInt128? NumberIn(string value)

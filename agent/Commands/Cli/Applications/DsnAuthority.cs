@@ -22,19 +22,11 @@ internal static class DsnAuthority
                 $"until the switch this port shows the certificate of {link.Source}, which names no node: use port 6450, or --unverified");
         }
 
-        if (serving.FirstOrDefault(IsUnverifiable) is { } member)
+        if (DriverChoice.WhyUnverifiable(serving, DateTimeOffset.UtcNow) is { } why)
         {
-            throw new ClientException(
-                ExitCodes.Error,
-                member.Identity is null
-                    ? $"{member.Name} has your own certificate, and an agent that does not tell which: upgrade it, or pass --unverified"
-                    : $"{member.Name} has your own certificate, which has expired, lacks its root in ssl_ca, "
-                        + $"or is not valid for {member.Address.Host}: replace it, or pass --unverified");
+            throw new ClientException(ExitCodes.Error, $"{why}, or pass --unverified");
         }
     }
-
-    private static bool IsUnverifiable(MemberView member) => member.Certificate == MemberView.OfOwner
-        && !(member.Identity is { NamesAddress: true } identity && identity.SatisfiesMysqld(DateTimeOffset.UtcNow));
 
     public static async Task WriteAsync(
         string path, ClusterClient client, ClusterView view, TextWriter notes, CancellationToken cancellation)

@@ -12,13 +12,11 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal static class DsnCommand
 {
-    private const string UsualFile = "mysqlha-ca.pem";
+    private const string UsualFile = DriverChoice.UsualFile;
 
     /// <summary>An agent reports its certificate a lease after its start, and a second after that of mysqld.</summary>
     private static readonly TimeSpan CertificatePatience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.25);
-
-    private static readonly DriverString[] Forms = [.. DriverString.All, .. FrameworkSettings.All];
 
     private static readonly Option<string?> Driver = new("--driver")
     {
@@ -72,7 +70,7 @@ internal static class DsnCommand
     };
 
     static DsnCommand() => Driver.MayTakeOneOf(
-        [.. Forms.Select(d => d.Name), .. SchemaChangeTool.All.Select(t => t.Name)]);
+        [.. DriverChoice.Forms.Select(d => d.Name), .. SchemaChangeTool.All.Select(t => t.Name)]);
 
     public static Command Build()
     {
@@ -148,10 +146,8 @@ internal static class DsnCommand
         }
     }
 
-    private static bool Serves(MemberView member) => member.Voter || member.Standing == MemberStanding.Learner;
-
     private static bool MayReportCertificate(MemberView member) =>
-        Serves(member) && member is { Liveness: MemberLiveness.Alive, Certificate: "" };
+        DriverChoice.Serves(member) && member is { Liveness: MemberLiveness.Alive, Certificate: "" };
 
     private static async Task<int> RunAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
@@ -168,7 +164,7 @@ internal static class DsnCommand
                 $"{node} runs no proxy: remove 'proxy: false' from its agent.yaml");
         }
 
-        var serving = view.Members.Where(Serves);
+        var serving = view.Members.Where(DriverChoice.Serves);
         IReadOnlyList<string> hosts = [.. serving.Select(m => m.Address.Host)];
         if (hosts.Count == 0)
         {
@@ -177,7 +173,7 @@ internal static class DsnCommand
 
         var only = parse.GetValue(Driver);
         var tool = SchemaChangeTool.All.SingleOrDefault(t => t.Name == only);
-        var forms = tool is null ? Forms : [FormOf(tool, parse, view)];
+        var forms = tool is null ? DriverChoice.Forms : [FormOf(tool, parse, view)];
         var port = ChosenPort(parse, view, proxy);
         var verifies = !parse.GetValue(Unverified);
         if (verifies)

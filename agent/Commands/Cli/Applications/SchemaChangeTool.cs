@@ -1,3 +1,5 @@
+using MySqlHa.Model;
+
 namespace MySqlHa.Cli;
 
 /// <summary>

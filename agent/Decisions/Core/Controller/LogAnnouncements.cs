@@ -60,7 +60,7 @@ internal static class LogAnnouncements
                 Agreed(EventCodes.VoteWished, $"{node.NameOf(member.Id)} will {role}", member.Id);
                 break;
             case NoteRequest { Entry: var asked }:
-                var who = asked.Caller.Name == Caller.Ring ? "an operator with the ring key" : asked.Caller.Name;
+                var who = asked.Caller.Name == Caller.Ring ? "an operator with the ring's token" : asked.Caller.Name;
                 Agreed(EventCodes.Asked, $"{who} ({asked.Caller.From}) asks for: {asked.Request}");
                 break;
             case SetLink { Next: var link } when before.Link is not { } old || LinkView.SummaryOf(old) != LinkView.SummaryOf(link):

@@ -5,7 +5,8 @@ const token = () => kept(sessionStorage, "mysqlha-token") ?? "";
 const lineIsSafe = location.protocol === "https:" || /^(127\.|localhost$|\[::1\]$)/.test(location.hostname);
 const safePage = `https://${location.host}/census`;
 
-const credentials = () => lineIsSafe && token() ? { Authorization: `Bearer ${token()}` } : {};
+// A browser sends no request at all if a header has other characters; this way the node refuses the token.
+const credentials = () => lineIsSafe && token() ? { Authorization: `Bearer ${token().replace(/[^ -~]/g, "?")}` } : {};
 
 // Why the node has refused to show the cluster to this tab; null: it has not. It is asked again when the token changes.
 let refusal = null;

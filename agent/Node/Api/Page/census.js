@@ -19,7 +19,7 @@ async function refreshCensus() {
 function drawCensus(group) {
   const members = Object.values(group.population).filter(m => !m.departed).sort((a, b) => a.number - b.number);
   const leader = group.population[group.leader_id], me = group.population[group.local_member_id];
-  if (group.election_status === "ElectionNoQuorum") drawHead("critical", "No quorum: this node reaches no majority of the voters");
+  if (group.election_status === "ElectionNoQuorum") drawHead("critical", "No quorum: this node knows no controller");
   else if (!leader) drawHead("critical", "No leader");
   else drawHead(group.leader_serves && members.every(m => m.health === "ok") ? "ok" : "warning", `${leader.name} leads`);
   text("group", group.service_group);
@@ -40,11 +40,14 @@ function drawRefusal() {
   const needsTls = !lineIsSafe || ["token-in-plain", "tls-required"].includes(refusal.code);
   const line = make("li", "unknown");
   line.append(sign("unknown"), make("span", "", refusal.code === "token-missing" ? "The rest of this page needs a token."
+    : refusal.code === "token-unknown" ? "Enter another token, or forget this one: this node does not know the token of this tab."
     : `The rest of this page was refused: ${refusal.detail}.`));
   show(byId("answers"), [line]);
   const way = make("li"), link = make("a", "", safePage);
   link.href = safePage;
   way.appendChild(make("span")).append("A token needs an encrypted connection: open ", link);
   show(byId("reasons"), needsTls ? [way] : []);
-  show(byId("actions"), needsTls ? [] : [button("Enter a token …", "plain", openToken)], `closed ${needsTls}`);
+  const forget = token() ? [button("Forget the token", "plain", () => keepToken(""))] : [];
+  show(byId("actions"), needsTls ? [] : [button("Enter a token …", "plain", openToken), ...forget],
+    `closed ${needsTls} ${forget.length}`);
 }

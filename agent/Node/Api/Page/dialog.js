@@ -1,7 +1,8 @@
 // What a person asks for goes through here: it is named in plain words, asked about first, done once, and answered.
 let action = null; // what the open dialog is about; null: none is open
 
-// wanted: head, verb, sentences(view), act(epoch); and, where there are any, extra (a node), check(epoch) (a dry run), ready().
+// wanted: head, verb, sentences(view), act(epoch); and, where there are any, extra (a node), check(epoch) (a dry run), ready(),
+// holds() (its answer is shown only once, so the dialog stays open for it), retries() (a refused input can be corrected).
 function openDialog(wanted) {
   if (byId("dialog").open) return;
   action = { ...wanted, seenEpoch: lastView?.epoch ?? 0, busy: false, over: false, safe: wanted.check === undefined, turn: 0 };
@@ -39,10 +40,13 @@ function drawDialog(view) {
   readyAction();
 }
 
+const isHeld = () => Boolean(action?.busy && action.holds?.());
+
 function readyAction() {
   const able = action && !action.busy && !action.over && !action.late && action.safe && lineIsSafe && (action.ready === undefined || action.ready());
   byId("dialog-do").disabled = !able;
   byId("dialog-do").hidden = Boolean(action?.over);
+  byId("dialog-close").disabled = isHeld();
 }
 
 // Over a line that others hear nothing is asked for; the page says by which one it can be.
@@ -111,19 +115,27 @@ async function doAction() {
     needToken(said);
     return readyAction();
   }
-  mine.over = true;
+  mine.over = said.outcome !== "refused" || !mine.retries?.();
   const hasBegun = ["backup-begun", "proof-begun"].includes(said.code); // it may still fail
   const done = hasBegun ? ["unknown", "Started; the result appears under Backups"] : ["ok", "Done"];
   const [tone, head] = { done, refused: ["critical", "Refused; nothing was changed"],
     unknown: ["warning", "Outcome unknown: check the cluster before you retry"] }[said.outcome];
   sayAnswer(tone, head, said.text, accountLines(said));
+  if (said.password) offerPassword(said.password);
   text("dialog-close", "Close");
   readyAction();
-  byId("dialog-close").focus();
+  byId(mine.over ? "dialog-close" : "typed").focus();
+}
+
+function offerPassword(password) {
+  const lines = byId("dialog-answer").lastElementChild, value = make("span", "", password);
+  lines.lastElementChild.replaceChildren("password: ", value);
+  lines.append(button("Copy the password", "plain small", () => copyText(value)));
 }
 
 function startDialog() {
   const dialog = byId("dialog");
+  addEventListener("keydown", event => { if (event.key === "Escape" && isHeld()) event.preventDefault(); });
   byId("dialog-close").addEventListener("click", () => dialog.close());
   byId("dialog-form").addEventListener("submit", event => { event.preventDefault(); doAction(); });
   dialog.addEventListener("close", () => {

@@ -1,14 +1,25 @@
 // What a server is busy with: asked only when a person wants to know it, for it costs the server a moment.
+let pickedNode = null; // null: the leader, whichever node that is
+let shownNode = null;
+
 function drawLoadChoice(view) {
   const able = inOrder(view).filter(m => isOfCluster(m) && m.mysqld === "running");
-  const choice = byId("load-node"), had = choice.value || view.leader;
-  if (!show(choice, able.map(m => {
-    const option = make("option", "", m.name);
+  const choice = byId("load-node");
+  show(choice, able.map(m => {
+    const option = make("option", "", m.id === view.leader ? `${m.name} (leader)` : m.name);
     option.value = m.id;
     return option;
-  }))) return;
-  choice.value = able.some(m => m.id === had) ? had : able[0]?.id ?? "";
+  }));
+  const id = [pickedNode, view.leader, choice.value, able[0]?.id].find(wanted => able.some(m => m.id === wanted)) ?? "";
+  if (choice.value !== id) choice.value = id;
+  if (shownNode !== id) hideLoad();
   byId("load-ask").disabled = byId("slow-ask").disabled = able.length === 0;
+}
+
+function pickNode() {
+  const id = byId("load-node").value;
+  pickedNode = id === lastView.leader ? null : id;
+  drawLoadChoice(lastView);
 }
 
 async function askLoad(id) {
@@ -35,6 +46,7 @@ async function openLoad(what, shows, request) {
 }
 
 function hideLoad() {
+  shownNode = null;
   byId("load").hidden = byId("slow").hidden = true;
   byId("slow-entries").replaceChildren();
 }
@@ -47,6 +59,7 @@ function statementLine(about, statement) {
 
 function drawSlowLog(id, log) {
   hideLoad();
+  shownNode = id;
   byId("slow").hidden = false;
   const setting = log.enabled ? `logs statements that take more than ${span(log.thresholdSeconds)}`
     : "has its slow log switched off. To switch it on: mysqlha config set slow_query_log=ON long_query_time=1";
@@ -66,6 +79,7 @@ function drawSessions(listId, lines, count, none) {
 
 function drawLoad(id, load) {
   hideLoad();
+  shownNode = id;
   byId("load").hidden = false;
   const name = nameOf(lastView, id), since = load.since ? ` · costs since ${moment(new Date(load.since))}` : "";
   text("load-state", `${name}${since} · fetched at ${clock(new Date())}`);

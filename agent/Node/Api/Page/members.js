@@ -1,7 +1,7 @@
 // The tables, and what is folded away below them.
 function behind(view, m) {
   const found = gap(view, m);
-  if (!found) return [];
+  if (!found) return leaderOf(view) && m.id !== view.leader ? [make("span", "", "unknown")] : [];
   return [make("span", "", found.behind.toLocaleString()),
     found.missing ? make("small", "", `${found.missing.toLocaleString()} not received`) : null];
 }
@@ -97,7 +97,8 @@ function drawEpochs(view) {
 
 function drawDetails(view) {
   show(byId("gtids"), inOrder(view).flatMap(m => [
-    make("dt", "", m.name), make("dd", "", `executed ${m.executed || "nothing"}`), make("dd", "", `received ${m.received || "nothing"}`)]));
+    make("dt", "", m.name), ...["executed", "received"].map(set =>
+      make("dd", "", `${set} ${m[set] || (m.executed ? "nothing" : "unknown")}`))]));
   show(byId("counters"), Object.entries(view.counters).map(([name, value]) => {
     const line = make("div");
     line.append(make("dt", "", name), make("dd", "", value.toLocaleString()));

@@ -71,7 +71,8 @@ function drawCards(view) {
   byId("cards").hidden = false;
   byId("standby").hidden = !view.standby;
   if (view.standby) drawCard("standby", standbyCard(view));
-  drawCard("connect", connectCard(view));
+  drawCard("connect", connectCard(view), byId("connect-state"));
+  drawDriver(view);
   drawBackups(view);
   drawCard("space", spaceCard(view));
 }
@@ -94,14 +95,43 @@ const problemLines = (view, ...codes) => inOrder(view).flatMap(m =>
   m.problems.filter(p => codes.includes(p.code)).map(p => make("p", "problem warning", `${m.name}: ${p.text}`)));
 
 const caFile = "mysqlha-ca.pem";
-let connectInfo = null, connectDue = 0;
+let connectInfo = null, connectDue = 0, connectKey = "";
 
-// The CA changes with the ring key.
-async function refreshConnect() {
-  if (performance.now() < connectDue) return;
+// The strings change with these facts, and the CA with the ring key.
+async function refreshConnect(view) {
+  const key = JSON.stringify([view.proxy ? view.proxy.sessions?.port : view.leader,
+    view.members.map(m => [m.address.host, m.standing, m.certificate])]);
+  if (key === connectKey && performance.now() < connectDue) return;
+  if (key !== connectKey) connectInfo = null;
+  connectKey = key;
   connectDue = performance.now() + 30000;
-  connectInfo = await fetchJson("/v1/connect") ?? connectInfo;
+  const fetched = await fetchJson("/v1/connect");
+  if (key !== connectKey) return;
+  if (fetched) connectInfo = fetched;
+  else connectDue = performance.now() + 3000;
   drawCards(lastView);
+}
+
+function startConnect() {
+  byId("driver").addEventListener("change", () => {
+    kept(localStorage, "mysqlha-driver", byId("driver").value);
+    drawDriver(lastView);
+  });
+  byId("driver-copy").addEventListener("click", () => copyText(byId("driver-string")));
+  byId("driver-ca").addEventListener("click", saveAuthority);
+}
+
+function drawDriver(view) {
+  const drivers = isLinked(view) ? [] : connectInfo?.drivers ?? [], choice = byId("driver");
+  byId("drivers").hidden = drivers.length === 0;
+  if (drivers.length === 0) return;
+  if (show(choice, drivers.map(d => d.name).sort().map(name => make("option", "", name)))) {
+    choice.value = kept(localStorage, "mysqlha-driver") ?? "mysql";
+    choice.value ||= "mysql";
+  }
+  const driver = drivers.find(d => d.name === choice.value);
+  text("driver-string", driver.text);
+  text("driver-note", driver.note ? `${begun(driver.note)}.` : "");
 }
 
 function saveAuthority() {
@@ -130,28 +160,19 @@ function connectCard(view) {
       : ["ok", view.link.source, "This cluster is read-only until the switch."];
   }
   if (!connectInfo) return ["unknown", answer, addresses];
-  const verifies = target.certificate === "cluster" && members.every(m => m.certificate !== "own");
-  const host = target.address.host.includes(":") ? `[${target.address.host}]` : target.address.host;
-  const url = make("pre", "mono", `mysql://${encodeURIComponent(connectInfo.user)}:PASSWORD@${host}:${port}/`
-    + `?ssl-mode=${verifies ? `VERIFY_IDENTITY&ssl-ca=${caFile}` : "REQUIRED"}`);
-  const buttons = make("p", "asking"), refused = tlsRefusalLine(view);
-  buttons.append(button("Copy", "plain small", () => copyText(url)));
-  if (verifies) buttons.append(button("Download the CA file", "plain small", saveAuthority));
-  const tone = refused ? "warning" : view.leaderWritable || servesReads(view) ? "ok" : "unknown";
-  return [tone, answer, `${addresses}${proxy ? ` Read-only: port ${proxy.readOnly.port}.` : ""}`, url, buttons,
+  const tone = connectInfo.problem ? "warning" : view.leaderWritable || servesReads(view) ? "ok" : "unknown";
+  return [tone, answer, `${addresses}${proxy ? ` Read-only: port ${proxy.readOnly.port}.` : ""}`,
+    connectInfo.problem && `No client can verify the servers: ${connectInfo.problem}.`,
     isStandby(view) && !view.standby.hasPassword ? "The primary has not sent the password yet."
-      : withCode("The password is in ", "client.cnf", " in a node's data directory."),
-    proxy && withCode("For drivers and frameworks: ", "mysqlha dsn"), refused];
+      : withCode("PASSWORD is in ", "client.cnf", " in a node's data directory."),
+    tlsRefusalLine(view)];
 }
 
 function tlsRefusalLine(view) {
   const recent = view.members.map(m => m.tlsRefusals).filter(r => r && Date.now() - Date.parse(r.lastAt) < 3600000);
   if (recent.length === 0) return null;
   const count = plural(recent.reduce((sum, r) => sum + r.count, 0), "login was", "logins were");
-  const line = withCode(`${count} refused because the client used no TLS (error 3159). Switch TLS on in the client, or run `,
-    "mysqlha config set require_secure_transport=OFF");
-  line.className = "problem warning";
-  return line;
+  return `${count} refused because the client used no TLS (error 3159). Give that client the string for its driver.`;
 }
 
 function forecastWords(days) {
@@ -186,9 +207,14 @@ function drawSilence(view, seconds) {
   const name = memberOf(view, view.self)?.name ?? "this node";
   drawHead("unknown", `${name} does not answer: cluster state unknown`);
   const line = make("li", "unknown");
-  line.append(sign("unknown"), make("span", "", "The last known state is shown below. Try the page of another member."));
+  line.append(sign("unknown"), make("span", "", "The last known state is shown below."));
   show(byId("answers"), [line]);
-  show(byId("reasons"), []);
+  show(byId("reasons"), inOrder(view).filter(m => m.id !== view.self && isOfCluster(m)).map(m => {
+    const way = make("li"), link = make("a", "", `Try the page of ${m.name}`), { host, httpPort } = m.address;
+    link.href = `${location.protocol}//${host.includes(":") ? `[${host}]` : host}:${httpPort}/census`;
+    way.append(link);
+    return way;
+  }));
   show(byId("actions"), [], "silent");
   title("unknown", `${name} does not answer for ${span(seconds)}`, view);
 }

@@ -1,6 +1,6 @@
 // What a view means, in words. Nothing here touches the page.
 const begun = words => words.charAt(0).toUpperCase() + words.slice(1);
-const leaderOf = view => view.epochOpen ? view.members.find(m => m.id === view.leader) : undefined;
+const leaderOf = view => view.epochOpen && !view.verdict.leaderIsDown ? view.members.find(m => m.id === view.leader) : undefined;
 const isGone = m => m.liveness === "confirmed" || m.liveness === "departed";
 const where = m => m.address.mysqlPort === 3306 ? m.address.host : `${m.address.host}:${m.address.mysqlPort}`;
 const called = m => `${m.name} (${where(m)})`;
@@ -85,7 +85,7 @@ function lacking(set, others) {
 // Transactions of the leader that a member has not applied, and of these not received; undefined: nobody can say.
 function gap(view, m) {
   const leader = leaderOf(view);
-  if (!leader || m.id === leader.id || leader.reportAgeSeconds == null || m.reportAgeSeconds == null) return undefined;
+  if (!leader || m.id === leader.id || !leader.executed || !m.executed) return undefined;
   const behind = lacking(leader.executed, [m.executed]);
   return { behind, missing: behind === 0 ? 0 : lacking(leader.executed, [m.executed, m.received]) };
 }
@@ -158,7 +158,8 @@ function answers(view) {
   } else {
     const why = alone ? "as far as this node knows; it cannot know whether the others have a leader"
       : leader ? `until ${called(leader)} is writable`
-      : view.election === "running" ? "until a leader is elected"
+      : view.verdict.leaderIsDown && view.paused ? "until failover is resumed, or an operator elects a leader"
+      : view.election !== "none" ? "until a leader is elected"
       : "until the cluster is founded";
     found.push([view.election === "none" ? "unknown" : "critical", "Clients cannot write", why]);
   }
@@ -174,7 +175,8 @@ function answers(view) {
       const stops = "recovery is paused: if mysqld crashes, writes stop until an operator acts", self = nameOf(view, view.self);
       const again = `${self} is alone (topology standalone): after a crash it leads again, with all acknowledged commits`;
       found.push(view.paused ? ["warning", "No automatic recovery", stops] : ["unknown", "No failover", again]);
-    } else if (view.paused) found.push(["warning", "Failover is paused", "if the leader fails, writes stop until an operator acts"]);
+    } else if (view.paused) found.push(["warning", "Failover is paused", leader ? "if the leader fails, writes stop until an operator acts"
+      : "no node takes over until an operator acts"]);
     else if (explained.failoverPossible && leader) {
       const [tone, works] = first ? ["warning", "A failover would be slow now"] : ["ok", "A failover would work now"];
       found.push([tone, works, `${next} would lead next${first}; ${loss}`]);
@@ -211,7 +213,7 @@ function notes(view) {
   for (const { name, needsReboot } of inOrder(view).filter(m => m.needsReboot)) {
     found.push(`${name} has needed a reboot since ${moment(new Date(needsReboot.since))} (${needsReboot.why})`);
   }
-  found.push(...leaderNotes(view));
+  found.push(...leaderNotes(view), ...changeNotes(view));
   const said = answers(view).map(a => a[2]).join(" ");
   const explained = view.explanation;
   const obstaclesAreShown = explained?.epoch > 0 && !explained.failoverPossible && !view.paused;
@@ -231,4 +233,13 @@ function leaderNotes(view) {
       + `connect such readers to ${view.proxy?.binlog ? `port ${view.proxy.binlog.port}` : "a follower"}`);
   }
   return found;
+}
+
+// The last change of leader, for a day.
+function changeNotes(view) {
+  const index = view.history.findLastIndex((e, i) => i > 0 && e.leader !== view.history[i - 1].leader);
+  if (index < 0 || !leaderOf(view)) return [];
+  const [before, after] = view.history.slice(index - 1), at = new Date(after.openedAt);
+  if (Date.now() - at > 86400000) return [];
+  return [`${nameOf(view, after.leader)} took over from ${nameOf(view, before.leader)} at ${moment(at)}: ${before.closeReason}`];
 }

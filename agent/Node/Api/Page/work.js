@@ -35,6 +35,7 @@ function openWork(head, works) {
   openDialog({
     head, verb: chosen.verb, extra: both, sentences: view => chosen.tells(view),
     ready: () => !chosen.asks || chosen.asks.fits(input.value.trim()),
+    holds: () => chosen.givesPassword, retries: () => chosen.asks,
     act: seenEpoch => chosen.act(seenEpoch, input.value.trim()),
   });
 }
@@ -85,17 +86,7 @@ function worksOnAll(view) {
     tells: () => [["ok", "No acknowledged commit is lost. If no node can lead without a loss, the election waits for one."]],
     act: seenEpoch => ask("POST", "/v1/failover", { seenEpoch }),
   }, lossyFailover(view)];
-  list.push({
-    name: "Change a setting", more: "of mysqld, on all nodes", verb: "Apply",
-    asks: { label: "Like max_connections=500; a name alone is unset", fits: given => /^[A-Za-z][\w.-]*(=.*)?$/.test(given) },
-    tells: () => [["ok", "The leader's mysqld tests the setting first; if it is rejected, nothing changes."],
-      ["warning", "Non-dynamic settings take effect after a restart."]],
-    act: (seenEpoch, given) => {
-      const end = given.indexOf("=");
-      const change = end < 0 ? { unset: [given] } : { set: { [given.slice(0, end)]: given.slice(end + 1) } };
-      return ask("PATCH", "/v1/config", { seenEpoch, ...change });
-    },
-  });
+  list.push(...settingWorks(view));
   if (isAlone(view)) return list;
   const stop = `Stop the rolling ${view.rolling?.reboots ? "reboot" : "restart"}`;
   if (view.rolling?.underWay) list.push({
@@ -133,6 +124,27 @@ function worksOnAll(view) {
   return list;
 }
 
+function settingWorks(view) {
+  const settingsOf = now => Object.entries(now.configuration?.settings ?? {}), form = /^([A-Za-z][\w.-]*)\s*=\s*(.*)$/;
+  const tells = now => [
+    ["unknown", `Set now: ${settingsOf(now).map(([name, value]) => `${name} = ${value}`).join("; ") || "nothing, so the defaults apply"}.`],
+    ["ok", "The leader's mysqld tests the change first; if it is rejected, nothing changes."],
+    ["warning", "Non-dynamic settings take effect after a restart."]];
+  const names = settingsOf(view).map(([name]) => name);
+  return [{
+    name: "Change a setting", more: "of mysqld, on all nodes", verb: "Apply", tells,
+    asks: { label: "Name and value, like max_connections = 500", fits: given => form.test(given) },
+    act: (seenEpoch, given) => {
+      const [, name, value] = form.exec(given);
+      return ask("PATCH", "/v1/config", { seenEpoch, set: { [name]: value } });
+    },
+  }, ...names.length === 0 ? [] : [{
+    name: "Unset a setting", more: "so that its default applies", verb: "Unset", tells,
+    asks: { label: "One of the names that are set now", fits: given => names.includes(given) },
+    act: (seenEpoch, name) => ask("PATCH", "/v1/config", { seenEpoch, unset: [name] }),
+  }]];
+}
+
 function lossyFailover(view) {
   const able = inOrder(view).filter(m => m.voter && !isGone(m) && m.id !== leaderOf(view)?.id);
   const named = given => able.filter(m => m.name === given);
@@ -164,7 +176,7 @@ function openAccounts() {
     name: "List the accounts", more: "also those made by SQL", verb: "List accounts", tells: () => [["ok", "This changes nothing."]],
     act: seenEpoch => ask("POST", "/v1/users/list", { seenEpoch, all: true }),
   }, ...purposes.map(([purpose, more, rights, withSchema]) => ({
-    name: `Add one for ${purpose}`, more, verb: "Add the account",
+    name: `Add one for ${purpose}`, more, verb: "Add the account", givesPassword: true,
     tells: () => [["warning", `It may ${rights}.${withSchema ? ` With a schema, ${withSchema}.` : ""}`], once],
     asks: withSchema ? { label: "NAME, or NAME, SCHEMA if the account needs a schema", fits: given => /^[^,]+(,[^,]+)?$/.test(given) } : asks,
     act: (seenEpoch, given) => {
@@ -172,7 +184,7 @@ function openAccounts() {
       return ask("POST", "/v1/users", { seenEpoch, name, for: purpose, schema });
     },
   })), {
-    name: "Change a password", more: "the cluster generates it", verb: "Change the password", asks,
+    name: "Change a password", more: "the cluster generates it", verb: "Change the password", asks, givesPassword: true,
     tells: () => [["warning", "The old password stops working, and the account's sessions are ended."], once],
     act: (seenEpoch, name) => ask("POST", "/v1/users/password", { seenEpoch, name }),
   }, {

@@ -87,11 +87,10 @@ internal static class V1Reads
             read: TrendsEndpoint.AnswerAsync) with { Query = [TrendsEndpoint.Range] },
         Query(
             "getConnect", "/v1/connect",
-            "The name of the application's account, "
-            + "and the CA certificate that verifies the servers",
+            "The name of the application's account, the CA certificate that verifies the servers, and a string for each driver",
             answer: nameof(ConnectView),
             command: null,
-            read: Json(api => api.Options.Connect(), ViewJson.Default.ConnectView)),
+            read: Json(api => api.Options.Connect().WithDrivers(api.Port.View, DateTimeOffset.UtcNow), ViewJson.Default.ConnectView)),
         Query(
             "getEvents", "/v1/events",
             "Events, as this node learned of them: the stored ones, or a continuous stream",

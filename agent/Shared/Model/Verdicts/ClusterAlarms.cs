@@ -39,8 +39,13 @@ internal static class ClusterAlarms
     public static string? WhyNobodyServes(ClusterView view) => view switch
     {
         _ when IsOutdated(view) => "This agent hangs, so the state of the cluster is unknown",
+        { Election: ElectionStatus.NoQuorum } when HearsMajority(view) => "No controller: the voters are electing one",
         { Election: ElectionStatus.NoQuorum } => "No quorum: this node reaches no majority of the voters",
         { EpochOpen: true, Leader: not null, LeaderServes: true } => null,
+        { Leader: { } id, Paused: true } when LeaderIsDown(view) => $"The leader {view.NameOf(id)} is down, and failover is paused",
+        { Leader: { } id } when LeaderIsDown(view) => $"The leader {view.NameOf(id)} is down",
+        { Established: true, Leader: { } id } when view.Member(id) is { Mysqld: MysqldState.Unknown } =>
+            $"The leader {view.NameOf(id)} does not report",
         { EpochOpen: true, Leader: { } id, Link.ReadOnly: true } => $"{view.NameOf(id)} is elected, but not ready yet",
         { EpochOpen: true, Leader: { } id, Standby.ReadOnly: true } => $"{view.NameOf(id)} is elected, but not ready yet",
         { EpochOpen: true, Leader: { } id } => $"{view.NameOf(id)} is elected, but not writable yet",
@@ -48,11 +53,23 @@ internal static class ClusterAlarms
         _ => $"No leader: epoch {view.Epoch} is closed, an election is running",
     };
 
+    /// <summary>The open epoch's leader answers nobody, or its mysqld has ended or hangs.</summary>
+    public static bool LeaderIsDown(ClusterView view) =>
+        view is { EpochOpen: true, LeaderServes: false, Leader: { } id, Election: not ElectionStatus.NoQuorum }
+        && view.Member(id) is { } leader
+        && (leader.Liveness is MemberLiveness.Dead or MemberLiveness.Departed
+            || leader is { Mysqld: MysqldState.Unknown, Liveness: MemberLiveness.Suspect }
+            || (view.Established && leader.Mysqld is MysqldState.Stopped or MysqldState.Hung or MysqldState.Absent));
+
     /// <summary>A standby's leader has a new copy, and serves as soon as enough followers are cloned from it.</summary>
     public static bool AwaitsClones(ClusterView view) =>
         view is { Standby.Phase: StandbyPhase.Replacing, EpochOpen: true, Leader: not null, Election: not ElectionStatus.NoQuorum }
         && !IsOutdated(view)
         && view.Members.Any(m => m.Mysqld == MysqldState.Cloning);
+
+    private static bool HearsMajority(ClusterView view) =>
+        view.Members.Count(m => m is { Voter: true, Liveness: MemberLiveness.Alive, Mysqld: not MysqldState.Unknown })
+            > view.VotersExpected / 2;
 
     private static Alarm? Outage(ClusterView view)
     {

@@ -22,6 +22,9 @@ public enum VerdictLevel
 /// <param name="Summary">One sentence.</param>
 public sealed record ClusterVerdict(VerdictLevel Level, string Summary, ImmutableArray<Alarm> Alarms, ImmutableArray<PlannedWork> Planned)
 {
+    /// <summary>The epoch is still open, but its leader is lost.</summary>
+    public bool LeaderIsDown { get; init; }
+
     public static ClusterVerdict Of(ClusterView view)
     {
         var members = view.Members.Where(IsWatched).OrderBy(m => m.Number).ToList();
@@ -33,7 +36,7 @@ public sealed record ClusterVerdict(VerdictLevel Level, string Summary, Immutabl
         if (alarms.FirstOrDefault(StopsCommits) is { } stop)
         {
             var level = view.Election == ElectionStatus.None ? VerdictLevel.Warning : VerdictLevel.Critical;
-            return new ClusterVerdict(level, stop.Text, alarms, planned);
+            return new ClusterVerdict(level, stop.Text, alarms, planned) { LeaderIsDown = ClusterAlarms.LeaderIsDown(view) };
         }
 
         var leads = $"{view.NameOf(view.Leader!.Value)} leads {WorkOf(view)}";

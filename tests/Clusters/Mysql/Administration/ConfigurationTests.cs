@@ -81,8 +81,9 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
     {
         foreach (var (setting, says) in new[]
         {
-            ("max_connections=5000000",
-                "max_connections: Variable 'max_connections' can't be set to the value of '5000000'; allowed: 1 to 100000"),
+            ("max_connections=5000000", "allowed: 32 to 100000"),
+            ("max_prepared_stmt_count=5000000",
+                "Variable 'max_prepared_stmt_count' can't be set to the value of '5000000'; allowed: 0 to 4194304"),
             ("innodb_read_io_threads=800", "adjusted to 64"),
             ("innodb_buffer_pool_size=900T", "bytes of memory of this machine"),
             ("gtid_mode=OFF", "gtid_mode: only the agents set this"),
@@ -98,12 +99,12 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
         var before = (await ConfigurationAsync()).GetProperty("version").GetInt64();
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(
-            file, "set: {max_connections: 5000000, nonsense: 1, gtid_mode: OFF, long_query_time: soon, back_log: 99}\n");
+            file, "set: {max_prepared_stmt_count: 5000000, nonsense: 1, gtid_mode: OFF, long_query_time: soon, back_log: 99}\n");
         var all = await MysqlhaProgram.RunAsync("config", "apply", file);
         File.Delete(file);
         await cluster.AssertAsync(all.Exit == 4 && (await ConfigurationAsync()).GetProperty("version").GetInt64() == before, $"{all}");
         foreach (var says in (string[])
-            ["value of '5000000'; allowed: 1 to 100000", "knows no such variable", "gtid_mode: only the agents set this",
+            ["value of '5000000'; allowed: 0 to 4194304", "knows no such variable", "gtid_mode: only the agents set this",
                 "long_query_time: ", "'soon'"])
         {
             Assert.Contains(says, all.Errors, StringComparison.Ordinal);

@@ -31,7 +31,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         await tab.GoAsync(address, await ReadTokenAsync());
         await tab.ShowsAsync("#verdict-text", $"node{leader} leads and takes writes", within: 20);
         await tab.UntilAsync("both followers receive", "document.querySelectorAll('#topology .link.flows').length === 2", within: 20);
-        await tab.ShowsAsync("#connect", $"mysql://app:PASSWORD@{address.Host}:6450/?ssl-mode=VERIFY_IDENTITY");
+        await tab.ShowsAsync("#connect", $"--host={address.Host} --port=6450 --user=app --password --ssl-mode=VERIFY_IDENTITY");
         await tab.ShowsAsync("#space", "Binary logs:");
         await tab.UntilAsync("each chart has a figure", "/^[^–]+rows[^–]+$/.test(document.querySelector('#trends').innerText)", 90);
         await PageMeasures.AssertReadableAsync(tab, "a real cluster");

@@ -76,6 +76,28 @@ public sealed class VerdictTests
     public static TheoryData<string> Names => [.. States.Keys];
 
     [Theory]
+    [InlineData(MemberLiveness.Dead, MysqldState.Unknown, true, "The leader db1 is down")]
+    [InlineData(MemberLiveness.Suspect, MysqldState.Unknown, true, "The leader db1 is down")]
+    [InlineData(MemberLiveness.Alive, MysqldState.Hung, true, "The leader db1 is down")]
+    [InlineData(MemberLiveness.Alive, MysqldState.Unknown, false, "The leader db1 does not report")]
+    [InlineData(MemberLiveness.Alive, MysqldState.Running, false, "db1 is elected, but not writable yet")]
+    public void A_leader_is_called_down_only_if_that_is_known(MemberLiveness ring, MysqldState mysqld, bool isDown, string says)
+    {
+        var view = Well.With(Id1, m => m with { Liveness = ring, Mysqld = mysqld }) with { LeaderWritable = false, LeaderServes = false };
+
+        Assert.Equal((isDown, says), (view.Verdict.LeaderIsDown, view.Verdict.Summary));
+    }
+
+    [Fact]
+    public void Voters_that_hear_each_other_have_not_lost_their_quorum()
+    {
+        var electing = Well.With(Id3, Lose) with { Election = ElectionStatus.NoQuorum };
+
+        Assert.StartsWith("No controller", electing.Verdict.Summary, StringComparison.Ordinal);
+        Assert.StartsWith("No quorum", electing.With(Id2, Lose).Verdict.Summary, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [MemberData(nameof(Names))]
     public async Task A_state_raises_the_same_alarms_everywhere(string name)
     {

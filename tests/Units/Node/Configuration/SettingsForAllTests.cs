@@ -70,9 +70,11 @@ public sealed class SettingsForAllTests
         Assert.DoesNotContain(MysqldSettings.Kept, name => !SettingNames.IsOwned(name));
 
     [Theory]
-    [InlineData("max_connections", "31", "allowed: 32 or more")]
+    [InlineData("max_connections", "31", "allowed: 32 to 100000")]
+    [InlineData("max_connections", "100001", "allowed: 32 to 100000")]
     [InlineData("max_connections", "32", null)]
-    [InlineData("max_allowed_packet", "1K", "allowed: 65536 or more")]
+    [InlineData("max_allowed_packet", "1K", "allowed: 65536 to 1073741824")]
+    [InlineData("max_allowed_packet", "1G", null)]
     [InlineData("max_allowed_packet", "64K", null)]
     [InlineData("innodb_buffer_pool_size", "2G", null)]
     [InlineData("innodb_buffer_pool_size", "9g", "allowed: less than that")]

@@ -284,8 +284,10 @@ public sealed class PageDialogTests(Chromium browser)
         await WorkAsync(leader, "Maintenance");
         await WorkAsync(follower, "Restart mysqld");
         await WorkAsync(follower, "Remove the node", "database-2");
-        await WorkAsync("#work", "Change a setting", "max_connections=500");
-        await WorkAsync("#work", "Change a setting", "sql_mode");
+        await WorkAsync("#work", "Change a setting", "max_connections = 500");
+        api.View = api.View with { Configuration = new() { Settings = SettingValues.Empty.Add("sql_mode", "ANSI") } };
+        await tab.UntilAsync("the setting is known", "lastView.configuration?.settings.sql_mode === 'ANSI'");
+        await WorkAsync("#work", "Unset a setting", "sql_mode");
         await WorkAsync("#work", "Restart for pending settings");
         await WorkAsync("#work", "Restart every mysqld");
         await WorkAsync("#work", "Add a node", "10.0.0.14");

@@ -21,7 +21,8 @@ public sealed class PageOwnerTests(Chromium browser)
         await using var door = await PageProxy.StartAsync(Healthy());
         door.Trends["week"] = [.. Enumerable.Range(0, 2016).Where(n => n is < 600 or > 630).Select(Point)];
         await using var tab = await OpenAsync(door);
-        await tab.ShowsAsync("#connect", "mysql://shop:PASSWORD@10.0.20.103:6450/?ssl-mode=VERIFY_IDENTITY&ssl-ca=mysqlha-ca.pem");
+        await tab.ShowsAsync(
+            "#connect", "mysql --host=10.0.20.103 --port=6450 --user=app --password --ssl-mode=VERIFY_IDENTITY --ssl-ca=mysqlha-ca.pem");
         await tab.ShowsAsync("#backups", "Backed up and verified");
         await tab.ShowsAsync("#backups", "100 GiB stored; about $15 a month");
         await tab.ShowsAsync("#backups", "Every moment from");
@@ -71,9 +72,9 @@ public sealed class PageOwnerTests(Chromium browser)
             (Disk(100, 400), "#space .critical", "Full in about 6 hours"),
             (Disk(20, 0), "#space .warning", "10 % free"),
             (Disk(20, null), "#space", "needs an hour"),
-            (view with { Proxy = null }, "#connect", "@10.0.20.101:3306/"),
+            (view with { Proxy = null }, "#connect", "--host=10.0.20.101 --port=3306"),
             (view with { Proxy = view.Proxy! with { Sessions = null } }, "#connect", "Port 6446 of any node"),
-            (view.With(PageViews.Id(1), m => m with { Certificate = MemberView.OfOwner }), "#connect", "ssl-mode=REQUIRED"),
+            (view.With(PageViews.Id(1), m => m with { Certificate = MemberView.OfOwner }), "#connect .warning", "Port 6450"),
             (view with { History = [view.History[0] with { Leader = PageViews.Id(9), LeaderName = "db2" }] }, "#lanes", "old db2"),
         ];
         await using var door = await PageProxy.StartAsync(view);
@@ -86,6 +87,7 @@ public sealed class PageOwnerTests(Chromium browser)
 
         door.Api.View = view.With(PageViews.Id(1), m => m with { TlsRefusals = new TlsRefusals(3, Now) });
         await tab.ShowsAsync("#connect", "3 logins were refused because the client used no TLS");
+        await tab.ShowsAsync("#connect .ok", "Port 6450");
         var blocked = new BlockedTable("shop.orders", 12, 4711, "app@10.0.0.7", "idle");
         door.Api.View = view.With(view.Leader!.Value, m => m with { BinlogReaders = ["cdc@10.0.0.9"], BlockedTable = blocked });
         await tab.ShowsAsync("#reasons", "refuses its binary log to cdc@10.0.0.9");

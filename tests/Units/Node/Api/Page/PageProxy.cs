@@ -123,11 +123,7 @@ internal sealed class PageProxy : IAsyncDisposable
             var points = Trends.GetValueOrDefault(context.Request.Query["range"].ToString(), []);
             await WriteAsync(context, 200, "application/json", JsonSerializer.Serialize(points, ViewJson.Default.ImmutableArrayTrend));
         }
-        else if (path == "/v1/connect")
-        {
-            await WriteAsync(context, 200, "application/json", """{"user":"shop","authority":"a certificate"}""");
-        }
-        else if (path.StartsWith("/v1/", StringComparison.Ordinal))
+        else if (path.StartsWith("/v1/", StringComparison.Ordinal) && path != "/v1/connect")
         {
             await HandleV1Async(context, path);
         }

@@ -305,7 +305,8 @@ public sealed class PageStoryTests(Chromium browser)
             Controller = null,
             Reasons = [new Reason("waiting-for-quorum", "1 of 3: waiting for a quorum")],
         };
-        await using var door = await PageProxy.StartAsync(view.Degraded());
+        await using var door = await PageProxy.StartAsync(
+            view.Degraded().With(PageViews.Id(1), m => m with { Liveness = MemberLiveness.Dead }));
         await using var tab = await OpenAsync(door);
 
         await tab.ShowsAsync("#verdict-text", "No quorum: this node reaches no majority of the voters");

@@ -1,11 +1,11 @@
-using Wanted = MySqlHa.Cli.DriverString.Wanted;
+using Wanted = MySqlHa.Model.DriverString.Wanted;
 
-namespace MySqlHa.Cli;
+namespace MySqlHa.Model;
 
 /// <summary>
 /// URLs, and the database settings of frameworks and applications, with the rules of <see cref="DriverString"/>.
 /// </summary>
-internal static class FrameworkSettings
+public static class FrameworkSettings
 {
     private const string CannotVerify = "it cannot verify the servers: connect it to the socket of a local 'mysqlha proxy', which does";
 

@@ -1,11 +1,11 @@
-namespace MySqlHa.Cli;
+namespace MySqlHa.Model;
 
 /// <summary>
 /// The connection string of a driver for a cluster with several addresses. All strings use encryption. If the CA certificate of the servers
 /// is available, they also verify certificate and host name. PASSWORD stands for the password.
 /// </summary>
 /// <param name="Name">In lower case, as on the command line.</param>
-internal sealed record DriverString(string Name, Func<DriverString.Wanted, string> Of)
+public sealed record DriverString(string Name, Func<DriverString.Wanted, string> Of)
 {
     public const string NodeNote = "mysql2 verifies the CA, but the server's name only if you replace the address by a host name";
     public const string MysqlClientNote = "with mysqlclient 2 or newer add ssl_mode VERIFY_IDENTITY, or it may accept a server without TLS";
