@@ -5,6 +5,7 @@ using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Runtime;
 using MySqlHa.Sessions;
+using MySqlHa.SqlText;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -163,6 +164,14 @@ public sealed class ResendTests
     [InlineData("DO 'an open secret", "DO ?")]
     public void A_statement_is_named_without_its_values(string sql, string expected) =>
         Assert.Equal(expected, StatementShape.Of(Encoding.UTF8.GetBytes(sql), default));
+
+    [Theory]
+    [InlineData("CREATE USER IF NOT EXISTS 'a'@'%' IDENTIFIED BY 'x', 'b' IDENTIFIED WITH 'p' AS 'x' COMMENT 'x'",
+        "CREATE USER IF NOT EXISTS 'a'@'%' IDENTIFIED BY ?, 'b' IDENTIFIED WITH ? AS ? COMMENT ?")]
+    [InlineData("SET PASSWORD FOR 'a'@'h' = 'x' REPLACE 'x'", "SET PASSWORD FOR 'a'@'h' = ? REPLACE ?")]
+    [InlineData("GRANT 'r' TO 'a', \"b\"@\"h\"", "GRANT 'r' TO 'a', \"b\"@\"h\"")]
+    public void A_statement_about_accounts_keeps_their_names(string sql, string expected) =>
+        Assert.Equal(expected, StatementShape.Of(Encoding.UTF8.GetBytes(sql), default, isAboutAccounts: true));
 
     [Fact]
     public void A_long_statement_is_cut() =>
