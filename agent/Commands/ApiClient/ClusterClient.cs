@@ -134,7 +134,14 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
     }
 
     /// <summary>Sends the request to the cluster through the first node that accepts it.</summary>
-    public async Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation)
+    public Task<OperatorAnswer> AskAsync(OperatorRequest request, CancellationToken cancellation) =>
+        AskAsync(request, onlyReads: false, cancellation);
+
+    /// <summary>For a request that only reads: also goes on to the next node if one is too old to know it, or gives no answer.</summary>
+    public Task<OperatorAnswer> AskAnyAsync(OperatorRequest request, CancellationToken cancellation) =>
+        AskAsync(request, onlyReads: true, cancellation);
+
+    private async Task<OperatorAnswer> AskAsync(OperatorRequest request, bool onlyReads, CancellationToken cancellation)
     {
         var failures = new List<string>();
         foreach (var address in addresses)
@@ -149,7 +156,14 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
             try
             {
                 using var response = await _http.SendAsync(message, timeout.Token);
-                return AnswerIn(await response.Content.ReadAsByteArrayAsync(timeout.Token), address, (int)response.StatusCode);
+                var answer = AnswerIn(await response.Content.ReadAsByteArrayAsync(timeout.Token), address, (int)response.StatusCode);
+                var isTooOld = response.StatusCode == HttpStatusCode.BadRequest;
+                if (!onlyReads || (!isTooOld && answer.Outcome != OperatorOutcome.Unknown))
+                {
+                    return answer;
+                }
+
+                failures.Add($"{address} {(isTooOld ? "does not know this request: upgrade its agent" : "has no answer in time")}");
             }
             catch (HttpRequestException e) when (WasNotSent(e))
             {
@@ -163,7 +177,12 @@ public sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAc
             {
                 // The node may have received the request.
                 var why = e is OperationCanceledException ? "timed out or cancelled" : PlainText.OneLine(e.Message);
-                return Unknown($"{address} gave no answer ({why})");
+                if (!onlyReads || cancellation.IsCancellationRequested)
+                {
+                    return Unknown($"{address} gave no answer ({why})");
+                }
+
+                failures.Add($"{address} gave no answer ({why})");
             }
         }
 

@@ -185,7 +185,7 @@ public static class AgentRunner
                     CaFile = services.ClientAuthority.Pem(),
                 },
             };
-            var clusterPort = new NodeClusterPort(loop, ring, options.Timing);
+            var clusterPort = new NodeClusterPort(loop, services.History.Events, ring, options.Timing);
             await using var api = await ApiServer.StartAsync(apiOptions, clusterPort, logger, stopping);
             loop.Count(() => [new("requests_refused", api.Refused)]);
             jobs.Start(new RingKeyJob(options.RingKeyPath, keys, UseKeys, loop.PostOrWait).Define(), proxies.Job());

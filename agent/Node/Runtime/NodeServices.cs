@@ -35,10 +35,11 @@ internal sealed class NodeServices : IAsyncDisposable
         Reserve = new DiskReserve(options.Data, logger);
         Notes = new NotesJob(options.ClientFile, Setup, loop);
         ClientAuthority = new ClientAuthority(Setup.Peers, () => loop.View, () => loop.Link);
-        ProxyAnswers = new ProxyAnswers(options, self, Setup, Host, Notes);
+        History = new NodeHistory(options, self, Setup, Host, loop);
+        ProxyAnswers = new ProxyAnswers(options, self, Setup, Host, Notes, History.Recorder);
         var server = new ServerEffects(options, self, Setup, Host, probe, loop, guard, Backups, Verifier, Reserve);
         Effects = new EffectRunner(
-            options, Setup, Host, Data, server, _link, Standby, Verifier, Backups, Reserve, ProxyAnswers.Evidence, loop, logger);
+            options, Setup, Host, Data, server, _link, Standby, Verifier, Backups, Reserve, ProxyAnswers.Evidence, History, loop, logger);
     }
 
     public MysqldSetup Setup { get; }
@@ -62,6 +63,8 @@ internal sealed class NodeServices : IAsyncDisposable
     public NotesJob Notes { get; }
 
     public ClientAuthority ClientAuthority { get; }
+
+    public NodeHistory History { get; }
 
     public ProxyAnswers ProxyAnswers { get; }
 
@@ -98,6 +101,7 @@ internal sealed class NodeServices : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _link.Dispose();
+        History.Recorder.Dispose();
         await Standby.DisposeAsync();
         await Backups.DisposeAsync();
         await Host.DisposeAsync();

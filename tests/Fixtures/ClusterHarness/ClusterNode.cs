@@ -51,6 +51,8 @@ public class ClusterNode
 
     internal string LogFile => Place.LogFile;
 
+    internal string AdminToken => Keys().First.ApiToken;
+
     internal NodeProcesses Processes => NodeProcesses.Of(Place);
 
     /// <summary>The end of the agent's log, under the node's address.</summary>

@@ -168,6 +168,7 @@ internal static class FileTargets
         ("DELETE", "/v1/pause", """{"seenEpoch":7}"""),
         ("POST", "/v1/members/{member}/reinit", ""),
         ("POST", "/v1/members/{member}/queries", """{"by":"rows","most":20}"""),
+        ("POST", "/v1/queries", """{"since":"2026-03-01T02:50:00+01:00","until":null,"by":"rows"}"""),
         ("POST", "/v1/members/{member}/kill", """{"session":17}"""),
         ("POST", "/v1/members/{member}/backups/key", $$"""{"answer":"{{new string('0', 64)}}"}"""),
         ("POST", "/v1/members", """{"address":"10.0.0.14:9638","votes":null}"""),

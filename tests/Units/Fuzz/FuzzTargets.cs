@@ -48,6 +48,7 @@ internal static class FuzzTargets
         Commands(),
         .. FileTargets.All,
         .. StatementLogTargets.All,
+        .. HistoryTargets.All,
         .. BackupTargets.All,
         .. SessionTargets.All,
         .. DumpTargets.All,

@@ -27,7 +27,7 @@ internal static class CommandExamples
             "--driver jdbc --database shop --write-ca mysqlha-ca.pem",
             "--read-only --driver go",
         ],
-        ["queries"] = ["", "--slow", "2 --by rows --top 20"],
+        ["queries"] = ["", "--since 02:50 --until 03:10", "--slow", "2 --by rows --top 20"],
         ["kill-session"] = ["4711/9f3a1c", "4711 --node 2"],
         ["config show"] = [""],
         ["config get"] = ["max_connections"],

@@ -3,6 +3,7 @@ using System.Globalization;
 using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
+using static MySqlHa.Cli.LoadText;
 
 namespace MySqlHa.Cli;
 
@@ -13,7 +14,7 @@ internal static class QueriesCommand
 
     private static readonly Argument<string?> Node = new("NODE")
     {
-        Description = "Member to ask; default: the leader",
+        Description = "Member to ask; default: the leader, and all with --since, --until or --slow",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -37,6 +38,17 @@ internal static class QueriesCommand
     private static readonly Option<bool> Slow = new("--slow")
     {
         Description = "Show the newest entries of the slow query log, with their values",
+    };
+
+    private static readonly Option<string?> Since = new("--since")
+    {
+        Description = $"Show the past from this time on, up to a week back: {PastTimes.Allowed}. Default: an hour before --until",
+        HelpName = "TIME",
+    };
+
+    private static readonly Option<string?> Until = new("--until")
+    {
+        Description = "Show the past up to this time. Default: now", HelpName = "TIME",
     };
 
     private static readonly Argument<string> Session = new("SESSION")
@@ -68,9 +80,9 @@ internal static class QueriesCommand
     {
         var command = new Command(
             "queries",
-            "Shows slow and expensive queries, what a server runs now, and who waits for a lock")
+            "Shows slow and expensive queries, and who waits for a lock, now or in the last week")
         {
-            Node, By, Top, Slow, ClientOptions.Json,
+            Node, Since, Until, By, Top, Slow, ClientOptions.Json,
         };
         command.Validators.Add(result =>
         {
@@ -114,24 +126,44 @@ internal static class QueriesCommand
     private static async Task<int> RunAsync(
         ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
-        var member = MemberOf(await client.ViewAsync(cancellation), parse.GetValue(Node));
-        OperatorRequest request = parse.GetValue(Slow)
-            ? new SlowLogRequest(0, member.Id, parse.GetValue(Top))
-            : new QueriesRequest(0, member.Id, parse.GetRequiredValue(By), parse.GetValue(Top));
-        var answer = await client.AskAsync(request, cancellation);
-        if (!parse.GetValue(ClientOptions.Json) && answer.SlowLog is { } log)
+        var (since, until) = new PastTimes(DateTimeOffset.UtcNow, TimeZoneInfo.Local).SpanOf(parse.GetValue(Since), parse.GetValue(Until));
+        var view = await client.ViewAsync(cancellation);
+        var named = parse.GetValue(Node) is { } text ? MemberLookup.Find(view, text) : null;
+        var (by, top) = (parse.GetRequiredValue(By), parse.GetValue(Top));
+        OperatorAnswer answer;
+        if (parse.GetValue(Slow))
         {
-            Print(parse.InvocationConfiguration.Output, member.Name, log);
-            return ExitCodes.Ok;
+            var request = new SlowLogRequest(0, named?.Id ?? default, top) { Since = since, Until = until };
+            answer = named is null
+                ? await SlowLogs.OfAllAsync(client, view, request, cancellation)
+                : await client.AskAsync(request, cancellation);
+        }
+        else if (since is not null || until is not null)
+        {
+            using var all = client.WithMembers(view);
+            answer = await all.AskAnyAsync(new PastQueriesRequest(0, since, until, named?.Id, by, top), cancellation);
+        }
+        else
+        {
+            named ??= MemberOf(view, named: null);
+            answer = await client.AskAsync(new QueriesRequest(0, named.Id, by, top), cancellation);
         }
 
-        if (parse.GetValue(ClientOptions.Json) || answer.Load is not { } load)
+        var output = parse.InvocationConfiguration.Output;
+        switch (parse.GetValue(ClientOptions.Json) ? null : answer)
         {
-            return await OperatorCall.PrintAsync(parse, answer);
+            case { SlowLog: { } log }:
+                SlowLogs.Print(output, named?.Name, log);
+                return ExitCodes.Ok;
+            case { Past: { } past }:
+                new PastLoadText(output, past, TimeZoneInfo.Local).Print();
+                return ExitCodes.Ok;
+            case { Load: { } load } when named is not null:
+                Print(output, named.Name, load, CommandTree.ProgramOf(parse));
+                return ExitCodes.Ok;
+            default:
+                return await OperatorCall.PrintAsync(parse, answer);
         }
-
-        Print(parse.InvocationConfiguration.Output, member.Name, load, CommandTree.ProgramOf(parse));
-        return ExitCodes.Ok;
     }
 
     private static MemberView MemberOf(ClusterView view, string? named) =>
@@ -157,7 +189,7 @@ internal static class QueriesCommand
             foreach (var one in load.Statements)
             {
                 table.Add(
-                    FormattableString.Invariant($"{one.Share * 100:0} %"),
+                    Percent(one.Share),
                     Time(one.TotalMilliseconds),
                     Count(one.Count),
                     Time(one.MeanMilliseconds),
@@ -165,15 +197,15 @@ internal static class QueriesCommand
                     Count(one.RowsExamined),
                     Count(one.RowsSent),
                     one.Schema ?? "-",
-                    Short(one.Text) + Remarks(one));
+                    Short(one.Text) + Remarks(one.WithoutIndex, one.Errors));
             }
 
             table.WriteTo(output);
             PrintShare(
                 output, load.OtherShare, "is in other kinds of statements; --top shows more");
             PrintShare(output, load.UnlistedShare,
-                "is not itemised: prepared statements, those outside of your schemas, "
-                + "or too many kinds; --slow shows all slow ones");
+                "is not itemised: prepared statements that were closed, those outside of your schemas, "
+                + "or too many kinds; --since 10m shows the costly ones");
         }
 
         PrintRunning(output, load);
@@ -233,49 +265,6 @@ internal static class QueriesCommand
         }
     }
 
-    private static void Print(TextWriter output, string node, SlowLog log)
-    {
-        output.WriteLine(PlainText.OneLine(log.Enabled
-            ? $"{node} logs statements that take more than {Time(log.ThresholdSeconds * 1000)}"
-                + (log.Entries.Count > 0 ? "; newest first" : log.More ? "" : "; there were none")
-            : $"{node} writes no slow log; start it with 'mysqlha config set slow_query_log=ON "
-                + "long_query_time=1 log_output=FILE'"));
-        foreach (var one in log.Entries)
-        {
-            var took = $"{Time(one.Milliseconds)} ({Time(one.LockMilliseconds)} for locks)";
-            var rows = $"{Count(one.RowsExamined)} rows read, {Count(one.RowsSent)} sent";
-            var who = $"session {one.Session} ({one.Account}), schema {one.Schema ?? "-"}";
-            var headline = $"{TimeText.Of(one.At)}: {took}, {rows}; {who}";
-            output.WriteLine("\n" + PlainText.OneLine(headline));
-            output.WriteLine("  " + PlainText.OneLine(one.Text));
-        }
-
-        if (log.More)
-        {
-            output.WriteLine(
-                "\n" + PlainText.OneLine(
-                    $"There are older entries: raise --top, or read {log.File}* on {node}"));
-        }
-    }
-
-    private static string Remarks(StatementCost one)
-    {
-        return Remark(one.WithoutIndex, "without an index") + Remark(one.Errors, "errors");
-
-        static string Remark(long count, string what) =>
-            count > 0 ? FormattableString.Invariant($" [{count} {what}]") : "";
-    }
-
     private static string Short(string text) =>
         text.Length <= LongestStatement ? text : $"{text[..LongestStatement]}…";
-
-    private static string Count(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
-
-    private static string Time(double milliseconds) => milliseconds switch
-    {
-        < 10 => FormattableString.Invariant($"{milliseconds:0.00} ms"),
-        < 1000 => FormattableString.Invariant($"{milliseconds:0} ms"),
-        < 600_000 => FormattableString.Invariant($"{milliseconds / 1000:0.0} s"),
-        _ => FormattableString.Invariant($"{milliseconds / 60_000:0} min"),
-    };
 }

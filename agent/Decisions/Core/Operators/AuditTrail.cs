@@ -36,7 +36,8 @@ internal sealed class AuditTrail(NodeState node, LogProposals proposals)
     /// <summary>Answers a request that this node has carried out on its server, and has it recorded unless it only reads.</summary>
     public void Answer(NodeId from, ForwardedRequest ask, OperatorAnswer answer)
     {
-        if (ask.Request is not (ListUsersRequest or QueriesRequest or SlowLogRequest or ListBackupsRequest or CompareRequest))
+        if (ask.Request is not (ListUsersRequest or QueriesRequest or SlowLogRequest or ListBackupsRequest or CompareRequest
+            or PastQueriesRequest or CopyHistoryRequest))
         {
             Send(from, ask, answer);
         }

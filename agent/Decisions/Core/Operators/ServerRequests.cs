@@ -18,6 +18,8 @@ internal sealed class ServerRequests(
         {
             QueriesRequest queries => queries.Node,
             SlowLogRequest slow => slow.Node,
+            PastQueriesRequest => node.Self,
+            CopyHistoryRequest copy => copy.Node,
             KillRequest kill => kill.Node,
             BackupRequest backup => backup.Node,
             ListBackupsRequest list => list.Node,
@@ -26,7 +28,7 @@ internal sealed class ServerRequests(
             CompareRequest compare => compare.Node,
             UserRequest or LinkRequest or StandbyRequest => node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?),
         };
-        if ((Obstacle(destination) ?? AgainstName(request)) is { } against)
+        if ((Obstacle(destination) ?? AgainstName(request) ?? AgainstHistory(request, destination!.Value)) is { } against)
         {
             node.Out.Reply(callId, OperatorRequestHandler.Refused(against));
             return null;
@@ -83,6 +85,15 @@ internal sealed class ServerRequests(
             : new Reason(ReasonCodes.Backups, $"an older agent would not keep a named copy; first upgrade {names}, or leave out the name");
     }
 
+    /// <summary>An older agent could not read the request, or would ignore its times.</summary>
+    private Reason? AgainstHistory(ServerRequest request, NodeId destination)
+    {
+        var isAboutPast = request is CopyHistoryRequest or SlowLogRequest { Since: not null } or SlowLogRequest { Until: not null };
+        return isAboutPast && node.Reports.Of(destination) is { Understands: < MemberReport.KeepsHistory }
+            ? new Reason(RequestCodes.UnknownVerb, $"the agent of {node.NameOf(destination)} is too old for that; upgrade it")
+            : null;
+    }
+
     private OperatorAnswer? Refusal(ServerRequest request)
     {
         var epoch = node.CurrentEpoch;
@@ -112,7 +123,7 @@ internal sealed class ServerRequests(
 
         if (request is not UserRequest)
         {
-            return node.Mysqld.State == MysqldState.Running || request is CompareRequest ? null
+            return node.Mysqld.State == MysqldState.Running || request is CompareRequest or PastQueriesRequest or CopyHistoryRequest ? null
                 : OperatorRequestHandler.Refused(ReasonCodes.MysqldDown, "the mysqld of this node does not run");
         }
 

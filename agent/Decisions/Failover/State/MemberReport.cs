@@ -160,6 +160,9 @@ public sealed record MemberReport
     /// <summary>From this level on, an agent knows <see cref="BackupRequest.Name"/>, and does not retire such a copy.</summary>
     public const int NamedCopies = 19;
 
+    /// <summary>From this level on, an agent keeps a history, and knows <see cref="SlowLogRequest.Since"/>.</summary>
+    public const int KeepsHistory = 19;
+
     /// <summary>What 0.6.0 understands. No ring is shared with an agent that reports less.</summary>
     public const int Oldest = 18;
 

@@ -55,7 +55,7 @@ public sealed class ServerActivity
         return await session.UseAsync(connection => request switch
         {
             QueriesRequest queries => ReportAsync(connection, queries),
-            SlowLogRequest slow => SlowLogAsync(connection, slow.Most),
+            SlowLogRequest slow => SlowLogAsync(connection, slow),
             KillRequest kill => KillAsync(connection, kill.Session, kill.Stamp),
             _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
         }, cancellation);
@@ -84,6 +84,13 @@ public sealed class ServerActivity
         return default(Nothing);
     });
 
+    /// <summary>What MySQL has counted since the last call; at the first one, since its start.</summary>
+    public Task<CountedStatements> TakeCountedAsync(DbConnection connection) => WithWindowAsync(async () =>
+    {
+        await _window.CollectAsync(connection);
+        return _window.Take();
+    });
+
     /// <summary>Keeps one earlier file with the suffix .1. A log outside of the data directory is left to its owner.</summary>
     public static async Task RotateSlowLogAsync(DbConnection connection, long longest)
     {
@@ -106,11 +113,11 @@ public sealed class ServerActivity
     private static string PathOf(Row settings) =>
         Path.Combine(settings.Text("folder"), settings.Text("path"));
 
-    private static async Task<OperatorAnswer> SlowLogAsync(DbConnection connection, int most)
+    private static async Task<OperatorAnswer> SlowLogAsync(DbConnection connection, SlowLogRequest asked)
     {
         var settings = await connection.RowAsync(SlowLogSettings);
         var path = PathOf(settings);
-        var (entries, more) = SlowLogFile.Newest(path, Math.Clamp(most, 1, ServerLoad.MaxStatements));
+        var (entries, more) = SlowLogFile.Newest(path, Math.Clamp(asked.Most, 1, ServerLoad.MaxStatements), asked.Since, asked.Until);
         var threshold = double.Parse(settings.Text("threshold"), CultureInfo.InvariantCulture);
         var text = $"{entries.Count} slow statements";
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(RequestCodes.SlowLog, text))

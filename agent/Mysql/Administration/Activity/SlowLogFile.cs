@@ -17,8 +17,11 @@ internal static partial class SlowLogFile
     private const string Titles = "Time                 Id Command    Argument";
 
     /// <summary>The newest entries of clients in the file and in its rotated predecessor, newest first.</summary>
-    public static (List<SlowStatement> Entries, bool More) Newest(string path, int most)
+    /// <param name="since">Only statements that ran at some moment from then to <paramref name="until"/>; null: no limit.</param>
+    public static (List<SlowStatement> Entries, bool More) Newest(
+        string path, int most, DateTimeOffset? since = null, DateTimeOffset? until = null)
     {
+        bool IsOutside(SlowStatement entry) => entry.At < since || (entry.At - until)?.TotalMilliseconds > entry.Milliseconds;
         var found = new List<SlowStatement>();
         string[] names = [path, $"{path}.1"];
         foreach (var name in names.Where(n => new FileInfo(n) is { Exists: true, Length: > 0 }))
@@ -27,7 +30,7 @@ internal static partial class SlowLogFile
             using var file = new FileStream(name, FileMode.Open, FileAccess.Read, Shared);
             var skipped = file.Seek(Math.Max(0, file.Length - LongestTail), SeekOrigin.Begin);
             using var text = new StreamReader(file, Encoding.UTF8, detectEncodingFromByteOrderMarks: false, 1 << 16);
-            found.AddRange(Read(text).Where(IsOfClient).TakeLast(most + 1).Reverse());
+            found.AddRange(Read(text).Where(entry => IsOfClient(entry) && !IsOutside(entry)).TakeLast(most + 1).Reverse());
             if (found.Count > most || skipped > 0)
             {
                 return ([.. found.Take(most)], true);

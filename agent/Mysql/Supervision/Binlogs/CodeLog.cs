@@ -9,7 +9,9 @@ namespace MySqlHa.Supervision;
 /// Thread-safe.
 /// </summary>
 /// <param name="traitsOf">What the code that a statement defines may do to a session.</param>
-public sealed class CodeLog(string dataDirectory, Func<StoredDefinition, SqlTraits> traitsOf)
+/// <param name="defined">Gets each change of a definition with the time of its commit, also old ones. It may not wait.</param>
+public sealed class CodeLog(
+    string dataDirectory, Func<StoredDefinition, SqlTraits> traitsOf, Action<DateTimeOffset, LoggedStatement>? defined = null)
 {
     private const int LongestStatement = 1 << 20;
     private const int MostChanges = 4096;
@@ -115,7 +117,17 @@ public sealed class CodeLog(string dataDirectory, Func<StoredDefinition, SqlTrai
     {
         var statement = query.ToStatement();
         var words = statement.Tokens;
-        if (statement.Kind is StatementKind.NoData or StatementKind.Rows || statement.AboutEvent is not null)
+        if (statement.Kind is StatementKind.NoData or StatementKind.Rows)
+        {
+            return;
+        }
+
+        if (defined is not null && AtGtid(log, BinlogGtids.ReadCommitTime) is { } micros)
+        {
+            defined(DateTimeOffset.UnixEpoch.AddTicks(micros * TimeSpan.TicksPerMicrosecond), statement);
+        }
+
+        if (statement.AboutEvent is not null)
         {
             return;
         }
@@ -147,14 +159,20 @@ public sealed class CodeLog(string dataDirectory, Func<StoredDefinition, SqlTrai
         return new StoredDefinition(query.Schema, "", StoredKind.Procedure, mode, query.Text);
     }
 
-    /// <summary>Goes back for the GTID, because few transactions need theirs decoded.</summary>
-    private GtidSet GtidOf(BinlogReader log)
+    private GtidSet GtidOf(BinlogReader log) =>
+        AtGtid(log, BinlogGtids.Read) is var (source, number)
+            ? GtidSet.Of(source, number)
+            : throw new IOException("A statement has no GTID.");
+
+    /// <summary>Goes back for the GTID's event, because few transactions need theirs decoded.</summary>
+    private T? AtGtid<T>(BinlogReader log, Func<BinlogReader, T?> read)
+        where T : struct
     {
         var end = log.End;
         log.ResumeAt(_gtidAt);
-        var gtid = log.Next() ? BinlogGtids.Read(log) : null;
+        var value = log.Next() ? read(log) : null;
         log.ResumeAt(end);
-        return gtid is var (source, number) ? GtidSet.Of(source, number) : throw new IOException("A statement has no GTID.");
+        return value;
     }
 
     /// <param name="Creates">Null: it creates no code.</param>

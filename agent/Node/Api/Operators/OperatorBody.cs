@@ -16,6 +16,8 @@ internal static class OperatorBody
     private static readonly BodyProperty NeededMost = Most with { Needed = true };
     private static readonly BodyProperty NeededBy = By with { Needed = true };
 
+    private static readonly BodyProperty NodeOrAll = To with { Name = "node", Allowed = "the 32 hex digits of a node, or null for all" };
+
     private static readonly BodyProperty MaintenanceTime = ForMilliseconds with
     {
         Fits = value => IsNull(value) || ForMilliseconds.Fits(value),
@@ -52,8 +54,9 @@ internal static class OperatorBody
         ["repair-user"] = [Seen, Flag("password")],
         ["rotate-password"] = [Seen],
         ["finish-rotation"] = [Seen],
-        ["slow-log"] = [Seen, Node, NeededMost],
+        ["slow-log"] = [Seen, Node, NeededMost, .. Span],
         ["queries"] = [Seen, Node, NeededBy, NeededMost],
+        ["past-queries"] = [Seen, .. Span, NodeOrAll, NeededBy, NeededMost],
         ["backup"] = [Seen, Node, .. Backup],
         ["list-backups"] = [Seen, Node],
         ["verify-backups"] = [Seen, Node],

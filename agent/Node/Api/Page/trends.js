@@ -34,6 +34,7 @@ const plot = { left: 52, top: 8, bottom: 72, height: 92 };
 let chosenRange = "hour", trendsDue = 0;
 let trends = null; // range, points, and the time of the last one
 let pointedAt = null; // the time under the pointer
+let pressedAt = null, chosenSpan = null; // where a drag began; the span that is marked in all charts
 
 const xOf = (time, width) => width - 2 - (trends.end - time) / trends.range.length * (width - 2 - plot.left);
 
@@ -73,7 +74,21 @@ function drawChart(svg, [name, unit, lines]) {
     return [draw("path", { class: "grid", d: `M${plot.left} ${y}H${width}` }),
       draw("text", { class: "value", x: plot.left - 6, y: y + 4 }, share ? (unit.tick ?? unit.words)(share * top) : "0")];
   }), ...properties.map((property, index) => draw("path", { class: `series s${index}`, d: curveOf(property, top, width) })).reverse(),
-  draw("path", { class: "cursor" }));
+  draw("path", { class: "chosen-span" }), draw("path", { class: "cursor" }));
+}
+
+function markSpan(times) {
+  chosenSpan = times;
+  for (const mark of byId("trends").querySelectorAll(".chosen-span")) {
+    const width = mark.parentNode.clientWidth;
+    const [left, right] = (times ?? []).map(time => Math.min(Math.max(xOf(time, width), plot.left), width));
+    mark.setAttribute("d", times ? `M${left} ${plot.top}H${right}V${plot.bottom}H${left}Z` : "");
+  }
+}
+
+function chooseSpan(since, until) {
+  markSpan([since, until]);
+  openPast(since, until);
 }
 
 // The figures above the charts are those under the pointer, or else the newest.
@@ -99,6 +114,7 @@ function drawTrends() {
   if (!trends) return;
   byId("trends-panel").hidden = false;
   byId("trends").querySelectorAll("svg").forEach((svg, index) => drawChart(svg, curves[index]));
+  markSpan(chosenSpan);
   drawReadings();
 }
 
@@ -121,7 +137,25 @@ function pointAt(event) {
   drawReadings();
 }
 
+// A drag of a few pixels is a tap, which only shows the figures. A drag to the right end includes what has happened since the last point.
+function dragSpan(event) {
+  const svg = event.currentTarget, box = svg.getBoundingClientRect(), perPixel = trends.range.length / (box.width - 2 - plot.left);
+  const time = trends.end - Math.min(Math.max((box.right - 2 - event.clientX) * perPixel, 0), trends.range.length);
+  if (event.type === "pointerdown" && event.button === 0) {
+    pressedAt = { time, marked: chosenSpan };
+    return svg.setPointerCapture(event.pointerId);
+  }
+  if (pressedAt === null) return;
+  const since = Math.min(pressedAt.time, time), until = Math.max(pressedAt.time, time);
+  const isDrag = until - since >= 4 * perPixel && event.type !== "pointercancel";
+  markSpan(isDrag ? [since, until] : pressedAt.marked);
+  if (event.type === "pointermove") return;
+  pressedAt = null;
+  if (isDrag) chooseSpan(since, until < trends.end ? until : until + trends.range.every);
+}
+
 function startTrends() {
+  startPast();
   chosenRange = Object.keys(ranges).find(name => name === kept(localStorage, "mysqlha-range")) ?? chosenRange;
   byId("ranges").append(...Object.keys(ranges).map(name => button(begun(name), "plain small", () => {
     kept(localStorage, "mysqlha-range", name);
@@ -132,6 +166,7 @@ function startTrends() {
   byId("trends").append(...curves.map(([name]) => {
     const box = make("div", "curve"), svg = draw("svg", { height: plot.height, role: "img" });
     for (const type of ["pointerdown", "pointermove", "pointerleave"]) svg.addEventListener(type, pointAt);
+    for (const type of ["pointerdown", "pointermove", "pointerup", "pointercancel"]) svg.addEventListener(type, dragSpan);
     box.append(make("h3", "", name), make("p"), svg);
     return box;
   }));

@@ -16,7 +16,7 @@ internal static class CensusPage
     public static readonly string[] Scripts =
     [
         "base.js", "words.js", "asking.js", "verdict.js", "standby.js", "topology.js", "history.js",
-        "trends.js", "members.js", "census.js", "load.js", "events.js", "actions.js", "work.js",
+        "trends.js", "members.js", "census.js", "load.js", "past.js", "events.js", "actions.js", "work.js",
         "backups.js", "dialog.js", "main.js",
     ];
 

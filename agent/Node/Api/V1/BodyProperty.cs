@@ -26,6 +26,9 @@ internal sealed record BodyProperty(
         "a time with its offset, like 2026-03-01T14:00:00+01:00 or 2026-03-01T13:00:00Z",
         """{"type":["string","null"],"format":"date-time"}""");
 
+    /// <summary>The ends of a span of the past.</summary>
+    public static BodyProperty[] Span { get; } = [At with { Name = "since" }, At with { Name = "until" }];
+
     public static BodyProperty InMilliseconds { get; } = new(
         "inMilliseconds",
         OrNull(Whole(_ => true)),

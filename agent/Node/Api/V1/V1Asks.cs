@@ -142,8 +142,14 @@ internal static class V1Asks
             "readSlowLog", HttpMethods.Post, "/v1/members/{member}/slow-log",
             "The newest entries of a member's slow query log, with their values",
             command: "queries --slow",
-            ask: r => new SlowLogRequest(r.SeenEpoch, r.Member, r.Most),
-            body: [Most]),
+            ask: r => new SlowLogRequest(r.SeenEpoch, r.Member, r.Most) { Since = r.Since, Until = r.Until },
+            body: [Most, .. Span]),
+        Asks(
+            "listPastQueries", HttpMethods.Post, "/v1/queries",
+            "The load, statements, lock waits, deadlocks and changes of all members in a span of the last week; by default the last hour",
+            command: "queries --since",
+            ask: r => new PastQueriesRequest(r.SeenEpoch, r.Since, r.Until, Node: null, r.By, r.Most),
+            body: [.. Span, By, Most]),
         Asks(
             "listQueries", HttpMethods.Post, "/v1/members/{member}/queries",
             "The running and the recently most expensive statements of a member's server, "

@@ -151,6 +151,10 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
 
     public DateTimeOffset? At => Given("at")?.GetDateTimeOffset();
 
+    public DateTimeOffset? Since => Given("since")?.GetDateTimeOffset();
+
+    public DateTimeOffset? Until => Given("until")?.GetDateTimeOffset();
+
     public long? InMilliseconds => Given("inMilliseconds")?.GetInt64();
 
     /// <summary>Throws <see cref="FormatException"/> if the name does not match exactly one member.</summary>

@@ -19,8 +19,8 @@ namespace MySqlHa.Runtime;
 /// </summary>
 internal sealed class EffectRunner(
     AgentOptions options, MysqldSetup setup, MysqldHost host, DataEffects data, ServerEffects serverEffects, LinkRunner link,
-    StandbyRunner standbys, Verifier verifier, BackupJobs backups, DiskReserve reserve, CommitEvidence evidence, LoopPort loop,
-    ILogger logger)
+    StandbyRunner standbys, Verifier verifier, BackupJobs backups, DiskReserve reserve, CommitEvidence evidence, NodeHistory history,
+    LoopPort loop, ILogger logger)
 {
     private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(10);
 
@@ -120,6 +120,10 @@ internal sealed class EffectRunner(
                 return await data.DiscardAsync(discard);
             case RunRequest { Request: CompareRequest compare } asked:
                 return asked.Returns(await verifier.Requested.AnswerAsync(compare, host.AgentEnded));
+            case RunRequest { Request: PastQueriesRequest past } asked:
+                return asked.Returns(await history.AnswerAsync(past, host.AgentEnded));
+            case RunRequest { Request: CopyHistoryRequest copy } asked:
+                return asked.Returns(await history.AnswerAsync(copy, host.AgentEnded));
             case ReadPrimaryTerm turn:
                 return turn.Returns(await standbys.ReadPrimaryTermAsync(turn.Root, turn.Known, ReadPrimaryTerm.Timeout));
             case InstallCopy install:

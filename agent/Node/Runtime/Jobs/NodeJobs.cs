@@ -28,6 +28,7 @@ internal static class NodeJobs
         new("client-ca", $"write {ClientFile.Authority}", () => TimeSpan.FromSeconds(1),
             () => ClientFile.WriteAuthority(options.ClientFile, services.ClientAuthority.Pem())),
         .. new ServerJobs(options, services, certificate, loop, logger).All(),
+        .. services.History.Jobs(),
         .. services.Backups.Jobs(),
         .. services.Standby.Jobs(),
         .. services.Verifier.Jobs(),

@@ -15,6 +15,11 @@ internal sealed class EventHistory(long firstId, int capacity = 1000) : IEventSo
     private long _nextId = firstId;
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    public long FirstId { get; } = firstId;
+
+    /// <summary>False: the id is beyond all that were given out.</summary>
+    public bool Knows(long id) => id < Volatile.Read(ref _nextId);
+
     public void Add(DateTimeOffset at, IEnumerable<ClusterEvent> events)
     {
         TaskCompletionSource woken;

@@ -5,7 +5,7 @@ using MySqlHa.Transport;
 namespace MySqlHa.Runtime;
 
 /// <summary>What the API can do: read the latest view, and send an operator's request to the loop.</summary>
-internal sealed class NodeClusterPort(LoopPort loop, RingTransport ring, Timing timing) : IClusterPort
+internal sealed class NodeClusterPort(LoopPort loop, KeptEvents events, RingTransport ring, Timing timing) : IClusterPort
 {
     public ClusterView View => loop.KnownView;
 
@@ -15,7 +15,7 @@ internal sealed class NodeClusterPort(LoopPort loop, RingTransport ring, Timing 
 
     public TimeSpan Lease => timing.Lease;
 
-    public IEventSource Events => loop.History;
+    public IEventSource Events => events;
 
     /// <summary>The address of a node that the ring does not know is checked first, because gossip alone would only time out.</summary>
     public async Task<OperatorAnswer> AskAsync(OperatorRequest request, Caller caller, CancellationToken cancellation) =>

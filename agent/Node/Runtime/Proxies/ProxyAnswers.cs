@@ -10,8 +10,8 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Answers the questions of session proxies, from this node's server and its logs, or from a link's source. Thread-safe.</summary>
-internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, NotesJob notes)
-    : IAsyncDisposable
+internal sealed class ProxyAnswers(
+    AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, NotesJob notes, HistoryRecorder history) : IAsyncDisposable
 {
     private const long MicrosPerTick = 10_000;
     private readonly Lock _lock = new();
@@ -96,7 +96,7 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
             var life = host.Life;
             if (_codeLog?.Life != life)
             {
-                _codeLog = (life, new CodeLog(options.MysqldDirectory, CodeIndex.TraitsOf));
+                _codeLog = (life, new CodeLog(options.MysqldDirectory, CodeIndex.TraitsOf, history.Defined));
             }
 
             return _codeLog!.Value.Log;

@@ -10,8 +10,8 @@ internal sealed class TrendHistory(string directory)
     public static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     public static readonly TimeSpan Week = TimeSpan.FromDays(7);
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(5);
-    private readonly TrendFile _hour = new(Path.Combine(directory, "trends-hour.jsonl"), (int)(Hour / Every));
-    private readonly TrendFile _week = new(Path.Combine(directory, "trends-week.jsonl"), (int)(Week / Period));
+    private readonly SeriesFile<Trend> _hour = FileOf(Path.Combine(directory, "trends-hour.jsonl"), (int)(Hour / Every));
+    private readonly SeriesFile<Trend> _week = FileOf(Path.Combine(directory, "trends-week.jsonl"), (int)(Week / Period));
     private long? _transactions;
 
     public void Load()
@@ -29,7 +29,7 @@ internal sealed class TrendHistory(string directory)
     /// <summary>Oldest first. Beyond an hour, the last point is the mean of the unfinished period.</summary>
     public ImmutableArray<Trend> Last(TimeSpan range, DateTimeOffset now)
     {
-        var points = range <= Hour ? _hour.Points : _hour.Points.IsEmpty ? _week.Points : _week.Points.Add(LastPeriod());
+        var points = range <= Hour ? _hour.Items : _hour.Items.IsEmpty ? _week.Items : _week.Items.Add(LastPeriod());
         return [.. points.Where(p => p.At > now - range && p.At <= now).OrderBy(p => p.At)];
     }
 
@@ -37,7 +37,7 @@ internal sealed class TrendHistory(string directory)
     /// <param name="ownDiskBytes">See <see cref="Trend.OwnDiskBytes"/>.</param>
     public void Note(ClusterView view, DateTimeOffset at, TimeSpan elapsed, long ownDiskBytes)
     {
-        if (_hour.Points is [.., var last] && PeriodOf(last.At) != PeriodOf(at))
+        if (_hour.Items is [.., var last] && PeriodOf(last.At) != PeriodOf(at))
         {
             _week.Add(LastPeriod());
         }
@@ -71,12 +71,17 @@ internal sealed class TrendHistory(string directory)
     /// <summary>Keeps reports and files short.</summary>
     public static double? Round(double? value) => value is { } known ? Math.Round(known, 3) : null;
 
+    /// <summary>Damage can turn a digit into an exponent, and an infinite number could not be written again.</summary>
+    internal static SeriesFile<Trend> FileOf(string path, int capacity) => new(
+        path, capacity, ViewJson.Default.Trend,
+        p => new[] { p.Writes, p.LagSeconds, p.DiskUsed, p.Clients, p.Reads, p.Cpu, p.FollowerCpu }.All(v => double.IsFinite(v ?? 0)));
+
     private static long PeriodOf(DateTimeOffset at) => at.UtcTicks / Period.Ticks;
 
     /// <summary>The means of the newest period, with its greatest lag and its last sizes.</summary>
     private Trend LastPeriod()
     {
-        var hour = _hour.Points;
+        var hour = _hour.Items;
         var points = hour.Where(p => PeriodOf(p.At) == PeriodOf(hour[^1].At)).ToList();
         double? Mean(Func<Trend, double?> value) => Round(points.Average(value));
         return hour[^1] with

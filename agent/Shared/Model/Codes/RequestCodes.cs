@@ -34,6 +34,8 @@ public static class RequestCodes
     public static readonly ReasonCode Queries = AnswersGroup.Add("queries", "The answer has the requested list", "Nothing");
     public static readonly ReasonCode SlowLog = AnswersGroup.AddLikeLast("slow-log");
     public static readonly ReasonCode Users = AnswersGroup.AddLikeLast("users");
+    public static readonly ReasonCode BadSpan = AnswersGroup.Add(
+        "bad-span", "The history has no such time, or the span is too long to be read in time", "Ask for a shorter span of the last week");
     public static readonly ReasonCode NotCounted = AnswersGroup.Add("not-counted", "`performance_schema` is off", "Remove that setting");
     public static readonly ReasonCode NoSession = AnswersGroup.Add(
         "no-session", "The session has ended, or is the cluster's own", "Look it up in `mysqlha queries`");

@@ -32,7 +32,7 @@ public sealed record ClusterEvent(string Code, string Text, EventScope Scope, No
     public override string ToString() => Text;
 }
 
-/// <summary>The events of one node since its agent started, as far as they are kept. Called from many threads.</summary>
+/// <summary>The events of one node, as far as they are kept. Called from many threads.</summary>
 public interface IEventSource
 {
     /// <summary>The kept events with a greater id, oldest first; all of them for 0, or for an id that this node never used.</summary>

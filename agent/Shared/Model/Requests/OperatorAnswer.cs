@@ -39,6 +39,14 @@ public sealed record OperatorAnswer(OperatorOutcome Outcome, Reason Reason)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServerLoad? Load { get; init; }
 
+    /// <summary>The history of the load, if it was requested.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PastLoad? Past { get; init; }
+
+    /// <summary>The history that another agent has asked for.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public HistoryCopy? HistoryCopy { get; init; }
+
     /// <summary>The slow query log, if it was requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SlowLog? SlowLog { get; init; }

@@ -37,6 +37,8 @@ namespace MySqlHa.Model;
 [JsonDerivedType(typeof(FinishRotationRequest), "finish-rotation")]
 [JsonDerivedType(typeof(SlowLogRequest), "slow-log")]
 [JsonDerivedType(typeof(QueriesRequest), "queries")]
+[JsonDerivedType(typeof(PastQueriesRequest), "past-queries")]
+[JsonDerivedType(typeof(CopyHistoryRequest), "copy-history")]
 [JsonDerivedType(typeof(KillRequest), "kill")]
 [JsonDerivedType(typeof(BackupRequest), "backup")]
 [JsonDerivedType(typeof(ListBackupsRequest), "list-backups")]
@@ -181,7 +183,15 @@ public closed record ServerRequest(long SeenEpoch) : OperatorRequest(SeenEpoch);
 public sealed record QueriesRequest(long SeenEpoch, NodeId Node, string By, int Most) : ServerRequest(SeenEpoch);
 
 /// <summary>Reads the newest entries of the server's slow query log. Changes nothing, but needs a token.</summary>
-public sealed record SlowLogRequest(long SeenEpoch, NodeId Node, int Most) : ServerRequest(SeenEpoch);
+public sealed record SlowLogRequest(long SeenEpoch, NodeId Node, int Most) : ServerRequest(SeenEpoch)
+{
+    /// <summary>Only statements that ran at some moment from then to <see cref="Until"/>; null: no limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset? Since { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset? Until { get; init; }
+}
 
 /// <summary>Ends a client's session; its transaction is rolled back.</summary>
 public sealed record KillRequest(long SeenEpoch, NodeId Node, long Session) : ServerRequest(SeenEpoch)

@@ -47,6 +47,8 @@ public static class RequestText
         FinishRotationRequest => "user rotate --finish",
         SlowLogRequest slow => $"queries {name(slow.Node)} --slow",
         QueriesRequest queries => $"queries {name(queries.Node)}",
+        PastQueriesRequest past => $"queries{(past.Node is { } node ? $" {name(node)}" : "")} of the past",
+        CopyHistoryRequest copy => $"the history on {name(copy.Node)}",
         BackupRequest { Name: { } copy } backup => $"backup now {name(backup.Node)} --name {copy}",
         BackupRequest backup => $"backup now {name(backup.Node)}",
         ListBackupsRequest => "backup list",

@@ -86,6 +86,10 @@ public sealed partial class RollingTests(ITestOutputHelper output) : OwnCluster
         var alarms = new StackAlarms(_nodes.Select(n => n.Agent));
         await alarms.QuietDuringAsync(UpgradeAsync(first, Today));
 
+        // The older node that is asked first does not know the request.
+        var past = await first.TypeAsync($"mysqlha queries --since 5m --address {leader.Agent.Host}");
+        Assert.Equal(2, Regex.Count(past, "missing: .*: its agent is too old to keep a history"));
+
         // Switch over from an old agent to the new one, then fail over from the new one to an old one.
         await alarms.QuietDuringAsync(SwitchOverAsync(leader, first));
         await AllOkAsync();

@@ -39,8 +39,9 @@ internal static class StateFiles
                     "checks.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.CheckRecord),
                     "altered.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.QueuedTableArray),
                     "numberings.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.SavedNumberings),
-                    "trends-hour.jsonl" or "trends-week.jsonl" => File.ReadAllLines(target).Where(line => line.Length > 0)
-                        .SelectMany(line => Json(file, Encoding.UTF8.GetBytes(line), ViewJson.Default.Trend)),
+                    "trends-hour.jsonl" or "trends-week.jsonl" => Lines(file, target, ViewJson.Default.Trend),
+                    "events.jsonl" => Lines(file, target, ViewJson.Default.ClusterEvent),
+                    _ when file.StartsWith("history/", StringComparison.Ordinal) => Lines(file, target, HistoryJson.Default.PackedSlice),
                     "raft/lock" or "sync-probe" => [],
                     _ => [$"{file} is not known to this test"],
                 });
@@ -76,6 +77,9 @@ internal static class StateFiles
             yield return lost;
         }
     }
+
+    private static IEnumerable<string> Lines<T>(string what, string path, JsonTypeInfo<T> type) =>
+        File.ReadAllLines(path).Where(line => line.Length > 0).SelectMany(line => Json(what, Encoding.UTF8.GetBytes(line), type));
 
     /// <summary>Checks that all stored values survive a round trip through the current classes.</summary>
     private static IEnumerable<string> Json<T>(string what, byte[] written, JsonTypeInfo<T> type)

@@ -41,6 +41,9 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
 
     public OperatorAnswer Answer { get; set; } = new(OperatorOutcome.Done, new Reason("switched", "127.0.61.2 leads"));
 
+    /// <summary>Takes the place of <see cref="Answer"/>.</summary>
+    public Func<OperatorRequest, OperatorAnswer>? AnswerTo { get; set; }
+
     /// <summary>Simulates the effect of a request; runs before the answer is sent.</summary>
     public Action<OperatorRequest> OnAsked { get; set; } = _ => { };
 
@@ -87,7 +90,7 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
             OnAsked(request);
         }
 
-        return Task.FromResult(Answer);
+        return Task.FromResult(AnswerTo?.Invoke(request) ?? Answer);
     }
 
     /// <summary>Status and body of one request.</summary>

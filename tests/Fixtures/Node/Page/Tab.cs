@@ -114,6 +114,19 @@ internal sealed class Tab : IAsyncDisposable
 
     public Task HoverAsync(string selector) => _page.HoverAsync(selector);
 
+    /// <summary>Drags the mouse across an element, between two shares of its width.</summary>
+    public async Task DragAsync(string selector, double from, double to)
+    {
+        await HoverAsync(selector);
+        var box = await ValueAsync($"document.querySelector({Quoted(selector)}).getBoundingClientRect().toJSON()");
+        decimal At(string edge, string size, double share) =>
+            (decimal)(box.GetProperty(edge).GetDouble() + (share * box.GetProperty(size).GetDouble()));
+        await _page.Mouse.MoveAsync(At("x", "width", from), At("y", "height", 0.5));
+        await _page.Mouse.DownAsync();
+        await _page.Mouse.MoveAsync(At("x", "width", to), At("y", "height", 0.5), new MoveOptions { Steps = 4 });
+        await _page.Mouse.UpAsync();
+    }
+
     /// <summary>Saves a screenshot in the folder that MYSQLHA_PAGE_SHOTS names, if it is set.</summary>
     public Task ShootAsync(string name, bool whole = false) => SaveAsync(name, new ScreenshotOptions { FullPage = whole });
 

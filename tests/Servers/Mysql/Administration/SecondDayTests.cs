@@ -68,9 +68,10 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
             await client.ExecuteAsync("DO SLEEP(0)");
         }
 
-        // MySQL does not itemise the prepared one, but it counts in the whole.
-        var sleeps = (await QueriesAsync()).Load!.Statements.Single(s => s.Text.Contains("SLEEP"));
-        Assert.True(sleeps.TotalMilliseconds >= 1000 && sleeps.TotalMilliseconds / sleeps.Share >= 2000, sleeps.ToString());
+        // In MySQL 8.4 the prepared one has no digest, so it is a kind of its own.
+        var sleeps = (await QueriesAsync()).Load!.Statements.Where(s => s.Text.StartsWith("DO ")).ToList();
+        Assert.Equal(3, sleeps.Sum(s => s.Count));
+        Assert.All(sleeps, s => Assert.True(s.TotalMilliseconds >= 1000 && s.TotalMilliseconds / s.Share >= 2000, s.ToString()));
         await node.Server.Activity.KeepRecentAsync(agent, turns: true);
         await node.Server.Activity.KeepRecentAsync(agent, turns: true);
         Assert.Empty((await QueriesAsync()).Load!.Statements);
@@ -157,6 +158,9 @@ public sealed class SecondDayTests(MysqldTemplate template) : IClassFixture<Mysq
 
         var log = (await AskAsync(node, new SlowLogRequest(0, default, 5))).SlowLog!;
         Assert.Equal(["shop SELECT 3;", "shop SELECT 'two\nlines';"], log.Entries.Select(e => $"{e.Schema} {e.Text}"));
+        var earlier = new SlowLogRequest(0, default, 5) { Until = log.Entries[1].At };
+        Assert.Equal([log.Entries[1]], (await AskAsync(node, earlier)).SlowLog!.Entries);
+        Assert.Equal([log.Entries[0]], (await AskAsync(node, earlier with { Since = log.Entries[0].At, Until = null })).SlowLog!.Entries);
         Assert.Equal((false, true), (log.More, (await AskAsync(node, new SlowLogRequest(0, default, 1))).SlowLog!.More));
         Assert.Equal(executed, await ServerFacts.ExecutedAsync(agent));
     }

@@ -66,7 +66,7 @@ public sealed class TrendsTests : IDisposable
         _folder.Create();
         file.Save();
         file.Load();
-        Assert.Equal(Enumerable.Range(81, 20).Select(n => Point(n)), file.Points);
+        Assert.Equal(Enumerable.Range(81, 20).Select(n => Point(n)), file.Items);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class TrendsTests : IDisposable
             file.Add(Point(10));
             file.Save();
             file.Load();
-            Assert.True(file.Points.Length >= 8 && file.Points[^1] == Point(10), $"seed {seed}");
+            Assert.True(file.Items.Length >= 8 && file.Items[^1] == Point(10), $"seed {seed}");
         }
     }
 
@@ -131,9 +131,9 @@ public sealed class TrendsTests : IDisposable
 
     private static Trend Point(int number, long used = 0) => new(Start.AddMinutes(5 * number), number, 0, 0, 0) { OwnDiskBytes = used };
 
-    private TrendFile Filled(int capacity, int count)
+    private SeriesFile<Trend> Filled(int capacity, int count)
     {
-        var file = new TrendFile(FilePath, capacity);
+        var file = TrendHistory.FileOf(FilePath, capacity);
         for (var n = 0; n < count; n++)
         {
             file.Add(Point(n));
