@@ -135,7 +135,7 @@ public sealed class LastNightStoryTests(SandboxCluster cluster, ITestOutputHelpe
         var sleep = past.Statements.Single(one => one is { Schema: "night", Text: "DO `SLEEP` (?)" });
         Assert.True(sleep.Milliseconds >= 1400 && sleep.Nodes.Contains($"node{_second}"), text);
         Assert.Contains(past.Changes.SkipWhile(change => !IsLostIndex(change)), change => change.Code == "epoch-opened");
-        Assert.All(past.Statements, one => Assert.DoesNotMatch("`mysqlha` |session_track|AS BINARY", one.Text));
+        Assert.All(past.Statements, one => Assert.DoesNotMatch("mysqlha(?!_election)|session_track|AS BINARY", one.Text));
 
         var stored = new HistoryStore(HistoryOf(Third)).Ending(past.Since, past.Until.AddMinutes(1))
             .Select(slice => JsonSerializer.Serialize(HistorySlice.Unpack(slice)!, HistoryJson.Default.HistorySlice));

@@ -12,7 +12,7 @@ internal sealed class StatementWindow
 {
     private const int MostKinds = 2_000;
     private const string Digests = "performance_schema.events_statements_summary_by_digest";
-    private const string SystemSchemas = "mysql|sys|performance_schema|information_schema|mysqlha";
+    private const string SystemSchemas = "mysql|sys|performance_schema|information_schema|mysqlha|mysqlha_no_such_schema";
 
     /// <summary>
     /// Agents query their servers all the time, in sessions without a schema. Clients without a schema name the schema before each table.
@@ -49,7 +49,8 @@ internal sealed class StatementWindow
         SELECT COALESCE(SUM(SUM_TIMER_WAIT), 0) DIV 1000000 AS total, COALESCE(SUM(COUNT_STAR), 0) AS count,
             (SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Uptime') AS uptime
           FROM performance_schema.events_statements_summary_by_user_by_event_name
-          WHERE USER NOT LIKE 'mysqlha\\_%' AND REGEXP_LIKE(EVENT_NAME, '^statement/(sql/|com/(Prepare|Execute|Fetch))')
+          WHERE USER NOT LIKE 'mysqlha\\_%' AND USER <> 'system user'
+            AND REGEXP_LIKE(EVENT_NAME, '^statement/(sql/|com/(Prepare|Execute|Fetch))')
         """;
 
     private Dictionary<(string? Schema, string Digest), (long Since, StatementCost Cost)> _read = [];

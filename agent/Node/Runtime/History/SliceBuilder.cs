@@ -14,6 +14,10 @@ internal sealed class SliceBuilder(string node)
     private const int MostOfEachList = 10;
     private const int MostChanges = 50;
 
+    /// <summary>The first words of what a binary log has as text. MySQL counts these also when a follower's applier runs them.</summary>
+    private static readonly string[] Replicated =
+        ["BEGIN", "XA", "SAVEPOINT", "CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "OPTIMIZE", "ANALYZE", "GRANT", "REVOKE"];
+
     private readonly Dictionary<Kind, PastStatement> _sampled = [];
     private readonly List<TimeIn> _waits = [];
     private readonly List<LockWait> _locks = [];
@@ -91,7 +95,9 @@ internal sealed class SliceBuilder(string node)
     public HistorySlice End(CountedStatements? counted, DateTimeOffset until, bool led, long index)
     {
         var waits = TimeIn.Sum(_waits);
-        var (statements, whole) = counted is null ? ([.. _sampled.Values], waits.Sum(wait => wait.Milliseconds)) : Joined(counted);
+        var (statements, whole) = counted is null
+            ? ([.. _sampled.Values], waits.Sum(wait => wait.Milliseconds))
+            : Joined(counted with { Kinds = [.. counted.Kinds.Where(kind => led || !Replicated.Contains(kind.Cost.Text.Split(' ')[0]))] });
         var costliest = statements.Where(one => one.Milliseconds > 0 || one.Count > 0).OrderByDescending(one => one.Milliseconds);
         if (led && _unlistedChanges > 0)
         {

@@ -38,6 +38,16 @@ public sealed class SliceBuilderTests
     }
 
     [Fact]
+    public void A_follower_leaves_out_what_its_applier_has_run()
+    {
+        CountedKind[] kinds = [Counted("ALTER TABLE `t` FORCE", 9000, 1), Counted("BEGIN", 5, 900), Counted("SELECT `a`", 40, 2)];
+
+        var slice = _builder.End(new CountedStatements(40, 2, kinds), Night, led: false, 0);
+
+        Assert.Equal(("SELECT `a`", 40), (slice.Statements.Single().Text, slice.Milliseconds));
+    }
+
+    [Fact]
     public void The_samples_stand_for_a_server_that_has_died()
     {
         Sample(Running("KILLER", 300));
