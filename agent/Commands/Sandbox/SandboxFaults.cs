@@ -1,4 +1,5 @@
 using MySqlHa.ApiClient;
+using MySqlHa.Model;
 
 namespace MySqlHa.Sandbox;
 
@@ -67,6 +68,15 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
         var what = started.Count > 0 ? "started" : frozen ? "thawed" : "is already running";
         output.WriteLine($"{node.Name} ({node.Ip}) {what}; {await FirstStatusAsync(node, cancellation)}");
         return ExitCodes.Ok;
+    }
+
+    public async Task RestartInTurnAsync(IEnumerable<SandboxNode> nodes, CancellationToken cancellation)
+    {
+        foreach (var node in nodes)
+        {
+            _ = await RestartAsync(node, cancellation);
+            await UntilRejoinedAsync(node, cancellation);
+        }
     }
 
     /// <summary>Restarts only the agent, as an upgrade does. mysqld keeps running.</summary>
@@ -195,6 +205,23 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
         }
 
         _ = await TakenPort.SettleAsync(nodes, until, cancellation);
+    }
+
+    /// <summary>Without this agent and the next one, the leader would lose its majority.</summary>
+    private async Task UntilRejoinedAsync(SandboxNode node, CancellationToken cancellation)
+    {
+        var until = DateTime.UtcNow + TimeSpan.FromMinutes(2);
+        while ((await census.AskAsync(node, cancellation)).View is not { Election: not ElectionStatus.NoQuorum })
+        {
+            if (DateTime.UtcNow > until)
+            {
+                throw new SandboxException(
+                    ExitCodes.Error,
+                    $"{node.Name} has not rejoined the others, so no further agent is restarted; see its log, then use restart-agent");
+            }
+
+            await Task.Delay(50, cancellation);
+        }
     }
 
     private async Task<string> FirstStatusAsync(SandboxNode node, CancellationToken cancellation)

@@ -108,11 +108,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         // An agent reads its configuration only when it starts.
         var isReconfigured = wasAlone || changesBackups || changesAccess || changesFlushes || audit != place.Settings?.Audit;
         var outdated = isReconfigured ? place.Nodes.ExceptBy(started.Select(n => n.Number), n => n.Number) : [];
-        foreach (var node in outdated)
-        {
-            _ = await new SandboxFaults(place, census, output).RestartAsync(node, cancellation);
-            await UntilRejoinedAsync(node, cancellation);
-        }
+        await new SandboxFaults(place, census, output).RestartInTurnAsync(outdated, cancellation);
 
         output.WriteLine(
             started.Count == 0
@@ -125,23 +121,6 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         }
 
         return ExitCodes.Ok;
-    }
-
-    /// <summary>Without this agent and the next one, the leader would lose its majority.</summary>
-    private async Task UntilRejoinedAsync(SandboxNode node, CancellationToken cancellation)
-    {
-        var until = DateTime.UtcNow + TimeSpan.FromMinutes(2);
-        while ((await census.AskAsync(node, cancellation)).View is not { Election: not ElectionStatus.NoQuorum })
-        {
-            if (DateTime.UtcNow > until)
-            {
-                throw new SandboxException(
-                    ExitCodes.Error,
-                    $"{node.Name} has not rejoined the others, so no further agent is restarted; see its log, then use restart-agent");
-            }
-
-            await Task.Delay(50, cancellation);
-        }
     }
 
     /// <summary>Waits until one node is a healthy leader or follower, unless too many others are down for that.</summary>
