@@ -47,9 +47,7 @@ public sealed partial class RollingTests
             }
         }
 
-        // A linked cluster has no writable leader.
-        var view = await Nodes[0].UntilAsync("a leader serves", () => Nodes[0].ClusterViewAsync(), seen => seen.LeaderServes, within: 30);
-        leader = _nodes.Single(node => node.Agent.Host == view.Member(view.Leader!.Value)!.Address.Host);
+        leader = await ElectedAsync();
         using var session = await RawClient.OpenAsync(leader.Agent.Host, SessionWriters.Shop, "my_shop");
         await session.DoAsync("SET @a = 'kept'", "INSERT orders (token, writer) VALUES (1, 1)");
         _ = await leader.TypeAsync("mysqlha config set time_zone=+02:00");
@@ -61,6 +59,17 @@ public sealed partial class RollingTests
         await using var source = await old.ConnectAsync();
         await using var copy = await SqlClient.OpenAsync(MysqlDriver.Remote(leader.Agent.Host, 3306, "shop", "shop"), within: 30);
         Assert.Equal(await OldShop.ReadAsync(source), await OldShop.ReadAsync(copy));
+    }
+
+    /// <summary>The leader of a linked cluster is not writable.</summary>
+    private async Task<InstalledNode> ElectedAsync()
+    {
+        var view = await Nodes[0].UntilAsync("there is a leader", Nodes[0].ViewAsync, seen => HostIn(seen) is not null, within: 30);
+        return _nodes.Single(node => node.Agent.Host == HostIn(view));
+
+        static string? HostIn(JsonElement view) => view.GetProperty("members").EnumerateArray()
+            .Where(member => member.GetProperty("role").GetString() == "leader")
+            .Select(member => member.GetProperty("address").GetProperty("host").GetString()).FirstOrDefault();
     }
 
     private Task UntilLinkAsync(string phase, Func<LinkView, bool> holds) => Nodes[0].UntilAsync(

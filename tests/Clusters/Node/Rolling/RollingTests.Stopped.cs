@@ -77,7 +77,7 @@ public sealed partial class RollingTests
     /// <summary>Runs each documented step on every node, the leader last.</summary>
     private async Task UpgradeStoppedAsync()
     {
-        var leader = await LeaderAsync();
+        var leader = await ElectedAsync();
         var steps = Documented(StoppedUpgrade);
         Assert.Equal(3, steps.Count);
         foreach (var step in steps)
