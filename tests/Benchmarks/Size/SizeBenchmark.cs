@@ -49,6 +49,8 @@ public sealed class SizeBenchmark : IAsyncDisposable
         var sum = await Data.SumAsync(_plain.ConnectAsync());
         await AssertRowsAsync(_cluster, sum);
 
+        await TimeAsync("queries of the last day", _cluster, "queries", "--since", "1d");
+        await TimeAsync("report of the last day", _cluster, "report", "--since", "1d", "--out", _home.File("report.zip"));
         await CopyToStagingAsync();
         await TimeAsync("standby of one node", _second, "up", "--nodes", "1", "--timing", Region.Timing, "--standby-of", Backups);
         await AssertRowsAsync(_second, sum);
