@@ -82,12 +82,6 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         }
 
         var controllers = raft.Leader is not { } leader ? [NoQuorum()] : node.Reports.Of(leader)?.ControllerReasons ?? [];
-        if (node.State.Current is { Closed: false })
-        {
-            // The log may be ahead of the controller's last report, which is then about an election that is over.
-            controllers = controllers.RemoveAll(r => r.Is(ReasonCodes.WaitingForPromises));
-        }
-
         var strangers = node.Gossip.Members.Where(node.Ring.IsOfAnotherCluster)
             .Select(m => new Reason(ReasonCodes.OtherCluster, node.Ring.DescribeStranger(m)));
         foreach (var reason in node.Older.Reasons.Concat(controllers).Concat(node.Removal.Distrusted).Concat(strangers))

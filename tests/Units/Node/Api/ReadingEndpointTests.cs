@@ -11,6 +11,17 @@ namespace MySqlHa.Tests.Units.Api;
 public sealed class ReadingEndpointTests
 {
     [Fact]
+    public async Task The_reason_of_an_election_is_not_shown_once_its_epoch_is_open()
+    {
+        var waiting = new Reason(ReasonCodes.WaitingForPromises, "db1 is not heard");
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader with { Reasons = [waiting] });
+        Assert.Equal(0, (await api.JsonAsync("/view")).GetProperty("reasons").GetArrayLength());
+
+        api.View = api.View with { EpochOpen = false };
+        Assert.Equal(1, (await api.JsonAsync("/view")).GetProperty("reasons").GetArrayLength());
+    }
+
+    [Fact]
     public async Task The_view_round_trips()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
