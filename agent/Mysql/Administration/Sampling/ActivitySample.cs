@@ -22,6 +22,9 @@ public sealed record SampledSession(long Thread, long Id, string User, string Ho
 {
     public bool IsPrepared { get; init; }
 
+    /// <summary>Tells the statement from the others of its session; 0: unknown.</summary>
+    public long Number { get; init; }
+
     /// <summary>For how long the statement has run; 0: it has ended.</summary>
     public double Milliseconds { get; init; }
 

@@ -34,10 +34,11 @@ internal sealed class LockSampler
         var transactions = connection.QueryAll(Transactions)[0];
         var waiting = transactions.Where(trx => trx["wants"] is not null).DistinctBy(trx => trx["id"])
             .ToDictionary(trx => trx.Number("id"));
+        var goneOn = GoneOn(connection, sessions.Where(session => waiting.ContainsKey(session.Id)));
         var waiters = new List<SampledSession>();
         for (var i = 0; i < sessions.Count; i++)
         {
-            if (sessions[i].State is not null && waiting.ContainsKey(sessions[i].Id))
+            if (sessions[i].State is not null && waiting.ContainsKey(sessions[i].Id) && !goneOn.Contains(sessions[i].Id))
             {
                 sessions[i] = sessions[i] with { State = TimeIn.RowLock };
                 waiters.Add(sessions[i]);
@@ -81,6 +82,15 @@ internal sealed class LockSampler
         }
 
         return found;
+    }
+
+    /// <summary>The sessions that have ended their statement since it was read, so that another one may be the one that waits.</summary>
+    private static HashSet<long> GoneOn(DbConnection connection, IEnumerable<SampledSession> waiters)
+    {
+        var young = waiters.Where(session => session.Milliseconds < 1000).ToDictionary(session => session.Id);
+        var now = young.Count == 0 ? [] : SampledSessions.Read(connection, $"PROCESSLIST_ID IN ({string.Join(", ", young.Keys)})");
+        var same = now.Where(one => (one.Number, one.Statement) == (young[one.Id].Number, young[one.Id].Statement));
+        return [.. young.Keys.Except(same.Select(one => one.Id))];
     }
 
     /// <summary>The id of a row's lock ends with tablespace, page, row and lock. Null: it is a lock of a whole table.</summary>

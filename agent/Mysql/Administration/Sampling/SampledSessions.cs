@@ -33,6 +33,7 @@ internal static class SampledSessions
     private const string Statements =
         """
         SELECT THREAD_ID AS thread, CURRENT_SCHEMA AS db, DIGEST_TEXT AS digest, EVENT_NAME = 'statement/com/Execute' AS executes,
+          EVENT_ID AS number,
           IF(END_EVENT_ID IS NULL, COALESCE(TIMER_WAIT, 0) DIV 1000000, 0) AS micros FROM performance_schema.events_statements_current
         """;
 
@@ -87,6 +88,7 @@ internal static class SampledSessions
             thread.Text("idle") == "1" ? null : StateOf(thread.Text("state"), awaitsFollowers))
         {
             IsPrepared = isPrepared,
+            Number = statement?.Number("number") ?? 0,
             Milliseconds = (statement?.Number("micros") ?? 0) / 1000.0,
         };
     }

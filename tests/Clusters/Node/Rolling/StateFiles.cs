@@ -42,7 +42,7 @@ internal static class StateFiles
                     "trends-hour.jsonl" or "trends-week.jsonl" => Lines(file, target, ViewJson.Default.Trend),
                     "events.jsonl" => Lines(file, target, ViewJson.Default.ClusterEvent),
                     _ when file.StartsWith("history/", StringComparison.Ordinal) => Lines(file, target, HistoryJson.Default.PackedSlice),
-                    "raft/lock" or "sync-probe" => [],
+                    "raft/lock" or "sync-probe" or "agent.log" or "agent.log.1" => [],
                     _ => [$"{file} is not known to this test"],
                 });
             }

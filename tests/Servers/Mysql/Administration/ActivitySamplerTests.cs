@@ -44,6 +44,36 @@ public sealed class ActivitySamplerTests(MysqldTemplate template) : IClassFixtur
         Assert.Equal((true, "night", 10, 5), (lookup.IsPrepared, lookup.Cost.Schema, lookup.Cost.Count, lookup.Cost.WithoutIndex));
         Assert.Empty((await node.Server.Activity.TakeCountedAsync(agent)).Kinds);
         Assert.Equal(tablesOnDisk, await TablesOnDiskAsync(agent));
+        await ShortWaitsAsync(night, sampler);
+    }
+
+    /// <summary>Sessions go from one statement to the next while a sample is taken.</summary>
+    private static async Task ShortWaitsAsync(BadNight night, ActivitySampler sampler)
+    {
+        using var enough = new CancellationTokenSource();
+        List<Task> writers = [];
+        while (writers.Count < 4)
+        {
+            writers.Add(WriteAsync(await night.OpenAsync()));
+        }
+
+        List<SampledSession> waiters = [];
+        _ = await UntilAsync(sampler, sample =>
+        {
+            waiters.AddRange(sample.Sessions.Where(session => session.State == TimeIn.RowLock));
+            return waiters.Count >= 10;
+        });
+        await enough.CancelAsync();
+        await Task.WhenAll(writers);
+        Assert.DoesNotContain(waiters, waiter => waiter.Statement is "BEGIN" or "COMMIT" || waiter.Statement.StartsWith("DO"));
+
+        async Task WriteAsync(DbConnection session)
+        {
+            while (!enough.IsCancellationRequested)
+            {
+                await session.ExecuteAsync("BEGIN; UPDATE stock SET note = RAND() > 0.5 WHERE id = 1; DO SLEEP(0.01); COMMIT");
+            }
+        }
     }
 
     /// <summary>The row is new, so the holder's lock is only implied. One waiter holds a row that a further session wants.</summary>
